@@ -6,14 +6,14 @@ using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests;
 
-/// <summary>A start and a look at an old block cost the end of the journal, or the one block: not the whole.</summary>
+/// <summary>Checks that startup reads only the end of the journal, and that fetching an old block reads only that block.</summary>
 [Suite(Suite.Scale)]
 [Needs(Tool.Postgres, Tool.Azurite)]
 public sealed class LongHistoryTests(PostgresServer postgres)
 {
     private const long Blocks = 200_000;
 
-    // A block without transactions has more than 200 bytes.
+    // An empty block takes more than 200 bytes.
     private const long HalfOfJournal = Blocks * 100;
 
     [Theory]
@@ -23,7 +23,7 @@ public sealed class LongHistoryTests(PostgresServer postgres)
     {
         await using AzuriteServer azurite = new();
         await using OldNetwork network = await OldNetwork.CreateAsync(kind, Blocks, postgres, azurite);
-        // The scrub reads all of it, at leisure.
+        // Disable the scrub, which would slowly read the whole journal.
         await network.StartAsync("--scrub-rate", "0");
         LedgerClient ledger = new(network.Gateway);
         for (ulong height = 1; height < Blocks; height += Blocks / 5)
@@ -32,7 +32,7 @@ public sealed class LongHistoryTests(PostgresServer postgres)
     }
 }
 
-/// <summary>The long form: three million blocks, with the times that people wait.</summary>
+/// <summary>The long version of the test, which uses three million blocks and reports the latencies that users see.</summary>
 [Suite(Suite.Scale)]
 [Needs(Tool.Postgres, Tool.Redis)]
 public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer redis)
@@ -72,7 +72,7 @@ public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer red
         Timing.Report("take-over and a store", Stopwatch.GetElapsedTime(killed), TimeSpan.FromSeconds(10));
     }
 
-    /// <summary>The median time of a look at one of the first blocks.</summary>
+    /// <summary>Returns the median time to fetch one of the earliest blocks.</summary>
     private static async Task<TimeSpan> LookAsync(LedgerClient ledger)
     {
         List<TimeSpan> times = [];

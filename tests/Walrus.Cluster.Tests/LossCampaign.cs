@@ -6,25 +6,25 @@ using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests;
 
-/// <summary>What is stored, and what is killed meanwhile.</summary>
+/// <summary>Describes the blobs that a campaign stores and the processes that it kills in the meantime.</summary>
 internal sealed record LossPlan
 {
-    /// <summary>Blobs to store, as many in each round.</summary>
+    /// <summary>The total number of blobs to store, which is divided evenly among the rounds.</summary>
     public required int Blobs { get; init; }
 
-    /// <summary>Bytes of the largest; the smallest has 1000, and sizes between are drawn evenly on a scale of logarithms.</summary>
+    /// <summary>The maximum blob size in bytes. Sizes are log-uniformly distributed between 1000 bytes and this value.</summary>
     public required int LargestBlob { get; init; }
 
-    /// <summary>Nodes that may be away at once.</summary>
+    /// <summary>The maximum number of nodes that are down at the same time.</summary>
     public required int AtOnce { get; init; }
 
-    /// <summary>Uploads under way at once.</summary>
+    /// <summary>The number of concurrent uploads.</summary>
     public required int Uploads { get; init; }
 
-    /// <summary>Rounds of killing nodes; in the middle one the process that orders the ledger is among them.</summary>
+    /// <summary>The number of rounds in which nodes are killed. The middle round also kills the orderer.</summary>
     public required int Kills { get; init; }
 
-    /// <summary>Draws sizes, bytes and who is killed.</summary>
+    /// <summary>The seed for the blob sizes, the blob contents and the choice of nodes to kill.</summary>
     public required int Seed { get; init; }
 }
 
@@ -66,7 +66,7 @@ internal sealed class LossCampaign(ServerCluster cluster, LossPlan plan, ITestOu
     }
 
     /// <summary>
-    /// An upload that a killed process takes with it is not acknowledged: whoever uploads does so again, by another gateway.
+    /// Stores a blob. If a killed process interrupts the upload before it is acknowledged, it is retried through another gateway.
     /// </summary>
     private async Task StoreAsync(int blob)
     {
@@ -125,7 +125,7 @@ internal sealed class LossCampaign(ServerCluster cluster, LossPlan plan, ITestOu
         return nodes;
     }
 
-    /// <summary>Every killed process is declared dead, and no other (interfaces 7.4).</summary>
+    /// <summary>Checks that exactly the killed processes were declared dead (interfaces 7.4).</summary>
     private async Task CheckMembersAsync()
     {
         TimeSpan[] killed = await cluster.GivenUpAfterAsync();

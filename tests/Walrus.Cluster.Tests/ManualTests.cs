@@ -5,7 +5,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Cluster.Tests;
 
-/// <summary>The commands of a page work as they stand there, pasted into one shell from the first to the last.</summary>
+/// <summary>Checks that the commands on a page of the manual work as written when they are pasted into one shell in order.</summary>
 [Needs(Tool.Postgres, Tool.Shell)]
 public sealed class ManualTests(PostgresServer postgres) : IDisposable
 {
@@ -21,12 +21,13 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         {
             ["dotnet run --project src/Walrus.Server"] = "serve",
             ["dotnet run --project src/Walrus.Cli --"] = $"dotnet {BesideTests("walrus.dll")}",
-            // These have tests of their own.
+            // Other tests cover these commands.
             ["dotnet run --project AppHost"] = "true",
             ["dotnet test"] = "true",
         };
         PageShell shell = await OpenAsync(ServerPorts.Find(), places);
-        // The folder is a clone as far as the page looks at it. Its first command has a terminal of its own.
+        // Copy the parts of the repository that the page uses. The page runs the server in a separate terminal, so it runs in the
+        // background here.
         shell.Paste($"cd {_folder.Path}\ncp -r {Repository.Root}/docs .\ncp docs/images/dashboard-overview-light.png picture.jpg\n");
         shell.Paste($"mkdir samples\ncp -r {Repository.Root}/samples/Welcome samples\n");
         shell.Paste($"serve() {{ dotnet {BesideTests("Walrus.Server.dll")} & {Healthy}}}\n");
@@ -62,7 +63,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         PageShell shell = await OpenAsync(ports, new() { ["UseDevelopmentStorage=true"] = await azurite.GetConnectionStringAsync() });
         shell.Paste(ManualPage.Commands("run/server.md", "Install", "PostgreSQL", "Azure"));
         shell.Paste(ManualPage.Commands("run/backup.md", "Back up"));
-        // The restore loses what was stored after the backup.
+        // The restore discards blobs that were stored after the backup.
         shell.Paste($"kill %1; wait\nWalrus.Server --dev false --data data &\n{Healthy}");
         shell.Paste("echo later > later.txt; curl -fsS -T later.txt http://127.0.0.1:31415/v1/blobs\n");
         shell.Paste(ManualPage.Commands("run/backup.md", "Restore"));
@@ -88,7 +89,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>A shell whose servers use the test's database, ports and folders.</summary>
+    /// <summary>Creates a shell whose servers use the test's database, ports and folders.</summary>
     private async Task<PageShell> OpenAsync(ServerPorts ports, Dictionary<string, string> places)
     {
         int database = new NpgsqlConnectionStringBuilder(await postgres.GetConnectionStringAsync()).Port;

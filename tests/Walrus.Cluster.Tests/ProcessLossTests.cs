@@ -2,7 +2,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Cluster.Tests;
 
-/// <summary>What was acknowledged is read back, whatever processes are killed meanwhile.</summary>
+/// <summary>Checks that every acknowledged blob can be read back, regardless of which processes were killed in the meantime.</summary>
 [Suite(Suite.Crashes)]
 [Needs(Tool.Postgres, Tool.Redis, Tool.Shell)]
 public sealed class ProcessLossTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
@@ -21,7 +21,9 @@ public sealed class ProcessLossTests(PostgresServer postgres, RedisServer redis,
     }
 }
 
-/// <summary>The long form: ten nodes, any f of the weight away at once. The short form covers the other membership stores.</summary>
+/// <summary>
+/// The long version of the test, with ten nodes and up to f shards offline at once. The short version covers the other membership stores.
+/// </summary>
 [Suite(Suite.Crashes)]
 [Needs(Tool.Postgres, Tool.Shell)]
 public sealed class ProcessLossCampaign(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)

@@ -8,8 +8,8 @@ using Walrus.Support.Hosts;
 namespace Walrus.Cluster.Tests;
 
 /// <summary>
-/// Counts the round trips of requests of 1 KB, the client's own included. Each request is timed with two delays on every link. The slope
-/// between them leaves out the time that is spent computing.
+/// Counts the network round trips of 1 KB requests, including the client's own. Each request is timed at two different link delays, and the
+/// slope between the two times gives the count without the computation time.
 /// </summary>
 [Suite(Suite.Hosts)]
 [Needs(Tool.Hosts, Tool.SlowLinks, Tool.Postgres)]
@@ -28,7 +28,7 @@ public sealed class RoundTripTests(ITestOutputHelper output)
         (await cluster.Http.SendAsync(bucket, TestContext.Current.CancellationToken)).EnsureSuccessStatusCode();
         Operation[] operations = [.. cluster.Gateways.SelectMany(gateway => OperationsAt(cluster, gateway))];
 
-        // Without a delay, to compile the code.
+        // Run once without a delay to warm up the JIT.
         await MeasureAsync(cluster, operations, roundTrip: null);
         TimeSpan[] near = await MeasureAsync(cluster, operations, ShortRoundTrip);
         TimeSpan[] far = await MeasureAsync(cluster, operations, LongRoundTrip);
@@ -37,7 +37,7 @@ public sealed class RoundTripTests(ITestOutputHelper output)
         double[] trips = [.. far.Zip(near, static (slow, fast) => (slow - fast) / (LongRoundTrip - ShortRoundTrip))];
         foreach ((Operation operation, double count) in operations.Zip(trips))
             Timing.Report($"round trips of the {operation.Name}", Math.Round(count), operation.Limit);
-        // The counts come from times, so a busy machine blurs them.
+        // The counts are derived from timings, so they are imprecise on a busy machine.
         Assert.All(operations.Zip(trips), static row => Assert.True(row.Second < row.First.Limit + 2, $"{row.First.Name}: {row.Second}"));
     }
 
@@ -57,7 +57,7 @@ public sealed class RoundTripTests(ITestOutputHelper output)
         static byte[] NewBytes() => RandomNumberGenerator.GetBytes(1000);
     }
 
-    /// <summary>The median time of each operation.</summary>
+    /// <summary>Returns the median time of each operation.</summary>
     private static async Task<TimeSpan[]> MeasureAsync(HostCluster cluster, Operation[] operations, TimeSpan? roundTrip)
     {
         if (roundTrip is { } delay)

@@ -8,8 +8,8 @@ using Walrus.Support.Servers;
 namespace Walrus.Cluster.Tests;
 
 /// <summary>
-/// Two gateway processes pay from one account. The test stops a store at a step from outside: a table lock holds its transaction in the
-/// orderer, and silent links hold its slivers.
+/// Tests two gateway processes that pay from one account. The test pauses a store request at a chosen step from outside the processes: a
+/// table lock blocks its transaction in the orderer, and stalled links block its slivers.
 /// </summary>
 [Suite(Suite.Crashes)]
 [Needs(Tool.Postgres, Tool.Shell)]
@@ -22,13 +22,13 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
 
     private enum Step
     {
-        /// <summary>The registration has left the gateway, and reaches the ledger after its death.</summary>
+        /// <summary>The gateway has sent the registration, which reaches the ledger after the gateway is killed.</summary>
         Registering,
 
-        /// <summary>The blob is registered, and no node has it.</summary>
+        /// <summary>The blob is registered, but no node has received it.</summary>
         Uploading,
 
-        /// <summary>The certificate has left the gateway, and reaches the ledger after its death.</summary>
+        /// <summary>The gateway has sent the certificate, which reaches the ledger after the gateway is killed.</summary>
         Certifying,
     }
 
@@ -57,7 +57,9 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
         }
     }
 
-    /// <summary>Both gateways sign at once, and every nonce is used once. Returns the price of a store.</summary>
+    /// <summary>
+    /// Stores different blobs through both gateways concurrently, which must use each nonce once. Returns the price of one blob.
+    /// </summary>
     private async Task<ulong> StoreDifferentBlobsAsync()
     {
         LedgerAccount before = await AccountAsync(0);
@@ -89,7 +91,7 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
         output.WriteLine($"{name}: {Stores} equal answers, one object, one payment, {Stopwatch.GetElapsedTime(started).TotalSeconds:F1} s");
     }
 
-    /// <summary>Spreads the stores over both gateways and kills the leading one, whose clients try again at the other.</summary>
+    /// <summary>Spreads the requests over both gateways and kills the leading gateway, whose clients then retry at the other.</summary>
     private async Task<Put[]> KillLeaderAsync(byte[] blob, int leader, Step step)
     {
         ulong balance = (await AccountAsync(leader)).Balance;
@@ -134,7 +136,7 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
         return await command.ExecuteScalarAsync(Test) is true;
     }
 
-    /// <summary>Returns once the gateways have asked for every body.</summary>
+    /// <summary>Starts the uploads, and returns once the gateways have requested every request body.</summary>
     private async Task<Put[]> SendAsync(byte[] blob, int count, Func<int, int> gateway)
     {
         Put[] puts = [.. Enumerable.Range(0, count).Select(index => new Put(_cluster.Gateway(gateway(index)), blob))];
@@ -155,7 +157,9 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
         return blob;
     }
 
-    /// <summary>A store that sends its body on <c>100 Continue</c>, which shows that the gateway is handling it.</summary>
+    /// <summary>
+    /// An upload that sends its body only after <c>100 Continue</c>, which shows that the gateway is handling the request.
+    /// </summary>
     private sealed class Put : ByteArrayContent
     {
         private readonly TaskCompletionSource _arrived = new(TaskCreationOptions.RunContinuationsAsynchronously);

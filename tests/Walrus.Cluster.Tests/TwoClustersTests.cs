@@ -18,8 +18,8 @@ using Walrus.Testing;
 namespace Walrus.Cluster.Tests;
 
 /// <summary>
-/// A node of another cluster, which shares nothing with the first but the genesis file and HTTP, becomes a member of the committee, serves
-/// shards, goes and comes back (interfaces 7.5).
+/// Tests a node of a second cluster, which has only the genesis file and HTTP access to the first. The node joins the committee, serves
+/// shards, goes offline and comes back (interfaces 7.5).
 /// </summary>
 [Suite(Suite.Deployments)]
 public sealed class TwoClustersTests : IDisposable
@@ -29,7 +29,7 @@ public sealed class TwoClustersTests : IDisposable
     private const int Shards = 100;
     private const ulong Wal = 1_000_000_000;
 
-    // About a sixth of all shards: fewer than may be away.
+    // This stake earns about a sixth of the shards, which is fewer than the network can lose.
     private const ulong Stake = 300_000_000_000_000_000;
 
     private readonly DataFolder _near = new();
@@ -62,7 +62,7 @@ public sealed class TwoClustersTests : IDisposable
         await far.DisposeAsync();
         Assert.Equal(before, await new WalrusTestClient(near.Gateway).ReadAsync(stored));
         BlobId missed = (await new WalrusTestClient(near.Gateway).StoreAsync(Bytes(3), epochs: 20)).BlobId;
-        // It is not the near cluster's: nothing there is addressed to it but HTTP requests.
+        // The node is not a member of the near cluster, so that cluster must contact it only over HTTP.
         Assert.DoesNotContain(near.Output, static line => line.Contains("address message", StringComparison.OrdinalIgnoreCase));
         await using ServerProcessHandle again = await StartFarAsync();
         await Until("the far node holds the blob that it missed", async () => await HoldsAsync(missed, member.Shards));
@@ -89,7 +89,7 @@ public sealed class TwoClustersTests : IDisposable
         ],
         environment: null);
 
-    /// <summary>Registers the node in its own name, and has the development account stake with it.</summary>
+    /// <summary>Registers the node with its own account, and stakes with it from the development account.</summary>
     private async Task JoinAsync(LedgerClient ledger, NetworkId network)
     {
         KeyRing keys = new(FarKeys, seed: null);
@@ -139,7 +139,7 @@ public sealed class TwoClustersTests : IDisposable
         Assert.True(answer.IsSuccessStatusCode, $"{answer.StatusCode} {body}");
     }
 
-    /// <summary>Whether the node holds both slivers of every pair that its shards stand for.</summary>
+    /// <summary>Returns whether the node holds both slivers of every pair that is assigned to its shards.</summary>
     private async Task<bool> HoldsAsync(BlobId blob, IReadOnlyCollection<ShardIndex> shards)
     {
         using HttpClient http = new() { BaseAddress = FarUrl };
@@ -151,7 +151,7 @@ public sealed class TwoClustersTests : IDisposable
             {
                 Uri status =
                     new(string.Create(CultureInfo.InvariantCulture, $"/v1/blobs/{blob}/slivers/{pair}/{axis}/status"), UriKind.Relative);
-                // Until it has followed the ledger into the epoch, the node refuses shards that it does not know to be its own.
+                // The node rejects requests for its new shards until its copy of the ledger has reached the new epoch.
                 using HttpResponseMessage answer = await http.GetAsync(status);
                 if (!answer.IsSuccessStatusCode || !(await answer.Content.ReadAsStringAsync()).Contains("stored", StringComparison.Ordinal))
                     return false;

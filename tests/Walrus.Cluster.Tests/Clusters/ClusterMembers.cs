@@ -7,13 +7,13 @@ using StackExchange.Redis;
 
 namespace Walrus.Cluster.Tests;
 
-/// <summary>One process as the cluster's members see it.</summary>
-/// <param name="SiloPort">Where it talks to the others.</param>
-/// <param name="Generation">When it was started: a process that comes back is another member.</param>
-/// <param name="IsDead">Whether the others have given it up.</param>
+/// <summary>An entry in the cluster's membership table.</summary>
+/// <param name="SiloPort">The port that the process uses for silo-to-silo traffic.</param>
+/// <param name="Generation">The start time of the process. A restarted process is a new member.</param>
+/// <param name="IsDead">Whether the other members have declared the process dead.</param>
 internal readonly record struct ClusterMember(int SiloPort, int Generation, bool IsDead);
 
-/// <summary>The table of members, read where the processes keep it.</summary>
+/// <summary>Reads the cluster's membership table directly from its store.</summary>
 internal sealed class ClusterMembers(Membership membership, string cluster, string connection) : IAsyncDisposable
 {
     private const int Dead = 6;
@@ -45,7 +45,7 @@ internal sealed class ClusterMembers(Membership membership, string cluster, stri
 
     private async Task<IReadOnlyList<ClusterMember>> ReadSqliteAsync()
     {
-        // Closed with its last use, so that the folder can go.
+        // Pooling is disabled so that the file is closed after use and the folder can be deleted.
         await using SqliteConnection file = new(connection + ";Pooling=False");
         await file.OpenAsync();
         await using SqliteCommand select = new(Select, file);
@@ -61,7 +61,9 @@ internal sealed class ClusterMembers(Membership membership, string cluster, stri
         return members;
     }
 
-    /// <summary>A hash with an entry of JSON for each address <c>IP:PORT@GENERATION</c>, and one for the table's version.</summary>
+    /// <summary>
+    /// Reads the Redis hash, which has a JSON entry for each <c>IP:PORT@GENERATION</c> address and one for the table version.
+    /// </summary>
     private async Task<IReadOnlyList<ClusterMember>> ReadRedisAsync()
     {
         HashEntry[] entries = await (await _redis.Value).GetDatabase().HashGetAllAsync($"{cluster}/members/{cluster}");

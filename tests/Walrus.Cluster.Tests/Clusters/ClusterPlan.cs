@@ -1,27 +1,23 @@
 namespace Walrus.Cluster.Tests;
 
-/// <summary>A cluster to start.</summary>
-/// <param name="Membership">Where its processes find each other.</param>
-/// <param name="Nodes">Storage nodes, each a process.</param>
-/// <param name="Shards">Shards of the network.</param>
-/// <param name="Gateways">Gateways, each a process.</param>
+/// <summary>Describes a cluster to start. Each storage node and each gateway runs in its own process.</summary>
 internal sealed record ClusterPlan(Membership Membership, int Nodes, int Shards, int Gateways = 2)
 {
-    /// <summary>The server of this release, which lies beside the tests.</summary>
+    /// <summary>The server assembly of the current release, which is in the test's output folder.</summary>
     public const string PresentServer = "Walrus.Server.dll";
 
-    /// <summary>Epoch duration; long enough that no epoch ends in a test that does not ask for it.</summary>
+    /// <summary>The epoch duration. The default is long enough that no epoch ends during a test.</summary>
     public TimeSpan Epoch { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>The program that its processes run; that of another release by its whole path.</summary>
+    /// <summary>The server assembly that the processes run. Use a full path for another release.</summary>
     public string Server { get; init; } = PresentServer;
 
-    /// <summary>Whether all gateways pay from the first one's account.</summary>
+    /// <summary>Whether all gateways pay from the first gateway's account.</summary>
     public bool SharesAccount { get; init; }
 
     /// <summary>Whether the nodes are reached through links that the test controls.</summary>
     public bool HasLinks { get; init; }
 
-    /// <summary>Blocks that are in the journal before the first process starts.</summary>
+    /// <summary>The number of blocks in the journal before the first process starts.</summary>
     public long Blocks { get; init; }
 }

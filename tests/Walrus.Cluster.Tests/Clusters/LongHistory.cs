@@ -11,21 +11,21 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Cluster.Tests;
 
 /// <summary>
-/// The journal of a network that has run for years, made in minutes: valid blocks without transactions, appended thousands at a time by the
-/// product's own writer, and the last snapshot that a running process would have made of it.
+/// Generates, in minutes, the journal of a network that has run for years. It appends valid empty blocks in batches of thousands with the
+/// product's own writer, and writes the last snapshot that a running process would have taken.
 /// </summary>
 internal sealed class LongHistory(Genesis genesis, ILedgerJournal journal)
 {
     private const int BlocksAtOnce = 10_000;
 
-    // The blocks after the snapshot, which a process replays to build its store.
+    // The number of blocks after the snapshot, which a process replays to build its store.
     private const long Newest = 9_999;
 
     private readonly LedgerFounding _founding = new(genesis, new BlsAggregateVerifier());
     private readonly ulong _now = (ulong)DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
     private readonly BcsWriter _entry = new(1 << 10);
 
-    /// <summary>Writes so many blocks, and the snapshot of all but the newest into data folders.</summary>
+    /// <summary>Appends the blocks, and writes a snapshot that covers all but the newest blocks to each data folder.</summary>
     public async Task WriteAsync(long blocks, IEnumerable<string> dataFolders)
     {
         LedgerMachine machine = new(genesis, _founding.Certificates);
@@ -43,7 +43,7 @@ internal sealed class LongHistory(Genesis genesis, ILedgerJournal journal)
         await journal.ReleaseWriterAsync();
     }
 
-    /// <summary>Makes blocks while those before them are written.</summary>
+    /// <summary>Appends blocks in batches, producing each batch while the previous one is being written.</summary>
     private async Task<long> AppendAsync(LedgerMachine machine, long head, long blocks)
     {
         Task<long> appending = Task.FromResult(head);

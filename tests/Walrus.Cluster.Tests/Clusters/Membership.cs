@@ -1,14 +1,14 @@
 namespace Walrus.Cluster.Tests;
 
-/// <summary>Where the processes of a cluster find each other. The ledger's journal is in PostgreSQL with both servers.</summary>
+/// <summary>The store for a cluster's membership table. With PostgreSQL or Redis, the ledger's journal is in PostgreSQL.</summary>
 public enum Membership
 {
-    /// <summary>The database that the journal is in.</summary>
+    /// <summary>The PostgreSQL database that also holds the journal.</summary>
     Postgres,
 
     /// <summary>A Redis server.</summary>
     Redis,
 
-    /// <summary>A SQLite file on the machine of all processes, which share the folder of a local journal as well.</summary>
+    /// <summary>A SQLite file. All processes run on one machine and also share a local journal folder.</summary>
     Sqlite,
 }

@@ -9,7 +9,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Cluster.Tests;
 
-/// <summary>Where a journal is that several processes can reach.</summary>
+/// <summary>The storage for a journal that several processes can access.</summary>
 public enum SharedJournal
 {
     /// <summary>A PostgreSQL server.</summary>
@@ -20,7 +20,7 @@ public enum SharedJournal
 }
 
 /// <summary>
-/// A whole network in one process, with a long journal at its first start, which it reads by a link that counts bytes and can be slow.
+/// A single-process network that starts with a long journal. It reads the journal through a link that counts bytes and can be throttled.
 /// </summary>
 internal sealed class OldNetwork : IAsyncDisposable
 {
@@ -40,13 +40,15 @@ internal sealed class OldNetwork : IAsyncDisposable
         _connection = connection.Replace($"{before}{port}", $"{before}{Link.Port}", StringComparison.Ordinal);
     }
 
-    /// <summary>The way to the journal.</summary>
+    /// <summary>The link between the server and its journal.</summary>
     public TestLink Link { get; }
 
-    /// <summary>The network's gateway, while it runs.</summary>
+    /// <summary>A client for the gateway. It is available only while the server is running.</summary>
     public HttpClient Gateway => _server!.Gateway;
 
-    /// <summary>Writes the journal of a network with this many blocks. The container's name is fixed, so Azurite must be new.</summary>
+    /// <summary>
+    /// Creates a network whose journal has this many blocks. The container name is fixed, so Azurite must be a new instance.
+    /// </summary>
     public static async Task<OldNetwork> CreateAsync(SharedJournal kind, long blocks, PostgresServer postgres, AzuriteServer azurite)
     {
         string connection = kind == SharedJournal.Postgres
@@ -63,7 +65,7 @@ internal sealed class OldNetwork : IAsyncDisposable
         return network;
     }
 
-    /// <summary>Starts the process; how long it takes until it is ready.</summary>
+    /// <summary>Starts the process, and returns how long it took to become ready.</summary>
     public async Task<TimeSpan> StartAsync(params string[] options)
     {
         long began = Stopwatch.GetTimestamp();
@@ -82,7 +84,7 @@ internal sealed class OldNetwork : IAsyncDisposable
         return Stopwatch.GetElapsedTime(began);
     }
 
-    /// <summary>Ends the process at once, as <c>kill -9</c> does.</summary>
+    /// <summary>Kills the process immediately, as <c>kill -9</c> does.</summary>
     public Task KillAsync() => _server!.KillAsync();
 
     public async ValueTask DisposeAsync()

@@ -12,8 +12,8 @@ using Walrus.Support.Servers;
 namespace Walrus.Cluster.Tests;
 
 /// <summary>
-/// Storage nodes and gateways as processes of their own on loopback, which find each other and share the ledger's journal by servers
-/// of the test. A process that was killed is started again on its folder and its ports.
+/// Runs storage nodes and gateways as separate processes on loopback. They use the test's servers for membership and for the shared ledger
+/// journal. A killed process restarts with the same folder and ports.
 /// </summary>
 internal sealed class ServerCluster : IAsyncDisposable
 {
@@ -24,7 +24,7 @@ internal sealed class ServerCluster : IAsyncDisposable
     private readonly DataFolder _folder;
     private readonly Dictionary<string, string> _environment;
 
-    // Nobody's when the processes share a folder.
+    // This is null when the processes share a journal folder.
     private readonly string? _database;
     private readonly int _firstNodePort;
     private readonly int[] _gatewayPorts;
@@ -56,10 +56,10 @@ internal sealed class ServerCluster : IAsyncDisposable
         _gateways = new ServerProcessHandle?[plan.Gateways];
     }
 
-    /// <summary>Largest weight in shards that may be wrong or away: f.</summary>
+    /// <summary>The maximum number of shards that may be faulty or offline (f).</summary>
     public int Faulty => (_plan.Shards - 1) / 3;
 
-    /// <summary>The program that processes run which are started from now on.</summary>
+    /// <summary>The server assembly for processes that are started from now on.</summary>
     public string Server { get; set; }
 
     /// <summary>The settings of the processes that are started from now on.</summary>
@@ -91,19 +91,19 @@ internal sealed class ServerCluster : IAsyncDisposable
         }
     }
 
-    // Each start is some seconds of computation.
+    // Each start takes several seconds of CPU time.
     private static ParallelOptions FewAtOnce => new() { MaxDegreeOfParallelism = 4 };
 
-    /// <summary>Processes as they see each other.</summary>
+    /// <summary>The cluster's membership table.</summary>
     public ClusterMembers Members { get; }
 
-    /// <summary>How long after its end the others gave up each process that was killed.</summary>
+    /// <summary>Returns how long it took for each killed process to be declared dead.</summary>
     public Task<TimeSpan[]> GivenUpAfterAsync() => Task.WhenAll(_noticed);
 
-    /// <summary>Where a storage node is reached.</summary>
+    /// <summary>Returns the URL of a storage node.</summary>
     public Uri NodeUrl(int index) => new($"http://127.0.0.1:{(_plan.HasLinks ? _links[index].Port : _firstNodePort + index)}");
 
-    /// <summary>Connection string of the journal's database; null when the processes share a folder.</summary>
+    /// <summary>The connection string of the journal's database, or null if the processes share a journal folder.</summary>
     public string? Database => _database;
 
     /// <summary>The account of the first gateway.</summary>
@@ -122,13 +122,13 @@ internal sealed class ServerCluster : IAsyncDisposable
             link.State = state;
     }
 
-    /// <summary>Reaches a gateway, whichever process it is at the moment; fails while there is none.</summary>
+    /// <summary>Returns a client for a gateway. It remains valid across restarts, but requests fail while the gateway is down.</summary>
     public HttpClient Gateway(int index) => _clients[index];
 
     public IEnumerable<string> Output =>
         _nodes.Concat(_gateways).Where(static process => process is not null).SelectMany(static process => process!.Output);
 
-    /// <summary>What a gateway has said since its start; nothing while there is none.</summary>
+    /// <summary>Returns a gateway's output since its last start, or an empty sequence if it is not running.</summary>
     public IEnumerable<string> OutputOf(int gateway) => _gateways[gateway]?.Output ?? [];
 
     public async Task StartNodeAsync(int index) => _nodes[index] = await ServerProcessHandle.StartAsync(
@@ -145,10 +145,10 @@ internal sealed class ServerCluster : IAsyncDisposable
         _gatewayPorts[index],
         Server);
 
-    /// <summary>Asks a node's process to end, and waits until it has.</summary>
+    /// <summary>Shuts a node down gracefully and waits for its process to exit.</summary>
     public Task StopNodeAsync(int index) => StopAsync(_nodes, index);
 
-    /// <summary>Asks a gateway's process to end, and waits until it has.</summary>
+    /// <summary>Shuts a gateway down gracefully and waits for its process to exit.</summary>
     public Task StopGatewayAsync(int index) => StopAsync(_gateways, index);
 
     public Task KillNodeAsync(int index) => KillAsync(_nodes, index, _siloPorts[index]);
@@ -179,12 +179,12 @@ internal sealed class ServerCluster : IAsyncDisposable
         return Stopwatch.GetElapsedTime(killed);
     }
 
-    /// <summary>Name of the process that writes the journal; null while there is none.</summary>
+    /// <summary>Returns the name of the process that writes the journal, or null if there is none.</summary>
     public async Task<string?> FindOrdererAsync()
     {
         if (_database is null)
             return FindLockHolder();
-        // Its session at the database is called as the process.
+        // Each process uses its own name as the application name of its database sessions.
         await using NpgsqlDataSource source = NpgsqlDataSource.Create(_database);
         await using NpgsqlCommand find = source.CreateCommand(
             """
@@ -237,7 +237,7 @@ internal sealed class ServerCluster : IAsyncDisposable
                 Development = true,
             },
             new KeyRing(KeysFolder, seed: null));
-        // An earlier release knows fewer parameters and features. A genesis marks a feature with an empty account.
+        // Remove the parameters and features that an earlier release does not know. The genesis encodes a feature as an empty account.
         if (_plan.Server != ClusterPlan.PresentServer)
             genesis = genesis with { Parameters = [], Accounts = genesis.Accounts.RemoveAll(static account => account.Balance == 0) };
         await File.WriteAllBytesAsync(GenesisFile, BcsFormat.ToBytes(genesis));

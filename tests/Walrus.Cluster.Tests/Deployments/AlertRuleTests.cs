@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
-/// <summary>The rules of <c>deploy/alerts.yml</c>, evaluated by Prometheus itself.</summary>
+/// <summary>Tests the rules in <c>deploy/alerts.yml</c> with Prometheus's own promtool.</summary>
 [Needs(Tool.Promtool)]
 public sealed partial class AlertRuleTests
 {

@@ -3,7 +3,7 @@ using k8s.Models;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
-/// <summary>The image that the SDK makes of the server is the one that the manifests ask for.</summary>
+/// <summary>Checks that the container image that the SDK builds for the server matches the deployment manifests.</summary>
 public sealed class ContainerImageTests
 {
     [Theory, InlineData("Walrus.Server"), InlineData("Walrus.Server.Azure")]
@@ -16,7 +16,7 @@ public sealed class ContainerImageTests
         JsonElement properties = image.RootElement.GetProperty("Properties");
         string Property(string name) => properties.GetProperty(name).GetString()!;
 
-        // The plain runtime lacks ASP.NET Core.
+        // The plain runtime image does not include ASP.NET Core.
         Assert.Contains("/dotnet/aspnet:", Property("ContainerBaseImage"), StringComparison.Ordinal);
         Dictionary<string, string> named = Assert.Single(KubernetesFiles.ReadKustomization().Images);
         Assert.Equal((named["newName"], named["newTag"]), (Property("ContainerRepository"), Property("ContainerImageTag")));

@@ -3,19 +3,19 @@ using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
-/// <summary>Empty hosts and a PostgreSQL, on which a test runs what a deployment describes.</summary>
+/// <summary>A network of empty hosts and a PostgreSQL server, on which a test runs a deployment.</summary>
 internal sealed class DeploymentHosts(HostNetwork network, HostDatabase database) : IAsyncDisposable
 {
     public HostNetwork Network => network;
 
     public HostDatabase Database => database;
 
-    /// <summary>The certificate that <see cref="IssueCertificateAsync"/> writes. It is its own authority.</summary>
+    /// <summary>The path of the self-signed certificate that <see cref="IssueCertificateAsync"/> writes.</summary>
     public string Certificate => Path.Combine(network.Folder, "fullchain.pem");
 
     public string PrivateKey => Path.Combine(network.Folder, "privkey.pem");
 
-    /// <summary>Variables for the AWS command line: it trusts the certificate, and looks for no other credentials.</summary>
+    /// <summary>Environment variables that make the AWS CLI trust the certificate and skip other credential sources.</summary>
     public Dictionary<string, string> AwsEnvironment => new()
     {
         ["AWS_CA_BUNDLE"] = Certificate,
@@ -43,7 +43,7 @@ internal sealed class DeploymentHosts(HostNetwork network, HostDatabase database
     public static HostService StartServer(TestHost host, IEnumerable<string> arguments, IReadOnlyDictionary<string, string> environment) =>
         host.Start([.. HostCluster.Server, .. arguments], new Dictionary<string, string>(environment)
         {
-            // Processes of different hosts have equal ids, which name their temporary files.
+            // Temporary file names contain the process id, which is not unique across hosts.
             ["TMPDIR"] = host.Folder,
         });
 

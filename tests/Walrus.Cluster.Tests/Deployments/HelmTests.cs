@@ -10,7 +10,7 @@ using static Walrus.Support.Hosts.HostKubernetes;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
-/// <summary>The chart in <c>deploy/helm</c>, with real Helm and Kubernetes programs but without containers.</summary>
+/// <summary>Tests the chart in <c>deploy/helm</c> with the real Helm and Kubernetes programs, but without containers.</summary>
 [Needs(Tool.Helm, Tool.Hosts)]
 public sealed partial class HelmTests
 {
@@ -92,7 +92,9 @@ public sealed partial class HelmTests
         Assert.All(pods, static pod => Assert.Empty(pod.Service.Exits));
     }
 
-    /// <summary>Does what the kubelet would: resolves the variables and mounts the volumes. A node's host has its name in DNS.</summary>
+    /// <summary>
+    /// Starts a pod as the kubelet would, by resolving its variables and mounting its volumes. A node's host is given the pod's DNS name.
+    /// </summary>
     private static async Task<HostService> StartPodAsync(
         DeploymentHosts hosts, V1StatefulSet set, int ordinal, Dictionary<string, string> secret)
     {
@@ -118,7 +120,7 @@ public sealed partial class HelmTests
         return StartServer(host, container.Args, environment);
     }
 
-    /// <summary>Like the kubelet, it does not verify certificates.</summary>
+    /// <summary>Runs a container's probes. Like the kubelet, this does not verify certificates.</summary>
     private static async Task ProbeAsync(TestHost kubelet, IPAddress pod, V1Container container)
     {
         foreach (V1HTTPGetAction probe in

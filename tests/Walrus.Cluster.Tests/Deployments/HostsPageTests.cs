@@ -5,7 +5,7 @@ using static Walrus.Cluster.Tests.Deployments.DeploymentHosts;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
-/// <summary>Runs <c>docs/run/cluster.md</c>, each block on the hosts that the page names.</summary>
+/// <summary>Runs each code block of <c>docs/run/cluster.md</c> on the hosts that the page specifies.</summary>
 [Needs(Tool.Hosts, Tool.Postgres, Tool.S3Clients)]
 public sealed partial class HostsPageTests : IAsyncLifetime
 {
@@ -46,7 +46,7 @@ public sealed partial class HostsPageTests : IAsyncLifetime
         await nodes[1].Host.ChangeAddressAsync();
         nodes[1].Start();
         await WaitUntilReadyAsync(nodes[1]);
-        // A store needs three of the four nodes, so it needs both of those above.
+        // A write needs three of the four nodes, so stopping this one proves that the two restarted nodes work.
         await nodes[2].StopAsync();
         await RunAsync(gateways[0].Host, _page["Use S3"]);
         await AssertLaterHostsAsync();
@@ -91,7 +91,7 @@ public sealed partial class HostsPageTests : IAsyncLifetime
         await stranger.WaitForLineAsync(static line => line.StartsWith("Wrong secret", StringComparison.Ordinal));
     }
 
-    /// <summary>Runs a section on a new host, checks that it is short, and starts the unit that it enables.</summary>
+    /// <summary>Runs a section of the page on a new host, checks that it needs few commands and settings, and starts its unit.</summary>
     private async Task<HostService> SetUpAsync(string name, string section)
     {
         TestHost host = await _hosts.Network.AddHostAsync(name);
@@ -109,7 +109,7 @@ public sealed partial class HostsPageTests : IAsyncLifetime
         return StartServer(host, unit["ExecStart"].Single().Split(' ')[1..], settings);
     }
 
-    // The hosts share this machine's users, and have no systemd.
+    // The hosts share this machine's users and have no systemd, so useradd and systemctl are stubbed.
     private Task<string> RunAsync(TestHost host, string commands) => host.RunAsync(
         $$"""
         useradd() { :; }

@@ -2,7 +2,7 @@ using Walrus.Hosting.Options;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
-/// <summary>Finds options of a deployment that the server does not have, and would not start with.</summary>
+/// <summary>Finds options in a deployment that the server does not recognize and that would prevent it from starting.</summary>
 internal static class KnownOptions
 {
     private const string Prefix = "Walrus__";

@@ -4,17 +4,17 @@ using YamlDotNet.Serialization.NamingConventions;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
-/// <summary>What the folder <c>deploy/kubernetes</c> holds.</summary>
+/// <summary>Reads the files in <c>deploy/kubernetes</c>.</summary>
 internal static class KubernetesFiles
 {
     private static readonly string Folder = Path.Combine(Repository.Root, "deploy", "kubernetes");
 
-    /// <summary>What is applied to a cluster of machines. A field that Kubernetes does not know fails.</summary>
+    /// <summary>Reads the resources that are applied to a Kubernetes cluster. Throws if a resource has an unknown field.</summary>
     public static IReadOnlyList<object> Read() =>
         [.. ReadKustomization().Resources.SelectMany(static file =>
             KubernetesYaml.LoadAllFromString(File.ReadAllText(Path.Combine(Folder, file)), strict: true))];
 
-    /// <summary>Which secrets are made of which files.</summary>
+    /// <summary>Reads the kustomization, which specifies the files that each secret is generated from.</summary>
     public static Kustomization ReadKustomization() => new DeserializerBuilder()
         .WithNamingConvention(CamelCaseNamingConvention.Instance)
         .Build()

@@ -8,7 +8,7 @@ using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
-/// <summary>The manifests of <c>deploy/kubernetes</c>: the processes that they describe make a network.</summary>
+/// <summary>Checks that the processes described in <c>deploy/kubernetes</c> form a working network.</summary>
 public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
 {
     private readonly DataFolder _folder = new();
@@ -90,7 +90,7 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
         Assert.All(nodes, static node => Assert.Equal("running", node.GetProperty("state").GetString()));
     }
 
-    /// <summary>Funds the account as the manual says, stores through one gateway, and reads through the other.</summary>
+    /// <summary>Funds the account as the manual describes, writes through one gateway, and reads through the other.</summary>
     private async Task AssertServesS3Async(Pod first, Pod second)
     {
         S3Probe writer = new(first.Environment["Walrus__Data"]), reader = new(second.Environment["Walrus__Data"]);
@@ -104,7 +104,7 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
 
     private V1StatefulSet Find(string name) => _objects.OfType<V1StatefulSet>().Single(set => set.Metadata.Name == name);
 
-    /// <summary>Makes the secrets by the commands of the manual.</summary>
+    /// <summary>Creates the secrets by running the commands in the manual.</summary>
     private async Task WriteSecretsAsync(int firstNode, int nodes)
     {
         NpgsqlConnectionStringBuilder database = new(await postgres.CreateDatabaseAsync("kubernetes"));

@@ -1,6 +1,6 @@
 namespace Walrus.Cluster.Tests.Deployments;
 
-/// <summary>The fields of <c>kustomization.yaml</c> that the project uses; another one fails.</summary>
+/// <summary>The fields of <c>kustomization.yaml</c> that the project uses. Any other field makes deserialization fail.</summary>
 internal sealed class Kustomization
 {
     public string ApiVersion { get; set; } = "";
@@ -17,24 +17,24 @@ internal sealed class Kustomization
 
     public List<GeneratedFolder> SecretGenerator { get; set; } = [];
 
-    /// <summary>The secret or configuration of this name.</summary>
+    /// <summary>Returns the secret or ConfigMap with the specified name.</summary>
     public GeneratedFolder Find(string name) => ConfigMapGenerator.Concat(SecretGenerator).Single(folder => folder.Name == name);
 }
 
-/// <summary>A secret or configuration that is made of files.</summary>
+/// <summary>A secret or ConfigMap that is generated from files.</summary>
 internal sealed class GeneratedFolder
 {
     public string Name { get; set; } = "";
 
-    /// <summary>Each <c>path</c>, or <c>name=path</c>.</summary>
+    /// <summary>The source files, each in the form <c>path</c> or <c>name=path</c>.</summary>
     public List<string> Files { get; set; } = [];
 
-    /// <summary>Files with lines <c>name=value</c>.</summary>
+    /// <summary>The source files that contain <c>name=value</c> lines.</summary>
     public List<string> Envs { get; set; } = [];
 
-    /// <summary>Puts the files where a pod sees them.</summary>
+    /// <summary>Copies the files to the folder that represents a pod's volume.</summary>
     /// <param name="source">The folder of the kustomization.</param>
-    /// <param name="target">Where the volume is mounted.</param>
+    /// <param name="target">The mount point of the volume.</param>
     public void Mount(string source, string target)
     {
         Directory.CreateDirectory(target);
@@ -42,7 +42,7 @@ internal sealed class GeneratedFolder
             File.Copy(Path.Combine(source, file[^1]), Path.Combine(target, Path.GetFileName(file[0])));
     }
 
-    /// <summary>One value of the lines.</summary>
+    /// <summary>Returns the value of a variable from the environment files.</summary>
     public string Value(string source, string name) => Envs
         .SelectMany(file => File.ReadLines(Path.Combine(source, file)))
         .Select(static line => line.Split('=', 2))

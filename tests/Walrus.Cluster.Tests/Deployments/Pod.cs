@@ -3,18 +3,19 @@ using k8s.Models;
 namespace Walrus.Cluster.Tests.Deployments;
 
 /// <summary>
-/// One pod of a stateful set as a process of this machine: the same arguments and environment, with ports, addresses and folders exchanged.
+/// Describes one pod of a StatefulSet as a local process. It has the same arguments and environment, with local ports, addresses and
+/// folders substituted.
 /// </summary>
 internal sealed class Pod
 {
     private readonly Dictionary<string, string> _places;
 
-    /// <summary>Makes the pod's volumes.</summary>
-    /// <param name="set">The stateful set.</param>
-    /// <param name="ordinal">Its number in the set.</param>
-    /// <param name="settings">Configuration that stands in the manifests.</param>
-    /// <param name="folder">Where the volumes go, and where the files of the secrets are.</param>
-    /// <param name="ports">Ports of this machine, by those of the container.</param>
+    /// <summary>Creates the pod's volumes and resolves its settings.</summary>
+    /// <param name="set">The StatefulSet.</param>
+    /// <param name="ordinal">The pod's index in the set.</param>
+    /// <param name="settings">The ConfigMaps that the manifests define.</param>
+    /// <param name="folder">The folder that contains the secret files and receives the volumes.</param>
+    /// <param name="ports">Maps container ports to local ports.</param>
     public Pod(V1StatefulSet set, int ordinal, IEnumerable<V1ConfigMap> settings, string folder, IReadOnlyDictionary<int, int> ports)
     {
         Name = $"{set.Metadata.Name}-{ordinal}";
@@ -48,10 +49,10 @@ internal sealed class Pod
 
     public IReadOnlyDictionary<string, string> Environment { get; }
 
-    /// <summary>Where a probe asks.</summary>
+    /// <summary>Returns the local URL that a probe requests.</summary>
     public Uri UrlOf(V1Probe probe) => new($"http://127.0.0.1:{PortOf(probe.HttpGet.Port.Value)}{probe.HttpGet.Path}");
 
-    /// <summary>This machine's port for one that the container names.</summary>
+    /// <summary>Returns the local port for a named container port.</summary>
     public int PortOf(string name) => int.Parse(
         _places[$"{Container.Ports.Single(port => port.Name == name).ContainerPort}"], System.Globalization.CultureInfo.InvariantCulture);
 
@@ -63,7 +64,7 @@ internal sealed class Pod
         _ => throw new NotSupportedException($"A pod of these tests does not know where {Name} gets a variable from."),
     };
 
-    /// <summary>A port, an address or a folder as it is here; a file in such a folder.</summary>
+    /// <summary>Replaces a port, address, mounted folder, or file in a mounted folder with its local equivalent.</summary>
     private string Exchange(string value)
     {
         if (_places.TryGetValue(value, out string? place))

@@ -7,7 +7,7 @@ using static Walrus.Cluster.Tests.Deployments.DeploymentHosts;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
-/// <summary>The other ways to a cluster with a secret: Aspire's manifest, and a cluster that has key files.</summary>
+/// <summary>Tests two other ways to set up a cluster with a secret: from the Aspire manifest, and by migrating from key files.</summary>
 [Suite(Suite.Deployments)]
 [Needs(Tool.Hosts, Tool.Postgres, Tool.S3Clients)]
 public sealed partial class SecretClusterTests

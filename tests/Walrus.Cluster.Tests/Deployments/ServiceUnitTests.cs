@@ -1,6 +1,6 @@
 namespace Walrus.Cluster.Tests.Deployments;
 
-/// <summary>The systemd units of <c>deploy</c>, for machines without containers.</summary>
+/// <summary>Tests the systemd units in <c>deploy</c>, which are for deployments without containers.</summary>
 public sealed class ServiceUnitTests : IDisposable
 {
     private const string Program = "/opt/walrus/Walrus.Server";
@@ -23,7 +23,7 @@ public sealed class ServiceUnitTests : IDisposable
         Assert.Empty(KnownOptions.Missing(command.Split(' '), []));
         string copy = Path.Combine(_folder.Path, instance);
         await File.WriteAllTextAsync(copy, unit.Replace(Program, Environment.ProcessPath, StringComparison.Ordinal));
-        // What systemd does not know it only warns of.
+        // systemd only warns about unknown settings, so the output must be empty too.
         Assert.Equal(new ToolRun(0, "", ""), await ToolRun.OfAsync("systemd-analyze", "verify", copy));
     }
 

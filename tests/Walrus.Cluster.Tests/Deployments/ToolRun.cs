@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
-/// <summary>A program that reads files of the project and says what it makes of them.</summary>
+/// <summary>Runs an external tool and captures its exit code and output.</summary>
 internal sealed record ToolRun(int ExitCode, string Output, string Error)
 {
     public static async Task<ToolRun> OfAsync(string program, params string[] arguments)

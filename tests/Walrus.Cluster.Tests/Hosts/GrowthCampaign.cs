@@ -7,7 +7,7 @@ using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Hosts;
 
-/// <summary>The README's server becomes a cluster by the commands of <c>docs/run/cluster.md</c>.</summary>
+/// <summary>Converts the README's single server into a cluster with the commands in <c>docs/run/cluster.md</c>.</summary>
 [Suite(Suite.Hosts)]
 [Needs(Tool.Hosts, Tool.Postgres)]
 public sealed class GrowthCampaign(ITestOutputHelper output) : IAsyncLifetime
@@ -77,7 +77,7 @@ public sealed class GrowthCampaign(ITestOutputHelper output) : IAsyncLifetime
         await AssertBackupHoldsClusterAsync(gateways[0]);
     }
 
-    /// <summary>A cluster's backup and its secret are enough to fill a new database.</summary>
+    /// <summary>Checks that a cluster's backup and its secret are enough to restore it into a new database.</summary>
     private async Task AssertBackupHoldsClusterAsync(TestHost gateway)
     {
         ShellResult refused = await gateway.TryRunAsync(Script(null) + "walrus restore cluster.zip --data elsewhere --replace");
@@ -110,7 +110,7 @@ public sealed class GrowthCampaign(ITestOutputHelper output) : IAsyncLifetime
         foreach ((string path, byte[] bytes) in _objects)
             await SendAsync(http, SignerOf("127.0.0.1", key), path, bytes);
 
-        // The small files go into quilts.
+        // Advance the clock so that the small files are packed into quilts.
         using StringContent tenMinutes = new("""{"seconds":600}""");
         (await http.PostAsync(new Uri("/dev/v1/clock/advance", UriKind.Relative), tenMinutes)).EnsureSuccessStatusCode().Dispose();
         await server.StopAsync();
@@ -132,7 +132,7 @@ public sealed class GrowthCampaign(ITestOutputHelper output) : IAsyncLifetime
             Assert.Equal(bytes, await SendAsync(http, SignerOf(gateway.Address.ToString(), key), path, body: null));
     }
 
-    /// <summary>The page's variables, and the commands of one of its sections.</summary>
+    /// <summary>Returns a script with the page's variables and the commands of one of its sections.</summary>
     private string Script(string? section) => Programs
         + ManualPage.Commands("run/cluster.md", "Prepare the machines").Replace("SECRET", _secret, StringComparison.Ordinal)
             .Replace("db.example.com", $"{_database.Host.Address}", StringComparison.Ordinal)

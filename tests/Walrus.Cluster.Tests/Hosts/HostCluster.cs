@@ -4,19 +4,19 @@ using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Hosts;
 
-/// <summary>A cluster to found on hosts.</summary>
+/// <summary>Describes a cluster to create on test hosts.</summary>
 internal sealed record HostPlan(int Nodes = 4, int Gateways = 2, int Shards = 10, string Epoch = "1h")
 {
     /// <summary>Whether the gateways serve S3 too.</summary>
     public bool HasS3 { get; init; } = true;
 
-    /// <summary>Whether all processes start together. Otherwise the first node starts alone, and so orders the ledger.</summary>
+    /// <summary>Whether all processes start together. Otherwise the first node starts alone and becomes the orderer.</summary>
     public bool StartsAtOnce { get; init; }
 
     /// <summary>The scheme of the nodes' URLs in the genesis.</summary>
     public string NodeScheme { get; init; } = "http";
 
-    /// <summary>More arguments for <c>walrus genesis</c>.</summary>
+    /// <summary>Additional arguments for <c>walrus genesis</c>.</summary>
     public string GenesisArguments { get; init; } = "";
 }
 
@@ -37,7 +37,7 @@ internal sealed class HostCluster : IAsyncDisposable
 
     private HostCluster(HostPlan plan, HostNetwork network) => (_plan, Network) = (plan, network);
 
-    /// <summary>The server program, for the start of a command.</summary>
+    /// <summary>The command that runs the server, without any options.</summary>
     public static string[] Server { get; } = ["dotnet", Path.Combine(AppContext.BaseDirectory, ClusterPlan.PresentServer)];
 
     public HostNetwork Network { get; }
@@ -60,7 +60,7 @@ internal sealed class HostCluster : IAsyncDisposable
 
     public string KeysFolder => Path.Combine(Network.Folder, "keys");
 
-    /// <summary>The output of all Walrus processes, in the order of time.</summary>
+    /// <summary>The output of all Walrus processes, in chronological order.</summary>
     public IEnumerable<LogLine> Log => _services.Values.SelectMany(static service => service.Log).OrderBy(static line => line.Time);
 
     /// <summary>The Walrus process of a host.</summary>
@@ -106,12 +106,12 @@ internal sealed class HostCluster : IAsyncDisposable
 
     public Task WaitUntilReadyAsync(TestHost host) => this[host].WaitForLineAsync(static line => line == "ready");
 
-    /// <summary>The address of a host's storage node or gateway.</summary>
+    /// <summary>Returns the URL of a host's storage node or gateway.</summary>
     public Uri UrlOf(TestHost host) => _nodes.IndexOf(host) is >= 0 and int index
         ? new Uri($"{_plan.NodeScheme}://{host.Address}:{NodeBasePort + index}")
         : new Uri($"http://{host.Address}:{GatewayPort}");
 
-    /// <summary>Signs requests to a gateway's S3 with the root key. Send them with <see cref="Http"/>.</summary>
+    /// <summary>Creates a signer for a gateway's S3 endpoint that uses the root key. Send its requests with <see cref="Http"/>.</summary>
     public static S3Signer SignerOf(TestHost gateway)
     {
         Dictionary<string, string> root = ReadVariables(Path.Combine(gateway.Folder, "data", "s3.env"));
@@ -126,7 +126,7 @@ internal sealed class HostCluster : IAsyncDisposable
         {{script}}
         """);
 
-    /// <summary>The host whose session holds the journal's lock, if any.</summary>
+    /// <summary>Returns the host whose database session holds the journal's lock, or null if there is none.</summary>
     public async Task<TestHost?> FindOrdererAsync()
     {
         List<IPAddress> holders = await Database.QueryAsync<IPAddress>("""
@@ -137,7 +137,7 @@ internal sealed class HostCluster : IAsyncDisposable
         return Members.FirstOrDefault(host => holders.Contains(host.Address));
     }
 
-    /// <summary>The command line of a host's unit.</summary>
+    /// <summary>Returns the command line of a host's systemd unit.</summary>
     public List<string> CommandOf(TestHost host)
     {
         (int node, int gateway) = (_nodes.IndexOf(host), _gateways.IndexOf(host));
@@ -149,7 +149,7 @@ internal sealed class HostCluster : IAsyncDisposable
         return [.. Server, .. role, .. account, "--genesis", GenesisFile, "--keys", KeysFolder, "--data", data];
     }
 
-    /// <summary><c>deploy/environment</c>, filled in for a host.</summary>
+    /// <summary>Returns the variables of <c>deploy/environment</c>, with the values for a host filled in.</summary>
     public Dictionary<string, string> EnvironmentOf(TestHost host)
     {
         Dictionary<string, string> environment = ReadVariables(Path.Combine(Repository.Root, "deploy", "environment"));
@@ -157,9 +157,9 @@ internal sealed class HostCluster : IAsyncDisposable
             .Replace("127.0.0.1", $"{Database.Host.Address}", StringComparison.Ordinal)
             .Replace("CHANGE-ME", HostDatabase.Password, StringComparison.Ordinal);
         environment["Orleans__Endpoints__AdvertisedIPAddress"] = $"{host.Address}";
-        // 2000 calls: a server that lives for minutes gains from optimising only its hottest code.
+        // The threshold is 2000 calls (in hex). A server that runs for only minutes benefits from optimizing only its hottest code.
         environment["DOTNET_TC_CallCountThreshold"] = "7d0";
-        // Processes of different hosts have equal ids, which name their temporary files.
+        // Temporary file names contain the process id, which is not unique across hosts.
         environment["TMPDIR"] = host.Folder;
         return environment;
     }

@@ -4,7 +4,7 @@ using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Hosts;
 
-/// <summary>The campaigns on hosts prove nothing unless their faults are real.</summary>
+/// <summary>Checks that the simulated network faults really occur, because the multi-host campaigns depend on them.</summary>
 [Suite(Suite.Hosts)]
 [Needs(Tool.Hosts, Tool.SlowLinks)]
 public sealed class HostNetworkTests
@@ -48,7 +48,7 @@ public sealed class HostNetworkTests
         Assert.Equal([1, 2], service.Exits);
     }
 
-    /// <summary>Measures one round trip, by a connection that is refused.</summary>
+    /// <summary>Measures one round trip by connecting to a closed port.</summary>
     private static async Task<TimeSpan> KnockAsync(TestHost from, TestHost to)
     {
         long started = Stopwatch.GetTimestamp();

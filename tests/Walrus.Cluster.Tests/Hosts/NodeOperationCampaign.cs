@@ -7,7 +7,7 @@ using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Hosts;
 
-/// <summary>An operator's everyday work on a cluster of several hosts, with the commands of the manual.</summary>
+/// <summary>Performs routine node operations on a multi-host cluster, using the commands in the manual.</summary>
 [Suite(Suite.Hosts)]
 [Needs(Tool.Hosts, Tool.Postgres)]
 public sealed class NodeOperationCampaign(ITestOutputHelper output) : IAsyncLifetime
@@ -63,7 +63,7 @@ public sealed class NodeOperationCampaign(ITestOutputHelper output) : IAsyncLife
         await load;
         output.WriteLine($"{_stored.Count} stores and {_reads} reads; none failed.");
 
-        // Only the two new machines are left to answer.
+        // Stop the remaining original nodes, so that only the two new machines can serve the reads.
         await Task.WhenAll(_cluster[_cluster.Nodes[0]].StopAsync(), _cluster[_cluster.Nodes[3]].StopAsync());
         foreach (int blob in _stored.Keys)
             await ReadAsync(blob, _cluster.Gateways[1]);
@@ -173,7 +173,7 @@ public sealed class NodeOperationCampaign(ITestOutputHelper output) : IAsyncLife
     private async Task UntilAsync(string what, Func<Task<bool>> holds) =>
         output.WriteLine($"After {(await Until(what, holds, limit: Limit)).TotalSeconds:0} s, {what}.");
 
-    /// <summary>Stores and reads by turns, and tries nothing twice.</summary>
+    /// <summary>Alternates between writes and reads, without retries.</summary>
     private async Task LoadAsync(TestHost gateway, CancellationToken ending)
     {
         int first = _cluster.Gateways[0] == gateway ? 1 : 2;

@@ -6,7 +6,7 @@ using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Operators;
 
-/// <summary>Stores blobs at operators that may be down, and remembers every blob that one of them acknowledged.</summary>
+/// <summary>Stores blobs through operators that may be down, and records every blob that was acknowledged.</summary>
 internal sealed class BlobLoad(OperatorNetwork network)
 {
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(4), SlowStore = TimeSpan.FromSeconds(3);
@@ -16,7 +16,7 @@ internal sealed class BlobLoad(OperatorNetwork network)
 
     public int Failures => _failures;
 
-    /// <summary>When each acknowledged store ended, as a timestamp of the stopwatch, and how long it took.</summary>
+    /// <summary>The end time (as a stopwatch timestamp) and the duration of each acknowledged store request.</summary>
     public ConcurrentQueue<(long Ended, TimeSpan Took)> Times { get; } = new();
 
     public override string ToString() => $"{_acknowledged.Count} stores were acknowledged, and {_failures} failed";
@@ -29,7 +29,7 @@ internal sealed class BlobLoad(OperatorNetwork network)
             await TryStoreAsync(at);
     }));
 
-    /// <summary>Stores a new blob. Returns why that failed, or null.</summary>
+    /// <summary>Stores a new blob. Returns the exception if the request failed, or null if it succeeded.</summary>
     public async Task<Exception?> TryStoreAsync(OperatorHost at)
     {
         byte[] bytes = RandomNumberGenerator.GetBytes(RandomNumberGenerator.GetInt32(100, 20_000));

@@ -10,8 +10,10 @@ using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Operators;
 
-/// <summary>Seven operators that share nothing outlive a crash of all, the absence of three, and the loss of their founder.</summary>
-/// <remarks>It runs alone, because a challenge has only 1.5 s to open in its short epochs.</remarks>
+/// <summary>
+/// Checks that seven independent operators survive a simultaneous crash, a partition of three of them, and the loss of the founder.
+/// </summary>
+/// <remarks>This test runs alone, because its short epochs leave only 1.5 s for a challenge to open.</remarks>
 [Suite(Suite.Operators)]
 [CollectionDefinition(nameof(FounderLossCampaign), DisableParallelization = true), Collection(nameof(FounderLossCampaign))]
 [Needs(Tool.Hosts)]
@@ -84,7 +86,7 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
         await MeasureResumingAsync("the return of the three", targetSeconds: 30);
     }
 
-    /// <summary>Their hosts stay silent, which takes longer to notice than a refused connection.</summary>
+    /// <summary>Erases two operators. Their hosts drop all packets, which takes longer to detect than a refused connection.</summary>
     private async Task EraseTwoAsync()
     {
         await Task.WhenAll(Founders[..2].Select(async erased =>
@@ -138,7 +140,7 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
             (await Witness.GetConsensusAsync()).RecentBlocks.Any(block => block.Proposer == eighth.Name));
     }
 
-    /// <param name="epoch">An epoch that began after the loss.</param>
+    /// <summary>Checks the challenge and rewards of an epoch that began after the loss, and that the vote took effect.</summary>
     private async Task AssertEpochsGoOnAsync(uint epoch)
     {
         await _network.UntilAsync($"epoch {epoch} is paid", async () => await FindAsync("EpochRewardsPaid") is not null);
@@ -161,7 +163,7 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
             .Where(fields => NumberOf(fields, "epoch") == epoch).Select(static fields => (JsonElement?)fields).SingleOrDefault();
     }
 
-    /// <summary>The dates of the blocks show which step of a missed challenge came too late.</summary>
+    /// <summary>Logs the block timestamps, which show which step of a missed challenge was too late.</summary>
     private async Task NoteChallengeStepsAsync()
     {
         string[] kinds = ["EpochChangeDone", "ChallengeNonceRevealed", "ChallengeOpened", "ChallengeAnswersCommitted"];

@@ -2,7 +2,7 @@ using Walrus.Cluster.Tests.Hosts;
 
 namespace Walrus.Cluster.Tests.Operators;
 
-/// <summary>An operator loses its data folder, and with it the record of what its node has signed.</summary>
+/// <summary>Tests an operator that loses its data folder, including the record of the messages that its node has signed.</summary>
 [Suite(Suite.Operators)]
 [Needs(Tool.Hosts)]
 public sealed class LostRecordCampaign(ITestOutputHelper output)

@@ -4,7 +4,9 @@ using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Operators;
 
-/// <summary>Operators on hosts of their own, and a host for their clients. Writes the operators' logs between the test's notes.</summary>
+/// <summary>
+/// A network with a host for each operator and one for clients. The operators' logs are interleaved with the test's output.
+/// </summary>
 internal sealed class OperatorNetwork(HostNetwork hosts, TestHost client, ITestOutputHelper output) : IAsyncDisposable
 {
     private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(7);
@@ -27,7 +29,7 @@ internal sealed class OperatorNetwork(HostNetwork hosts, TestHost client, ITestO
         return new OperatorNetwork(hosts, await hosts.AddHostAsync("client"), output);
     }
 
-    /// <summary>Adds a host without any files.</summary>
+    /// <summary>Adds an operator on a new, empty host.</summary>
     public async Task<OperatorHost> AddAsync()
     {
         OperatorHost added = new(await hosts.AddHostAsync($"op-{_operators.Count}"), client);
@@ -60,7 +62,7 @@ internal sealed class OperatorNetwork(HostNetwork hosts, TestHost client, ITestO
     public static void Copy(string file, OperatorHost from, OperatorHost to) =>
         File.Copy(Path.Combine(from.Host.Folder, file), Path.Combine(to.Host.Folder, file));
 
-    /// <summary>Waits for a condition, and notes how long that took.</summary>
+    /// <summary>Waits for a condition, and logs how long that took.</summary>
     public async Task UntilAsync(string what, Func<Task<bool>> holds) =>
         Note($"After {(await Until(what, holds, limit: WaitLimit)).TotalSeconds:F1} s, {what}.");
 

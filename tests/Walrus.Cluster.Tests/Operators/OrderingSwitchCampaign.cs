@@ -7,7 +7,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cluster.Tests.Operators;
 
-/// <summary>A network from before ordering by the committee is upgraded, and switches by a vote.</summary>
+/// <summary>Upgrades a network that predates committee ordering, and then enables committee ordering by a vote.</summary>
 [Suite(Suite.Operators)]
 [Needs(Tool.Hosts)]
 public sealed class OrderingSwitchCampaign(ITestOutputHelper output)

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace Walrus.Cluster.Tests.Operators;
 
-/// <summary>Times stores of 1 KB among seven operators, one at a time, with a round trip of 100 ms on every link.</summary>
+/// <summary>Measures the latency of sequential 1 KB writes among seven operators, with a 100 ms round trip on every link.</summary>
 [Suite(Suite.Operators)]
 [Needs(Tool.Hosts, Tool.SlowLinks)]
 public sealed class StoreLatencyCampaign(ITestOutputHelper output)

@@ -15,7 +15,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cluster.Tests.Operators;
 
-/// <summary>Does to the test's own operators what anybody with some WAL and access to the nodes' ports can do.</summary>
+/// <summary>Simulates an attacker who has some WAL and can reach the node ports of the test's own operators.</summary>
 internal sealed class Stranger : IDisposable
 {
     public const ulong Wal = 1_000_000_000;
@@ -29,7 +29,7 @@ internal sealed class Stranger : IDisposable
     private readonly Ed25519Account _pairings, _bytes, _dust;
     private readonly Ed25519Account[] _gaps;
 
-    // The stranger shares its processors with the operators, so it signs nothing twice.
+    // Signed transactions are cached, because the attacker shares the CPU with the operators.
     private readonly ConcurrentDictionary<(Ed25519Account Account, ulong Nonce, Epoch Expiry), byte[]> _signed = [];
 
     [SuppressMessage("Security", "CA5359", Justification = "A stranger does not care whose node answers.")]
@@ -38,7 +38,7 @@ internal sealed class Stranger : IDisposable
         _network = network;
         SocketsHttpHandler sockets = network.Client.CreateHandler();
         sockets.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
-        // Searching the system's authorities for each of 2,400 connections would take the operators' processors for minutes.
+        // Searching the system's certificate store for each of 2,400 connections would starve the operators of CPU for minutes.
         sockets.SslOptions.CertificateChainPolicy = NetworkKey.CreateOfflinePolicy();
         _nodes = new HttpClient(sockets);
         (_pairings, _bytes, _dust) = (_keys.Account("pairings"), _keys.Account("bytes"), _keys.Account("dust"));
@@ -48,7 +48,9 @@ internal sealed class Stranger : IDisposable
     /// <summary>An operator that stays up.</summary>
     private LedgerClient Ledger => _network.Operators[0].Ledger;
 
-    /// <summary>Takes this many WAL from an account: a few for dust and gaps, and half of the rest for each flood.</summary>
+    /// <summary>
+    /// Funds the attacker with this many WAL. A few go to the dust and nonce-gap accounts, and the two floods share the rest equally.
+    /// </summary>
     public Task FundAsync(Ed25519Account payer, ulong wal)
     {
         TransactionBuilder payments = new TransactionBuilder().Add(new TransferWal(_dust.Address, (DustNodes + 1) * Wal));
@@ -58,7 +60,7 @@ internal sealed class Stranger : IDisposable
         return new AccountClient(Ledger, payer).SubmitAsync(payments);
     }
 
-    /// <summary>The WAL that its two floods have left.</summary>
+    /// <summary>Returns the WAL that remain in the accounts of the two floods.</summary>
     public async Task<double> GetBalanceAsync() =>
         (double)((await Ledger.GetAccountAsync(_pairings.Address)).Balance + (await Ledger.GetAccountAsync(_bytes.Address)).Balance) / Wal;
 
@@ -76,7 +78,9 @@ internal sealed class Stranger : IDisposable
         await new AccountClient(Ledger, _dust).SubmitAsync(commands);
     }
 
-    /// <summary>Floods all nodes until the end, offering so much for a forged registration and forty times that for a large one.</summary>
+    /// <summary>
+    /// Floods all nodes until canceled. It bids the specified fee for each forged registration, and 40 times as much for each large one.
+    /// </summary>
     public Task RunAsync(ulong maxFee, CancellationToken ending)
     {
         ReadOnlyMemory<byte> wrong = ProofOfPossession.Prove(_keys.Protocol("other"), new Epoch(0), _dust.Address).Bytes;
@@ -96,7 +100,7 @@ internal sealed class Stranger : IDisposable
         Array.ForEach([_pairings, _bytes, _dust, .. _gaps], static account => account.Dispose());
     }
 
-    /// <summary>A pool forgets a forwarded transaction after ten seconds.</summary>
+    /// <summary>Repeats a step every nine seconds, because the transaction pool drops a forwarded transaction after ten.</summary>
     private static async Task RepeatAsync(Func<Task> step, CancellationToken ending)
     {
         using PeriodicTimer pace = new(TimeSpan.FromSeconds(9));
@@ -105,7 +109,7 @@ internal sealed class Stranger : IDisposable
         while (await pace.WaitForNextTickAsync(CancellationToken.None) && !ending.IsCancellationRequested);
     }
 
-    /// <summary>A node may be down, or refuse.</summary>
+    /// <summary>Awaits a request and ignores failures, because a node may be down or may reject it.</summary>
     private static async Task TryAsync(Task<HttpResponseMessage> request)
     {
         await ((Task)request).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -9,7 +9,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cluster.Tests.Operators;
 
-/// <summary>Four operators as real processes, while a <see cref="Stranger"/> does everything at once.</summary>
+/// <summary>Runs four operators as real processes while a <see cref="Stranger"/> performs all of its attacks at once.</summary>
 [Suite(Suite.Strangers)]
 [CollectionDefinition(nameof(StrangerCampaign), DisableParallelization = true), Collection(nameof(StrangerCampaign))]
 [Needs(Tool.Hosts)]
@@ -103,7 +103,7 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
         Timing.Report($"of {times.Length} stores {when}, those over three times slower", times.Count(took => took > 3 * usual), target: 0);
     }
 
-    /// <summary>Unstakes a quarter of all WAL, from all nodes alike, and gives it to one operator.</summary>
+    /// <summary>Takes a quarter of all WAL out of the nodes' stakes, in equal parts, and gives it to one operator.</summary>
     private static Genesis Enrich(Genesis genesis, OperatorHost rich)
     {
         using Ed25519Account gateway = rich.LoadGatewayAccount();
@@ -114,14 +114,16 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
         };
     }
 
-    /// <summary>The FROST of the witness's gateway.</summary>
+    /// <summary>Returns the balance of the witness's gateway account, in FROST.</summary>
     private async Task<ulong> GetFundsAsync()
     {
         using Ed25519Account gateway = Witness.LoadGatewayAccount();
         return (await Witness.Ledger.GetAccountAsync(gateway.Address)).Balance;
     }
 
-    /// <summary>Extends a blob by one epoch. The storage costs 100 FROST, and a fee at the floor price less than that.</summary>
+    /// <summary>
+    /// Extends a blob by one epoch and checks the cost: 100 FROST for the storage, plus a smaller fee at the floor price.
+    /// </summary>
     private async Task ExtendAsync(string who, Func<Task> extend)
     {
         ulong funds = await GetFundsAsync();
@@ -133,7 +135,9 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
         Assert.InRange(cost, GenesisDefaults.StoragePrice + 1, GenesisDefaults.StoragePrice + 100);
     }
 
-    /// <summary>Early in an epoch, so that it is back for the challenge. Returns when it was away.</summary>
+    /// <summary>
+    /// Restarts an operator early in an epoch, so that it is back in time for the challenge. Returns the period of its downtime.
+    /// </summary>
     private async Task<(long Killed, long Back)> RestartAsync(OperatorHost victim)
     {
         await _network.UntilAsync("the second epoch has begun", async () => (await Witness.Ledger.GetInfoAsync()).Epoch.Value >= 2);

@@ -9,12 +9,15 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cluster.Tests.Operators;
 
-/// <summary>Four operators of this release and four of 1.0.0 get the same load in turns, so that other work meets them alike.</summary>
+/// <summary>
+/// Compares four operators of this release with four of 1.0.0. The same load alternates between the two networks, so that background
+/// activity affects both equally.
+/// </summary>
 [Suite(Suite.Strangers)]
 [Needs(Tool.Hosts, Tool.SlowLinks)]
 public sealed class ThroughputCampaign(ITestOutputHelper output)
 {
-    // Both releases get faster for three or four rounds, while their code is compiled. Six leave a margin.
+    // Both releases speed up for three or four rounds while the JIT compiles their code. Six warm-up rounds leave a margin.
     private const int Accounts = 1000, EachInRound = 4, WarmUpRounds = 6, Rounds = 5, LoneInRound = 12;
 
     [Fact]
@@ -25,7 +28,7 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
         await MeasureInTurnsAsync(loads, WarmUpRounds);
         foreach (int roundTripMs in new[] { 0, 100 })
         {
-            // A link with any delay, even none, passes through two more processes.
+            // Setting any delay, even zero, routes a link through two extra processes.
             TimeSpan delay = TimeSpan.FromMilliseconds(roundTripMs) / 4;
             if (roundTripMs > 0)
                 await Task.WhenAll(current.Hosts.Hosts.Concat(old.Hosts.Hosts).Select(host => host.SetDelayAsync(delay)));
@@ -41,7 +44,7 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
         }
     }
 
-    /// <summary>Each release goes first in every other round, because the machine speeds up and slows down.</summary>
+    /// <summary>Measures both releases and alternates which goes first, because the machine's speed varies over time.</summary>
     private static async Task<List<(Figures Now, Figures Then)>> MeasureInTurnsAsync(Load[] loads, int count)
     {
         List<(Figures, Figures)> rounds = [];
@@ -59,7 +62,7 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
 
     private sealed record Figures(double PerSecond, double LoadedMs, double ProcessorMs, double TransferMs, double StoreMs);
 
-    /// <summary>Accounts that each send one transfer at a time, through all four gateways.</summary>
+    /// <summary>A set of accounts, spread over the four gateways, that each send one transfer at a time.</summary>
     private sealed class Load(OperatorNetwork network, Ed25519Account[] accounts, LedgerInfo info)
     {
         private readonly ulong[] _nonces = new ulong[accounts.Length];
@@ -107,7 +110,10 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
             return Stopwatch.GetElapsedTime(began).TotalMilliseconds;
         }
 
-        /// <summary>At each operator in turn: the proposer's gateway saves a round trip, and a proposer stays for seconds.</summary>
+        /// <summary>
+        /// Returns the median time of sequential requests. They rotate among the operators, because the proposer's gateway saves a round
+        /// trip and the proposer changes only every few seconds.
+        /// </summary>
         private async Task<double> TimeAloneAsync(Func<int, Task> work)
         {
             List<double> times = [];
@@ -127,7 +133,9 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
                 await Until("a transfer is answered", () => TrySendAsync(network.Operators[account % network.Operators.Count], signed));
         }
 
-        /// <summary>An overloaded gateway asks for the same transaction again.</summary>
+        /// <summary>
+        /// Submits a transaction. Returns false if an overloaded gateway reports an unknown outcome, so it must be resent.
+        /// </summary>
         private static async Task<bool> TrySendAsync(OperatorHost at, SignedTransaction signed)
         {
             try

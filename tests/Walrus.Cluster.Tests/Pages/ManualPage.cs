@@ -2,18 +2,18 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Cluster.Tests.Pages;
 
-/// <summary>The commands of one section of a page, in the order in which they stand there.</summary>
+/// <summary>The commands of one section of a page, in the order in which they appear.</summary>
 internal sealed record PageSection(string Heading, string Commands);
 
 /// <summary>Reads the command blocks of a page of the manual.</summary>
 internal static partial class ManualPage
 {
-    /// <summary>The commands of these sections, in the order in which they are named.</summary>
+    /// <summary>Returns the commands of the specified sections, in the order of the arguments.</summary>
     public static string Commands(string page, params string[] headings) =>
         string.Concat(headings.Select(heading => Assert.Single(Read(page), section => section.Heading == heading).Commands));
 
-    /// <summary>The sections that have commands.</summary>
-    /// <param name="name">The page's path from the folder <c>docs</c>.</param>
+    /// <summary>Returns the sections of a page that contain commands.</summary>
+    /// <param name="name">The page's path, relative to the <c>docs</c> folder.</param>
     public static IReadOnlyList<PageSection> Read(string name)
     {
         List<PageSection> blocks = [];

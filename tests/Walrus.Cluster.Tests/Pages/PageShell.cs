@@ -4,8 +4,8 @@ using System.Text;
 namespace Walrus.Cluster.Tests.Pages;
 
 /// <summary>
-/// A shell into which a reader pastes block after block: the first command that fails ends it. Ports and folders of the page are exchanged
-/// for those of the test.
+/// Simulates a shell into which a reader pastes the code blocks of a page. It exits at the first command that fails. The page's ports and
+/// folders are replaced with the test's.
 /// </summary>
 internal sealed class PageShell(IReadOnlyDictionary<string, string> places, IReadOnlyDictionary<string, string> environment)
 {

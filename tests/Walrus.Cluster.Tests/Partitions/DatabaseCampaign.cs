@@ -12,7 +12,7 @@ using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Partitions;
 
-/// <summary>A stock PostgreSQL, with its 100 connections, that is full or falls silent.</summary>
+/// <summary>Tests a cluster against PostgreSQL's default limit of 100 connections, and against a database that stops responding.</summary>
 [Suite(Suite.Partitions)]
 [Collection(Trial.OneAtATime)]
 [Needs(Tool.Hosts, Tool.Postgres)]
@@ -34,7 +34,7 @@ public sealed class DatabaseCampaign
         TimeSpan ended = await Until("its sessions have ended", async () => await cluster.Database.CountSessionsAsync(node) == 0);
         Timing.Report("the end of the sessions of a silent host", ended, TimeSpan.FromSeconds(25));
         await trial.UntilReportedAsync(cluster.Gateways[0], "nodes_down");
-        // The orderer moves if the node held its entry in the actors' directory. That happens once the node is declared dead.
+        // If the node held the orderer's entry in the grain directory, the orderer moves once the node is declared dead.
         await trial.UntilAsync("it is declared dead", async () =>
             (await cluster.Database.QueryAsync<int>($"SELECT status FROM silo WHERE address = '{node.Address}'")).Contains(Dead));
         await trial.UntilServedAsync(trial.Load.Now, cluster.Gateways, RequestKind.StoreBlob);
@@ -65,7 +65,7 @@ public sealed class DatabaseCampaign
     [Fact]
     public async Task Silence_during_a_challenge_fails_no_blob_read_and_S3_refuses_quickly()
     {
-        // Short epochs have challenges only if the clocks are close.
+        // Short epochs have challenges only if the allowed clock skew is small.
         GenesisParameter skew = new(GovernedParameter.ChallengeSkewMillis, 250);
         await using Trial trial = await Trial.StartAsync(
             new HostPlan(Epoch: "160s"), genesis => genesis with { Parameters = genesis.Parameters.Insert(0, skew) });
@@ -85,7 +85,7 @@ public sealed class DatabaseCampaign
             reads.Add((ahead, trial.Load.Now - start));
         });
 
-        // The cluster has the keys of all members, so the round that comes due holds no read.
+        // The cluster has the keys of all members, so a challenge round that comes due does not block reads.
         (TimeSpan Ahead, TimeSpan Took)[] paused = [.. reads.Where(static read => read.Took > TimeSpan.FromSeconds(1))];
         Assert.Contains(reads, static read => read.Ahead.Duration() < TimeSpan.FromSeconds(2));
         Assert.True(paused.Length < reads.Count / 4, $"{paused.Length} of {reads.Count} reads paused.");
@@ -100,7 +100,7 @@ public sealed class DatabaseCampaign
     private static TimeSpan TimeLeft(ChallengeSchedule schedule) =>
         DateTimeOffset.FromUnixTimeMilliseconds((long)schedule.PauseMs(0)) - TimeProvider.System.GetUtcNow();
 
-    /// <summary>Follows the ledger until the epoch in which a challenge may ask for the blob.</summary>
+    /// <summary>Follows the ledger until an epoch in which the blob is eligible for a challenge, and returns the schedule.</summary>
     private static async Task<ChallengeSchedule> FindNextChallengeAsync(Trial trial, BlobId blob)
     {
         Genesis genesis = BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(trial.Cluster.GenesisFile));

@@ -3,19 +3,19 @@ using System.Numerics;
 namespace Walrus.Cluster.Tests.Partitions;
 
 /// <summary>A read or a write of one key, as its client saw it. A null value means that the key is absent.</summary>
-/// <param name="IsWrite">Whether it stored or deleted the value, or else read it.</param>
-/// <param name="Value">The value.</param>
-/// <param name="Start">When the request was sent.</param>
-/// <param name="End">When it was answered. Null for a write that failed, which may take effect at any later time, or never.</param>
+/// <param name="IsWrite">True for a write or a delete, and false for a read.</param>
+/// <param name="Value">The value that was written or read.</param>
+/// <param name="Start">The time at which the request was sent.</param>
+/// <param name="End">The time of the response, or null for a failed write, which may take effect at any later time or never.</param>
 internal sealed record Operation(bool IsWrite, string? Value, TimeSpan Start, TimeSpan? End);
 
 /// <summary>
-/// Checks the history of one key: is there an order of its operations that respects real time, and in which every read returns the
-/// latest write? A depth-first search tries each operation that may come next, and never visits a state twice.
+/// Checks whether the operations on one key can be put in an order that respects real time and in which every read returns the latest
+/// write. A depth-first search tries each operation that may come next, and never visits a state twice.
 /// </summary>
 internal static class Linearizability
 {
-    /// <summary>Returns null if there is such an order, or else the first operation that fits into none.</summary>
+    /// <summary>Returns null if a valid order exists. Otherwise, returns the first operation that fits in no valid order.</summary>
     public static Operation? FindViolation(IEnumerable<Operation> history)
     {
         Operation[] operations = [.. history.OrderBy(static operation => operation.Start)];
@@ -49,7 +49,8 @@ internal static class Linearizability
                 continue;
             }
 
-            // A failed write matters only if it is read, so it is placed right before that read. Equal ones are interchangeable.
+            // A failed write matters only if it is read, so it is placed right before that read. Failed writes of the same value are
+            // interchangeable.
             int failed = candidates.FirstOrDefault(other => operations[other] is { End: null } write && write.Value == operation.Value, -1);
             if (failed >= 0)
                 yield return state.After(failed, operation.Value).After(index, operation.Value);

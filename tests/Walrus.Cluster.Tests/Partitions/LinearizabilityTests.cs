@@ -1,6 +1,8 @@
 namespace Walrus.Cluster.Tests.Partitions;
 
-/// <summary>Histories are written as "w a 0 1": a write of a from second 0 to second 1. "-" is no value, and "?" no answer.</summary>
+/// <summary>
+/// In these histories, "w a 0 1" is a write of the value a from second 0 to second 1. "-" means no value, and "?" means no response.
+/// </summary>
 public sealed class LinearizabilityTests
 {
     [Theory]
@@ -15,11 +17,11 @@ public sealed class LinearizabilityTests
     [Theory]
     [InlineData("w a 0 1", "r - 2 3")] // A lost write.
     [InlineData("w a 0 1, w b 2 3", "r a 4 5")] // A stale read.
-    [InlineData("w a 0 1, w - 2 3", "r a 4 5")] // A deleted value is back.
+    [InlineData("w a 0 1, w - 2 3", "r a 4 5")] // A deleted value reappears.
     [InlineData("w a 0 9, r a 1 2", "r - 3 4")] // Readers disagree about a write in progress.
-    [InlineData("w a 0 5, w b 1 6, r a 7 8", "r b 9 10")] // Two winners.
-    [InlineData("w a 2 ?", "r a 0 1")] // A value from the future.
-    [InlineData("w a 0 1", "r x 2 3")] // A value that nobody wrote.
+    [InlineData("w a 0 5, w b 1 6, r a 7 8", "r b 9 10")] // Each of two concurrent writes appears to be the last.
+    [InlineData("w a 2 ?", "r a 0 1")] // A value is read before it is written.
+    [InlineData("w a 0 1", "r x 2 3")] // A value is read that was never written.
     [InlineData("w - 0 ?, w a 2 3, r - 4 5, w b 6 7", "r - 8 9")] // A failed write takes effect twice.
     public void A_history_without_one_names_the_impossible_read(string before, string read) =>
         Assert.Equal(Parse(read).Single(), Linearizability.FindViolation(Parse($"{before}, {read}")));

@@ -4,7 +4,7 @@ using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Partitions;
 
-/// <summary>A storage node that is cut off, or moves.</summary>
+/// <summary>Tests a storage node that is partitioned from the network or moves to a new address.</summary>
 [Suite(Suite.Partitions)]
 [Collection(Trial.OneAtATime)]
 [Needs(Tool.Hosts, Tool.Postgres)]

@@ -3,13 +3,15 @@ using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Partitions;
 
-/// <summary>However the orderer is cut off, another process takes over, and no process restarts more than once.</summary>
+/// <summary>
+/// Checks that another process takes over after any kind of partition of the orderer, and that no process restarts more than once.
+/// </summary>
 [Suite(Suite.Partitions)]
 [Collection(Trial.OneAtATime)]
 [Needs(Tool.Hosts, Tool.Postgres)]
 public sealed class OrdererCampaign
 {
-    // Long enough for a process in a crash loop to exit twice.
+    // This is long enough for a process in a crash loop to exit twice.
     private static readonly TimeSpan CutDuration = TimeSpan.FromSeconds(70);
 
     [Fact]
@@ -36,11 +38,15 @@ public sealed class OrdererCampaign
         await trial.FinishAsync();
     }
 
-    /// <summary>The client stays connected, to ask for the host's health.</summary>
+    /// <summary>
+    /// Partitions a host from the cluster and the database. The client stays connected so that it can query the host's health.
+    /// </summary>
     internal static Task CutFromAllAsync(HostCluster cluster, TestHost host) =>
         HostNetwork.CutAsync(host, [.. cluster.Members, cluster.Database.Host]);
 
-    /// <summary>Cuts the orderer off, and checks that stores resume and that the log names it. Returns its host.</summary>
+    /// <summary>
+    /// Partitions the orderer, and checks that writes resume and that the gateways log its address. Returns the orderer's host.
+    /// </summary>
     internal static async Task<TestHost> CutOrdererAsync(Trial trial, Func<HostCluster, TestHost, Task> cut, TimeSpan duration)
     {
         HostCluster cluster = trial.Cluster;

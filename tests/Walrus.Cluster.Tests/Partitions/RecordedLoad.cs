@@ -18,7 +18,7 @@ internal enum RequestKind
     S3Read,
 }
 
-/// <summary>A request and its answer. The status is 0 if none came.</summary>
+/// <summary>A request and its result. The status is 0 if no response arrived.</summary>
 internal sealed record Request(RequestKind Kind, TestHost Gateway, TimeSpan Start, TimeSpan End, HttpStatusCode Status)
 {
     public bool Succeeded => (int)Status is >= 200 and < 300 or 404;
@@ -42,7 +42,7 @@ internal sealed class RecordedLoad : IAsyncDisposable
         <Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration></Rule></LifecycleConfiguration>
         """;
 
-    // Larger than the files that S3 keeps in its database.
+    // This exceeds the size up to which S3 stores files inline in its database.
     private const int LargeFile = 70_000;
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(40);
@@ -78,7 +78,7 @@ internal sealed class RecordedLoad : IAsyncDisposable
             expire = signer.CreateRequest(HttpMethod.Put, Bucket, new() { ["lifecycle"] = "" }, body: Encoding.UTF8.GetBytes(Lifecycle));
         (await cluster.Http.SendAsync(create)).EnsureSuccessStatusCode();
         (await cluster.Http.SendAsync(expire)).EnsureSuccessStatusCode();
-        // The first requests compile much code. Under the load, others would pile up behind them.
+        // Warm up first. The first requests trigger a lot of JIT compilation, and under load other requests would queue behind them.
         foreach (TestHost gateway in cluster.Gateways)
         {
             await load.StoreBlobAsync(gateway);
@@ -96,7 +96,9 @@ internal sealed class RecordedLoad : IAsyncDisposable
         return load;
     }
 
-    /// <summary>The longest time since <paramref name="from"/> in which no request of this kind succeeded at the gateway.</summary>
+    /// <summary>
+    /// Returns the longest period since <paramref name="from"/> in which no request of this kind succeeded at the gateway.
+    /// </summary>
     public TimeSpan LongestGap(RequestKind kind, TestHost gateway, TimeSpan from)
     {
         IEnumerable<TimeSpan> successes = _requests
@@ -106,7 +108,9 @@ internal sealed class RecordedLoad : IAsyncDisposable
         return times.Zip(times.Skip(1), static (earlier, later) => later - earlier).Max();
     }
 
-    /// <summary>Stops the load, reads everything back through every gateway, and checks each key's history. Returns its length.</summary>
+    /// <summary>
+    /// Stops the load, reads everything back through every gateway, and checks each key's history. Returns the number of operations.
+    /// </summary>
     public async Task<int> VerifyAsync()
     {
         await _stopping.CancelAsync();
@@ -163,7 +167,7 @@ internal sealed class RecordedLoad : IAsyncDisposable
         _blobs.Enqueue(blob);
     }
 
-    /// <summary>Half of the reads are of the newest blob, which a lagging gateway would not know.</summary>
+    /// <summary>Reads a blob. Half of the reads target the newest blob, which a lagging gateway would not know about.</summary>
     private async Task ReadSomeBlobAsync(TestHost gateway)
     {
         if (_blobs.ToArray() is { Length: > 0 } blobs)
@@ -229,7 +233,9 @@ internal sealed class RecordedLoad : IAsyncDisposable
 
 internal static class HttpAttempts
 {
-    /// <summary>Sends a request to a server that may be down or cut off. The status is 0 if no whole answer comes in time.</summary>
+    /// <summary>
+    /// Sends a request to a server that may be down or unreachable. The status is 0 if no complete response arrives in time.
+    /// </summary>
     public static async Task<(HttpStatusCode Status, byte[] Body)> TrySendAsync(
         this HttpClient http, HttpRequestMessage request, TimeSpan limit)
     {

@@ -8,10 +8,13 @@ using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Partitions;
 
-/// <summary>A cluster on hosts under a recorded load, for one fault. It writes its figures and all logs to the test's output.</summary>
+/// <summary>Runs a multi-host cluster under a recorded load to test one fault. Measurements and logs go to the test output.</summary>
 internal sealed class Trial : IAsyncDisposable
 {
-    /// <summary>The tests' collection. A trial takes most of a core, so a second one would starve a process that restarts.</summary>
+    /// <summary>
+    /// The name of the test collection that runs trials sequentially. A trial uses most of a core, so a second trial would starve a
+    /// restarting process.
+    /// </summary>
     public const string OneAtATime = "Trials";
 
     private const int MaxLogLinesPerHost = 30;
@@ -27,7 +30,7 @@ internal sealed class Trial : IAsyncDisposable
 
     public RecordedLoad Load { get; }
 
-    /// <summary>Starts the cluster and the load, and returns when every gateway stores.</summary>
+    /// <summary>Starts the cluster and the load, and returns when every gateway is serving requests.</summary>
     public static async Task<Trial> StartAsync(HostPlan? plan = null, Func<Genesis, Genesis>? amend = null)
     {
         HostCluster cluster = await HostCluster.CreateAsync(plan ?? new HostPlan());
@@ -55,7 +58,7 @@ internal sealed class Trial : IAsyncDisposable
     public static void Note(string text) =>
         TestContext.Current.TestOutputHelper!.WriteLine($"{TimeProvider.System.GetUtcNow():HH:mm:ss.f} {text}");
 
-    /// <summary>Checks again and again that something stays true for this long.</summary>
+    /// <summary>Repeats a check for the specified duration.</summary>
     public static Task HoldAsync(TimeSpan duration, Func<Task> check)
     {
         long start = Stopwatch.GetTimestamp();
@@ -69,15 +72,17 @@ internal sealed class Trial : IAsyncDisposable
             limit: TimeSpan.MaxValue);
     }
 
-    /// <summary>Waits until these gateways have served requests of these kinds that began after an instant of the load.</summary>
+    /// <summary>
+    /// Waits until each gateway has served a request of each kind that started after the specified time on the load's clock.
+    /// </summary>
     public Task UntilServedAsync(TimeSpan since, IEnumerable<TestHost> gateways, params RequestKind[] kinds) => UntilAsync(
         $"{string.Join(" and ", gateways)} served {string.Join(", ", kinds)}",
         () => Task.FromResult(gateways.All(gateway => kinds.All(kind => Load.Requests.Any(request =>
             request.Start > since && request.Succeeded && request.Kind == kind && request.Gateway == gateway)))));
 
     /// <summary>
-    /// Reports the longest time in which a gateway served no request of a kind. Timeouts decide it more than the machine does, so three
-    /// times the target is a fault.
+    /// Reports the longest period in which a gateway served no request of a kind. The period depends more on timeouts than on the machine's
+    /// speed, so the test fails if it exceeds three times the target.
     /// </summary>
     public void ReportPause(string fault, RequestKind kind, TestHost gateway, TimeSpan since, TimeSpan target)
     {
@@ -86,11 +91,11 @@ internal sealed class Trial : IAsyncDisposable
         Assert.InRange(pause, TimeSpan.Zero, 3 * target);
     }
 
-    /// <summary>Waits for a condition, and notes how long that took.</summary>
+    /// <summary>Waits for a condition, and logs how long that took.</summary>
     public async Task UntilAsync(string what, Func<Task<bool>> holds) =>
         Note($"after {(await Until(what, holds, limit: WaitLimit)).TotalSeconds:0.0} s: {what}");
 
-    /// <summary>Sends a GET from a host, by default the client.</summary>
+    /// <summary>Sends a GET request from a host, which by default is the client host.</summary>
     public async Task<(HttpStatusCode Status, string Text)> GetAsync(Uri url, TestHost? from = null)
     {
         using HttpClient http = (from ?? Cluster.Client).CreateClient();
@@ -99,13 +104,13 @@ internal sealed class Trial : IAsyncDisposable
         return (status, Encoding.UTF8.GetString(body));
     }
 
-    /// <summary>The answer of a host's <c>/health</c> to the client; empty if there is none.</summary>
+    /// <summary>Returns the body of a host's <c>/health</c> response, or an empty string if the host does not respond.</summary>
     public async Task<string> HealthOfAsync(TestHost host) => (await GetAsync(new Uri(Cluster.UrlOf(host), "/health"))).Text;
 
     public Task UntilReportedAsync(TestHost host, string problem) => UntilAsync(
         $"{host.Name} reports {problem}", async () => (await HealthOfAsync(host)).Contains(problem, StringComparison.Ordinal));
 
-    /// <summary>The lines that a host has logged under the load.</summary>
+    /// <summary>Returns the lines that a host has logged since the load started.</summary>
     public IEnumerable<string> LogOf(TestHost host) =>
         Cluster[host].Log.Where(line => line.Time > _loadStarted).Select(static line => line.Text);
 
@@ -123,7 +128,7 @@ internal sealed class Trial : IAsyncDisposable
         await UntilServedAsync(since, Cluster.Gateways, Enum.GetValues<RequestKind>());
     }
 
-    /// <summary>Ends the faults, and checks what must hold after any of them.</summary>
+    /// <summary>Removes all partitions, and checks the invariants that must hold after any fault.</summary>
     /// <param name="mayRestart">The hosts whose process may have exited once.</param>
     public async Task FinishAsync(params TestHost[] mayRestart)
     {

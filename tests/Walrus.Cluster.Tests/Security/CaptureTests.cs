@@ -7,7 +7,7 @@ using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Security;
 
-/// <summary>Records every packet of a cluster under load, from before its start, and searches them for what clients stored.</summary>
+/// <summary>Captures every packet of a cluster during startup and under load, and searches the capture for the clients' data.</summary>
 [Suite(Suite.Hosts)]
 [Needs(Tool.Hosts, Tool.Postgres, Tool.Tcpdump)]
 public sealed class CaptureTests(ITestOutputHelper output)
@@ -15,7 +15,7 @@ public sealed class CaptureTests(ITestOutputHelper output)
     private const int Rounds = 6;
     private const string BlobText = "a-blob's-content", FileText = "a-file's-content", ObjectName = "quarterly-figures";
 
-    // A part of what Orleans sends with every call to the ledger's orderer.
+    // Orleans sends this string with every call to the ledger's orderer.
     private const string ActorCall = "walrus.ledger";
 
     private readonly Dictionary<string, string> _sensitive = new()
@@ -67,7 +67,7 @@ public sealed class CaptureTests(ITestOutputHelper output)
         Assert.Superset(expected, found.ToHashSet());
     }
 
-    /// <summary>Returns what was found, and at which host.</summary>
+    /// <summary>Captures the traffic, and returns each kind of sensitive data that was found, with the host where it was seen.</summary>
     private async Task<string[]> CaptureAsync(HostCluster cluster, Func<Task> traffic)
     {
         TestHost[] hosts = [.. cluster.Members, cluster.Database.Host];
@@ -91,7 +91,7 @@ public sealed class CaptureTests(ITestOutputHelper output)
         return [.. found];
     }
 
-    /// <summary>Stores blobs and files at each gateway at once, and reads them at the other one.</summary>
+    /// <summary>Stores blobs and files concurrently through both gateways, and reads each through the other gateway.</summary>
     private async Task LoadAsync(HostCluster cluster, HttpClient http, string scheme)
     {
         S3Signer[] s3 = [.. cluster.Gateways.Select(gateway => SignerOf(gateway, scheme))];
@@ -132,7 +132,7 @@ public sealed class CaptureTests(ITestOutputHelper output)
 
     private static byte[] Repeat(string text, int length) => [.. Enumerable.Range(0, length).Select(i => (byte)text[i % text.Length])];
 
-    /// <summary>Makes one certificate for the database and the gateways, and has the database use it.</summary>
+    /// <summary>Creates one certificate for the database and the gateways, and configures the database to use it.</summary>
     private static async Task<(string Certificate, string Key)> EnableDatabaseTlsAsync(HostCluster cluster)
     {
         TestHost database = cluster.Database.Host;

@@ -7,15 +7,15 @@ namespace Walrus.Cluster.Tests.Security;
 /// <summary>Starts the hosts of a <see cref="HostCluster"/> from a secret alone, without its genesis file and keys.</summary>
 internal static class SecretCluster
 {
-    /// <summary>No node can be ready before the others have started, and S3 needs no transfer.</summary>
+    /// <summary>
+    /// The plan for such a cluster. All processes start together, because no node becomes ready until the others have started. S3 does not
+    /// need to be funded with a transfer.
+    /// </summary>
     public static HostPlan Plan { get; } = new() { StartsAtOnce = true, HasS3 = false };
 
     public static string NewSecret() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
 
-    /// <param name="cluster">Created from <see cref="Plan"/>.</param>
-    /// <param name="secret">The cluster's secret.</param>
-    /// <param name="database">The connection string.</param>
-    /// <param name="gatewayOptions">More options for the gateways.</param>
+    /// <summary>Starts a cluster that was created from <see cref="Plan"/>, using only a secret and a database connection string.</summary>
     public static Task StartWithSecretAsync(this HostCluster cluster, string secret, string database, params string[] gatewayOptions) =>
         cluster.StartAsync((host, command, environment) =>
         {

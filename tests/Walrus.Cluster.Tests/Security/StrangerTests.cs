@@ -4,7 +4,7 @@ using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Security;
 
-/// <summary>Processes that do not belong to a cluster with a secret, although they are on its network.</summary>
+/// <summary>Checks that a cluster with a secret rejects unauthorized processes on its network.</summary>
 [Suite(Suite.Hosts)]
 [Needs(Tool.Hosts, Tool.Postgres)]
 public sealed class StrangerTests(ITestOutputHelper output)
@@ -30,7 +30,7 @@ public sealed class StrangerTests(ITestOutputHelper output)
         Assert.Contains(refusal, health);
     }
 
-    /// <summary>The stranger knows the database's password, so it finds the members and asks to join.</summary>
+    /// <summary>Checks that a process cannot join, even though it knows the database password and can therefore find the members.</summary>
     private async Task AssertCannotJoinAsync(HostCluster cluster, TestHost stranger)
     {
         string[] command =
@@ -51,7 +51,7 @@ public sealed class StrangerTests(ITestOutputHelper output)
         output.WriteLine(string.Join('\n', process.Log));
     }
 
-    /// <summary>A TLS server with a key of its own takes over the node's port.</summary>
+    /// <summary>Replaces a node with a TLS server that listens on the same port but has a different key.</summary>
     private static async Task ReplaceByImpostorAsync(HostCluster cluster, TestHost host)
     {
         await cluster[host].StopAsync();

@@ -6,28 +6,25 @@ using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Upgrades;
 
-/// <summary>An attempt that failed.</summary>
-/// <param name="What">What was attempted.</param>
-/// <param name="Gateway">Where.</param>
-/// <param name="At">When it began.</param>
-/// <param name="Failure">Why it failed.</param>
+/// <summary>A failed request, with the index of its gateway and the time at which it started.</summary>
 internal sealed record FailedAttempt(string What, int Gateway, TimeSpan At, Exception Failure)
 {
-    /// <summary>Whether no process took the request, or it ended before it answered.</summary>
+    /// <summary>Whether the connection was refused, or was closed before a response arrived.</summary>
     public bool WasNotAnswered => ConnectionFailure.IsBroken(Failure);
 
     public override string ToString() => $"{At.TotalSeconds:F1} s: {What} at gateway {Gateway}: {Failure.Message}";
 }
 
 /// <summary>
-/// Clients that store and read blobs all the time, by all gateways in turn. One that fails tries the next gateway, as often as there are.
+/// Simulates clients that continuously store and read blobs, rotating among the gateways. A failed request is retried at the next gateway
+/// until every gateway has been tried.
 /// </summary>
 internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers, int seed)
 {
     private const int LargestBlob = 200_000;
     private const uint Lifetime = 50;
 
-    // Processes start meanwhile, and need some of the processor.
+    // The load is paced to leave CPU time for the processes that start in the meantime.
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<int, BlobId> _stored = new();
@@ -37,17 +34,17 @@ internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers
     private int _reads;
     private volatile bool _isOver;
 
-    /// <summary>Blobs that were acknowledged.</summary>
+    /// <summary>The number of blobs that were acknowledged.</summary>
     public int Writes => _stored.Count;
 
-    /// <summary>Reads that returned the right bytes.</summary>
+    /// <summary>The number of reads that returned the correct bytes.</summary>
     public int Reads => _reads;
 
     public IReadOnlyCollection<FailedAttempt> Failed => _failed;
 
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_started);
 
-    /// <summary>Runs until it is ended; fails when a client did not get through.</summary>
+    /// <summary>Runs the load until it is stopped. Throws if a request fails at every gateway.</summary>
     public async Task RunAsync()
     {
         await WriteAsync();
@@ -56,10 +53,10 @@ internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers
                 .Select(dice => RepeatAsync(() => ReadAsync(dice)))));
     }
 
-    /// <summary>Every client finishes what it does, and no more.</summary>
+    /// <summary>Stops the load after each client has finished its current request.</summary>
     public void End() => _isOver = true;
 
-    /// <summary>Stores a blob at each gateway and reads it at the next: each mix of releases has to serve both.</summary>
+    /// <summary>Stores a blob at each gateway and reads it at the next, so that every mix of releases handles both operations.</summary>
     public Task UseEveryGatewayAsync() => Task.WhenAll(Enumerable.Range(0, cluster.Gateways).Select(async gateway =>
     {
         int blob = Interlocked.Increment(ref _next);
@@ -74,7 +71,9 @@ internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers
             await ReadOnceCaughtUpAsync(blob, gateway);
     }
 
-    /// <summary>A busy gateway may say that it is behind the one that stored the blob. Any other refusal fails the test.</summary>
+    /// <summary>
+    /// Reads a blob, and retries while a busy gateway reports that its replica is behind. Any other error fails the test.
+    /// </summary>
     private Task ReadOnceCaughtUpAsync(int blob, int gateway) => Until($"gateway {gateway} has caught up", async () =>
     {
         try

@@ -4,7 +4,9 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Cluster.Tests.Upgrades;
 
-/// <summary>Restarts the processes of a cluster one by one under load. Clients may notice only that a gateway is away.</summary>
+/// <summary>
+/// Restarts a cluster's processes one at a time under load. The only failure that clients may see is an unreachable gateway.
+/// </summary>
 internal sealed class RollingRestart
 {
     private readonly ServerCluster _cluster;
@@ -46,7 +48,7 @@ internal sealed class RollingRestart
             await _load.ReadAllAsync(gateway);
     }
 
-    /// <summary>After the load has ended: stops the whole cluster, starts it again, and uses it.</summary>
+    /// <summary>Stops the whole cluster, starts it again, and checks that it works. Call this after the load has ended.</summary>
     public async Task RestartAllAtOnceAsync()
     {
         IEnumerable<int> nodes = Enumerable.Range(0, _cluster.Nodes), gateways = Enumerable.Range(0, _cluster.Gateways);
@@ -73,13 +75,13 @@ internal sealed class RollingRestart
         foreach (int gateway in
             failed.Where(static attempt => !attempt.WasNotAnswered).Select(static attempt => attempt.Gateway).Distinct())
             _output.WriteLine($"    log of gateway {gateway}:\n{string.Join('\n', _cluster.OutputOf(gateway))}");
-        // A client that did not get through ends the load.
+        // The load stops with an exception if a request failed at every gateway.
         if (_running.IsFaulted)
             await _running;
         return failed;
     }
 
-    /// <summary>The next process may go when no shard of any node lacks a sliver.</summary>
+    /// <summary>Waits until no node is missing a sliver, so that it is safe to stop the next process.</summary>
     private async Task UntilRepairedAsync()
     {
         using SocketNodeConnector connector = new();
