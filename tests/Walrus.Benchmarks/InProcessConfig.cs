@@ -10,15 +10,15 @@ using Perfolizer.Horology;
 namespace Walrus.Benchmarks;
 
 /// <summary>
-/// Measures in the process that was started, so that its environment decides on the instruction sets and nothing is built
-/// between rows; shows what each row allocates.
+/// Runs benchmarks in the current process, so that its environment selects the instruction sets and nothing is built between rows. It also
+/// reports the allocations of each row.
 /// </summary>
 public class InProcessConfig : ManualConfig
 {
-    /// <summary>The configuration of every benchmark.</summary>
+    /// <summary>Creates the configuration that all benchmarks use.</summary>
     public InProcessConfig()
     {
-        // Many short iterations: on a shared machine some of them are undisturbed, and the minimum shows those.
+        // Use many short iterations. On a shared machine some of them run undisturbed, and the minimum reflects those.
         AddJob(Job.Default.WithToolchain(InProcessEmitToolchain.Instance)
             .WithIterationTime(TimeInterval.FromMilliseconds(10)).WithWarmupCount(20).WithIterationCount(100));
         AddColumn(TargetMethodColumn.Method, StatisticColumn.Min, StatisticColumn.Median, StatisticColumn.Mean);

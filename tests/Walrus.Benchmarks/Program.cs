@@ -7,7 +7,7 @@ using Walrus.Benchmarks.Network;
 using Walrus.Benchmarks.S3;
 using Walrus.Benchmarks.Storage;
 
-// Measurements of whole components have commands of their own.
+// Benchmarks of whole components have their own commands.
 if (args is ["ledger", ..])
     return await LedgerBenchmark.RunAsync(args[1..]);
 if (args is ["store", ..])

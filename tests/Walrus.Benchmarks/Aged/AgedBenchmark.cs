@@ -9,7 +9,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Benchmarks.Aged;
 
-/// <summary>Measures a real server on an aged network. The steps change the folder. README.md describes them.</summary>
+/// <summary>Measures a real server on an aged network. The steps, which README.md describes, modify the data folder.</summary>
 internal sealed class AgedBenchmark(AgedNetwork network, ServerUnderTest server, ThinS3Client s3)
 {
     private const int Requests = 100, PageViews = 9, MaxAttempts = 20;
@@ -73,7 +73,7 @@ internal sealed class AgedBenchmark(AgedNetwork network, ServerUnderTest server,
         }
     }
 
-    /// <summary>Repeats a request that gets 503, as a client would, and prints that.</summary>
+    /// <summary>Sends a request. Like a real client, it retries after a 503 response, and it prints each retry.</summary>
     private static async Task SendAsync(Func<Task<HttpResponseMessage>> send)
     {
         using PeriodicTimer pause = new(TimeSpan.FromSeconds(1));
@@ -178,7 +178,9 @@ internal sealed class AgedBenchmark(AgedNetwork network, ServerUnderTest server,
         Print("renew all", result);
     }
 
-    /// <summary>Stores and reads until the condition holds, and a little longer, because nodes act on a block afterwards.</summary>
+    /// <summary>
+    /// Stores and reads blobs until the condition holds and for a short time afterward, because nodes process a block with a delay.
+    /// </summary>
     private async Task<string> ServeUntilAsync(Func<bool> isDone, TimeSpan pause)
     {
         long started = Stopwatch.GetTimestamp();

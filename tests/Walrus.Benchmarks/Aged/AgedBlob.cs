@@ -7,7 +7,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Benchmarks.Aged;
 
-/// <summary>A tiny blob whose name and content follow from its number.</summary>
+/// <summary>A tiny blob whose key and content are derived from its number.</summary>
 internal sealed class AgedBlob
 {
     public const int Length = SHA256.HashSizeInBytes;
@@ -30,7 +30,7 @@ internal sealed class AgedBlob
 
     public BlobId Id => Metadata.BlobId;
 
-    /// <summary>Its blob object, once it is registered.</summary>
+    /// <summary>The id of the blob object, which is set when the blob is registered.</summary>
     public ObjectId Object { get; set; }
 
     public static byte[] ContentOf(int number) => SHA256.HashData(BitConverter.GetBytes(number));

@@ -5,7 +5,9 @@ using Walrus.S3.Model;
 
 namespace Walrus.Benchmarks.Aged;
 
-/// <summary>Gives each blob a name in the only bucket of a stopped server. S3's snapshots of the names do not learn of them.</summary>
+/// <summary>
+/// Inserts an object for each blob into the only bucket of a stopped server. S3's catalog snapshots do not include these objects.
+/// </summary>
 internal sealed class AgedCatalog : IDisposable
 {
     private const string Insert = """
@@ -29,7 +31,7 @@ internal sealed class AgedCatalog : IDisposable
         _insert = new SqliteCommand(Insert, _database);
     }
 
-    /// <summary>Whether S3 still has a blob that ends in this epoch. The server may be running.</summary>
+    /// <summary>Returns whether S3 still has a blob that expires in this epoch. This is safe to call while the server is running.</summary>
     public static bool HasBlobEndingIn(string folder, Epoch end)
     {
         using SqliteConnection database = Open(folder);

@@ -14,30 +14,33 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Benchmarks.Aged;
 
 /// <summary>
-/// The data folder of a server with millions of blobs. A real server founds the network. Then the blobs are written straight into its
-/// journal, its sliver stores and S3's database.
+/// Builds the data folder of a server with millions of blobs. A real server creates the network, and the blobs are then written directly to
+/// its journal, its sliver stores and the S3 database.
 /// </summary>
 internal sealed record AgedNetwork(string Folder, int Blobs, int Port, string Program)
 {
     public const int Nodes = 4, Shards = 10;
     public const string Bucket = "aged";
 
-    /// <summary>So many of S3's blobs were once due at <see cref="FormerEnd"/>. As many others end at <see cref="Expiry"/>.</summary>
+    /// <summary>
+    /// The number of S3 blobs that originally ended at <see cref="FormerEnd"/> and were then extended. The same number of other blobs end
+    /// at <see cref="Expiry"/>.
+    /// </summary>
     public const int Cohort = 40_000;
 
     public static readonly Epoch FormerEnd = new(3), Expiry = new(4);
 
-    /// <summary>The end of S3's blobs. They are due for renewal one epoch after <see cref="Expiry"/>.</summary>
+    /// <summary>The end epoch of the S3 blobs. They become due for renewal one epoch after <see cref="Expiry"/>.</summary>
     public static readonly Epoch End = new(31);
 
     private const int BlobsPerBlock = 1000, SegmentBytes = 1 << 20;
 
-    /// <summary>The epochs are long, so that a folder can be kept for weeks.</summary>
+    /// <summary>Starts the server with long epochs, so that the folder can be reused for weeks.</summary>
     public Task<ServerUnderTest> StartAsync() => ServerUnderTest.StartAsync(Program, Folder, Nodes, Shards, Port, "--epoch", "30d");
 
     public ThinS3Client CreateS3Client() => new(S3UnderTest.ReadVariables(Folder));
 
-    /// <summary>Builds what the folder lacks. A build that was interrupted among the slivers continues.</summary>
+    /// <summary>Builds any parts of the folder that are missing. A build that was interrupted while writing slivers is resumed.</summary>
     public async Task BuildAsync()
     {
         (string registered, string complete) = (Path.Combine(Folder, "aged-ledger"), Path.Combine(Folder, "aged-slivers"));

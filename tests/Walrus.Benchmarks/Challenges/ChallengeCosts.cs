@@ -11,16 +11,18 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Benchmarks.Challenges;
 
-/// <summary>What answering a round of challenges costs one shard and one node, out of a store on disk (proof of storage 7).</summary>
+/// <summary>
+/// Measures the cost of answering a challenge round from an on-disk store, for one shard and for one node (proof of storage 7).
+/// </summary>
 internal static class ChallengeCosts
 {
     private const int Rounds = 3;
 
-    // Shards, shards of a node, challenged blobs and their size.
+    // Each entry has the total shard count, the shards per node, the number of challenged blobs and their size.
     private static readonly (int Shards, int OfNode, int Blobs, long BlobSize)[] Networks =
         [(10, 1, 11, 1_000_000), (301, 30, 100, 1_000_000), (1000, 10, 1024, 10_000_000)];
 
-    /// <summary>Arguments: folder (a temporary one).</summary>
+    /// <summary>Runs the benchmark. The optional argument is the folder to use instead of a temporary one.</summary>
     public static async Task<int> RunAsync(string[] args)
     {
         string folder = args.Length > 0 ? Path.GetFullPath(args[0]) : Directory.CreateTempSubdirectory("walrus-challenge-").FullName;
@@ -43,7 +45,9 @@ internal static class ChallengeCosts
         return 0;
     }
 
-    /// <summary>Any symbols are a word of the code: no blob need be encoded.</summary>
+    /// <summary>
+    /// Fills the store with random slivers. Any sequence of symbols is a valid input to the code, so no blob has to be encoded.
+    /// </summary>
     private static async Task<BlobId[]> FillAsync(
         EmbeddedSliverStore store, RedStuffParameters parameters, int shards, int count, long blobSize)
     {
@@ -93,7 +97,7 @@ internal static class ChallengeCosts
                 + $"{best.ElapsedMs,11:F1} {best.Reads,8} {best.BytesRead / 1e6,10:F2} {hashed,10:F2}"));
     }
 
-    /// <summary>What this process has used; the reads are those that Linux counts.</summary>
+    /// <summary>The resource usage of this process. The read counts come from Linux's I/O accounting.</summary>
     private readonly record struct Cost(double ProcessorMs, double ElapsedMs, long Reads, long BytesRead)
     {
         public static Cost Now()

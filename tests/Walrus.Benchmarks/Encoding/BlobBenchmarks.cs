@@ -8,7 +8,8 @@ using Walrus.Core.Slivers;
 namespace Walrus.Benchmarks.Encoding;
 
 /// <summary>
-/// Whole blobs at 1000 shards, one thread, slivers discarded. Decoding has none of the slivers that are slices of the blob.
+/// Encodes and decodes whole blobs at 1000 shards on one thread, and discards the output slivers. Decoding uses none of the systematic
+/// slivers, which are plain slices of the blob.
 /// </summary>
 [WarmupCount(3), IterationCount(15)]
 public class BlobBenchmarks
@@ -21,11 +22,11 @@ public class BlobBenchmarks
     private Sliver[] _slivers = [];
     private VerifiedBlobMetadata? _metadata;
 
-    /// <summary>Bytes of the blob.</summary>
+    /// <summary>The blob size in bytes.</summary>
     [Params(445_000, 1_000_000, 10_000_000, 32_000_000, 256 << 20)]
     public int Size { get; set; }
 
-    /// <summary>A random blob, and the primary slivers furthest from it.</summary>
+    /// <summary>Creates a random blob and encodes its last primary slivers, which are all recovery slivers.</summary>
     [GlobalSetup]
     public void Prepare()
     {

@@ -4,8 +4,8 @@ using Walrus.Core.ErasureCoding;
 namespace Walrus.Benchmarks.ErasureCoding;
 
 /// <summary>
-/// The erasure code of 1000 shards in each tier of this processor, 1 KB of every symbol at once, in the cache. The mean is the time
-/// of one byte of source symbols: its inverse are GB/s.
+/// Measures the erasure code at 1000 shards for each instruction set that this processor supports. It processes 1 KB of every symbol at a
+/// time, which fits in the cache. The mean is the time per source byte, so its inverse is the throughput in GB/s.
 /// </summary>
 public unsafe class CodeBenchmarks : IDisposable
 {
@@ -16,14 +16,14 @@ public unsafe class CodeBenchmarks : IDisposable
     private CodeEncoder? _rows;
     private CodeDecoder? _decoder;
 
-    /// <summary>The tiers, best last.</summary>
+    /// <summary>The available instruction set tiers, from slowest to fastest.</summary>
     public static IEnumerable<string> Tiers => TransformEngine.Available.Select(tier => tier.Name);
 
-    /// <summary>Which set of instructions.</summary>
+    /// <summary>The instruction set tier to measure.</summary>
     [ParamsSource(nameof(Tiers))]
     public string Tier { get; set; } = "";
 
-    /// <summary>Random symbols: the work does not depend on what they are.</summary>
+    /// <summary>Creates random symbols. The run time does not depend on their values.</summary>
     [GlobalSetup]
     public void Prepare()
     {

@@ -5,8 +5,8 @@ using Walrus.Core.Merkle;
 namespace Walrus.Benchmarks.Hashing;
 
 /// <summary>
-/// Hashing by the kind of message. The mean is the time of one compression, that is of one block of one message,
-/// with everything around it; for leaves of two bytes, which come from a table, that of one leaf.
+/// Measures hashing for each kind of message. The mean is the time of one compression (one block of one message), including all overhead.
+/// Two-byte leaves are looked up in a table, so their mean is the time per leaf.
 /// </summary>
 public class CompressionBenchmarks
 {
@@ -14,7 +14,7 @@ public class CompressionBenchmarks
     private readonly byte[] _symbols = new byte[Messages * 3000];
     private readonly byte[] _digests = new byte[Messages * 32];
 
-    /// <summary>Random symbols: equal ones would not be hashed one by one.</summary>
+    /// <summary>Creates random symbols, because identical symbols would not be hashed individually.</summary>
     [GlobalSetup]
     public void FillSymbols() => new Random(1).NextBytes(_symbols);
 

@@ -7,7 +7,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Benchmarks.Ledger;
 
-/// <summary>A network of four nodes with as many funded accounts as asked, and all their keys.</summary>
+/// <summary>The genesis and keys of a network with four nodes and the specified number of funded accounts.</summary>
 internal sealed class BenchmarkNetwork
 {
     private const int NodeCount = 4;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Walrus.Benchmarks.Ledger;
 
-/// <summary>Wall time, processor time of the whole process, and memory allocated, of one piece of work.</summary>
+/// <summary>The wall time, process-wide CPU time and allocated memory of an operation.</summary>
 internal readonly record struct Cost(TimeSpan Wall, TimeSpan Cpu, long AllocatedBytes)
 {
     public static Cost operator +(Cost left, Cost right) =>

@@ -14,7 +14,7 @@ using Walrus.Storage.Snapshots;
 
 namespace Walrus.Benchmarks.Ledger;
 
-/// <summary>The time and memory that a new server needs to join a large ledger from its signed snapshot, until it is ready.</summary>
+/// <summary>Measures the time and memory that a new server needs to join a large ledger from a signed snapshot and become ready.</summary>
 internal static class JoiningCost
 {
     public static async Task<int> RunAsync(int blobs)
@@ -38,7 +38,7 @@ internal static class JoiningCost
         }
     }
 
-    /// <summary>Builds the ledger, and returns what a member would answer, by path.</summary>
+    /// <summary>Builds the ledger, and returns the responses that a committee member would send, keyed by request path.</summary>
     private static async Task<(Dictionary<string, byte[]> Answers, ulong Height)> PrepareAsync(int blobs, string folder)
     {
         (BenchmarkNetwork network, LedgerMachine machine, Block last) = LedgerMemory.Fill(blobs);

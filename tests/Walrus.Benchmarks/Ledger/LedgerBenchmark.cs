@@ -3,9 +3,9 @@ using System.Globalization;
 namespace Walrus.Benchmarks.Ledger;
 
 /// <summary>
-/// <c>ledger [transactions] [--folder DIR]</c>: transactions a second through the real orderer with a journal on disk, latency at
-/// half that rate, both without and with the second ledger that replays before nodes sign, processor time of each step;
-/// certifications apart. <c>ledger memory [blobs]</c>: what a live blob takes.
+/// <c>ledger [transactions] [--folder DIR]</c> measures the throughput of the real orderer with an on-disk journal, and the latency at half
+/// that rate. It measures both with and without the second ledger that replays blocks before nodes sign them. It also reports the CPU time
+/// of each step, with certifications listed separately. <c>ledger memory [blobs]</c> measures the memory per live blob.
 /// </summary>
 internal static class LedgerBenchmark
 {

@@ -12,7 +12,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Benchmarks.Ledger;
 
-/// <summary>Bytes of memory and of snapshot for each live blob: registered, certified, owned by one of many accounts.</summary>
+/// <summary>Measures the memory and snapshot bytes per live blob. The blobs are certified and spread over many accounts.</summary>
 internal static class LedgerMemory
 {
     private const int Accounts = 100;
@@ -35,7 +35,9 @@ internal static class LedgerMemory
         return 0;
     }
 
-    /// <summary>A ledger with so many certified blobs, and the block that has just begun its second epoch.</summary>
+    /// <summary>
+    /// Creates a ledger with the specified number of certified blobs, and returns it with the block that began its second epoch.
+    /// </summary>
     public static (BenchmarkNetwork Network, LedgerMachine Machine, Block Last) Fill(int blobs)
     {
         BenchmarkNetwork network = new(Accounts);
@@ -84,7 +86,7 @@ internal static class LedgerMemory
         Ed25519Account account = network.Accounts[number % Accounts];
         ulong nonce = nonces.TryGetValue(account.Address, out ulong next) ? next : machine.FindAccount(account.Address)!.Nonce;
         nonces[account.Address] = nonce + 1;
-        // To be forgotten with this epoch.
+        // The transaction expires in this epoch, so its effects are discarded at the epoch change.
         return commands.Sign(network.Id, account, nonce, machine.Epoch);
     }
 

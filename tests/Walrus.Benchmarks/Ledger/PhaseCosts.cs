@@ -8,7 +8,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Benchmarks.Ledger;
 
-/// <summary>Processor time of each step that a transaction goes through, one step after the other on one thread.</summary>
+/// <summary>Measures the CPU time of each step in processing a transaction, by running the steps sequentially on one thread.</summary>
 internal sealed class PhaseCosts(BenchmarkNetwork network, string folder)
 {
     private const int BlockSize = 512;

@@ -11,7 +11,8 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Benchmarks.Ledger;
 
 /// <summary>
-/// The real orderer on a local journal with fsync, with its state on disk. Where nodes sign in the same process, it replays each block.
+/// Runs the real orderer on a local journal with fsync, with its state on disk. It can also replay each block, as it does when nodes sign
+/// in the same process.
 /// </summary>
 internal sealed class SequencerRun : IAsyncDisposable
 {
@@ -37,9 +38,7 @@ internal sealed class SequencerRun : IAsyncDisposable
         return new SequencerRun(journal, replica, state, sequencer);
     }
 
-    /// <summary>
-    /// Keeps <paramref name="inFlight"/> transactions under way until all are durable, and the replica has them.
-    /// </summary>
+    /// <summary>Keeps <paramref name="inFlight"/> transactions in flight until all are durable and the replica has applied them.</summary>
     public async Task<Cost> SaturateAsync(byte[][] load, int inFlight)
     {
         CostMeter meter = CostMeter.Start();
@@ -53,7 +52,9 @@ internal sealed class SequencerRun : IAsyncDisposable
         return meter.Stop();
     }
 
-    /// <summary>Submits at a steady rate, whatever the answers do, and gives the latency of each, from when it was due.</summary>
+    /// <summary>
+    /// Submits transactions at a fixed rate without waiting for replies. Returns their latencies, measured from their scheduled times.
+    /// </summary>
     public async Task<TimeSpan[]> PaceAsync(byte[][] load, int perSecond)
     {
         TimeSpan[] latencies = new TimeSpan[load.Length];

@@ -11,7 +11,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Benchmarks.Ledger;
 
-/// <summary>Transactions signed beforehand, so that signing costs the measurement nothing.</summary>
+/// <summary>Signs transactions in advance, so that signing is not included in the measurement.</summary>
 internal sealed class SignedLoad(BenchmarkNetwork network)
 {
     private const ulong BlobSize = 1000;
@@ -22,8 +22,8 @@ internal sealed class SignedLoad(BenchmarkNetwork network)
     private ulong _blobs;
 
     /// <summary>
-    /// The next transactions of the mix, in rounds over all accounts: half transfers, a quarter stakes, a quarter registrations
-    /// with the space they need.
+    /// Returns the next transactions of the mixed load, cycling through all accounts. Half are transfers, a quarter are stakes, and a
+    /// quarter are blob registrations with their space reservations.
     /// </summary>
     public byte[][] Mix(int count)
     {
@@ -31,10 +31,10 @@ internal sealed class SignedLoad(BenchmarkNetwork network)
         return Sign(commands);
     }
 
-    /// <summary>Registrations alone.</summary>
+    /// <summary>Returns transactions that only register blobs.</summary>
     public byte[][] Registrations(int count) => Sign([.. Enumerable.Range(0, count).Select(_ => Registration())]);
 
-    /// <summary>Certifications of the blobs that <paramref name="registrations"/> registered.</summary>
+    /// <summary>Returns transactions that certify the blobs that <paramref name="registrations"/> registered.</summary>
     public byte[][] Certifications(IReadOnlyList<byte[]> registrations) =>
         Sign([.. registrations.AsParallel().AsOrdered().Select(Certification)]);
 

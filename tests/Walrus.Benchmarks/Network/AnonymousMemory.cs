@@ -15,7 +15,7 @@ internal sealed class AnonymousMemory : IDisposable
         _timer = new Timer(_ => _peak = Math.Max(Read(), _peak), null, TimeSpan.Zero, TimeSpan.FromMilliseconds(100));
     }
 
-    /// <summary>The bytes in use now, or 0 if the process has ended.</summary>
+    /// <summary>Returns the number of bytes currently in use, or 0 if the process has exited.</summary>
     public long Read()
     {
         try
@@ -31,7 +31,7 @@ internal sealed class AnonymousMemory : IDisposable
         }
     }
 
-    /// <summary>The highest sample since the last call.</summary>
+    /// <summary>Returns the highest sample since the last call.</summary>
     public long TakePeak() => Math.Max(Interlocked.Exchange(ref _peak, 0), Read());
 
     public void Dispose() => _timer.Dispose();

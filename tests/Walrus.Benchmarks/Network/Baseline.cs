@@ -2,16 +2,16 @@ using System.Diagnostics;
 
 namespace Walrus.Benchmarks.Network;
 
-/// <summary>The slivers of a number of blobs, written by all nodes without codec and network.</summary>
-/// <param name="folder">Where to; must not exist, and is removed again.</param>
-/// <param name="blob">What is written, over and over.</param>
-/// <param name="open">Opens what a node writes to, in a folder of its own.</param>
+/// <summary>Measures the time for all nodes to write the slivers of several blobs, without the codec or the network.</summary>
+/// <param name="folder">The output folder. It must not exist, and it is deleted after each run.</param>
+/// <param name="blob">The slivers to write for every blob.</param>
+/// <param name="open">Opens the writer for one node in the specified folder.</param>
 internal sealed class Baseline(string folder, ExpandedBlob blob, Func<string, Task<INodeWriter>> open)
 {
-    /// <summary>Bytes written for one blob.</summary>
+    /// <summary>The number of bytes written per blob.</summary>
     public long BlobBytes => blob.Length;
 
-    /// <summary>Writes so many blobs, so many at a time; how long the writing took.</summary>
+    /// <summary>Writes blobs with the specified concurrency, and returns the elapsed time.</summary>
     public async Task<TimeSpan> RunAsync(int blobs, int inFlight)
     {
         List<INodeWriter> nodes = [];

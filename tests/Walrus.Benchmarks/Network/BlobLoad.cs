@@ -7,7 +7,7 @@ using System.Text.Json;
 
 namespace Walrus.Benchmarks.Network;
 
-/// <summary>Stores and reads random blobs of one size through the gateway, so many at a time.</summary>
+/// <summary>Stores and reads random blobs of one size through the gateway, with a configurable concurrency.</summary>
 internal sealed class BlobLoad
 {
     private const int StampLength = sizeof(ulong);
@@ -27,7 +27,7 @@ internal sealed class BlobLoad
 
     public int Size => _bytes.Length;
 
-    /// <summary>Blobs stored so far.</summary>
+    /// <summary>The number of blobs stored so far.</summary>
     public int Count => _stored.Count;
 
     /// <summary>Stores new blobs, and returns how long each took.</summary>
@@ -42,11 +42,11 @@ internal sealed class BlobLoad
         return took;
     }
 
-    /// <summary>Reads stored blobs in turn, compares them, and returns how long each read took.</summary>
+    /// <summary>Reads and verifies the stored blobs in round-robin order, and returns how long each read took.</summary>
     public Task<TimeSpan[]> ReadAsync(int count, int inFlight) =>
         ForAsync(count, inFlight, i => ReadAsync(_stored[i % _stored.Count].Id, _stored[i % _stored.Count].Stamp));
 
-    /// <summary>Reads one of the stored blobs so many times.</summary>
+    /// <summary>Reads one stored blob the specified number of times.</summary>
     public Task<TimeSpan[]> ReadOneAsync(int blob, int times) =>
         ForAsync(times, inFlight: 1, _ => ReadAsync(_stored[blob].Id, _stored[blob].Stamp));
 
@@ -73,7 +73,9 @@ internal sealed class BlobLoad
         return json.RootElement.GetProperty("newlyCreated").GetProperty("blobObject").GetProperty("blobId").GetString()!;
     }
 
-    /// <summary>Compares as the bytes come, in one small buffer: what the client spends is not to be seen in the figures.</summary>
+    /// <summary>
+    /// Verifies the response as it streams through one small buffer, so that the client's overhead does not distort the results.
+    /// </summary>
     private async Task ReadAsync(string id, ulong stamp)
     {
         using HttpResponseMessage answer =
@@ -94,7 +96,9 @@ internal sealed class BlobLoad
             throw new InvalidOperationException("A read returned other bytes than were stored.");
     }
 
-    /// <summary>A stamp and bytes that all blobs of the load share, sent without a copy.</summary>
+    /// <summary>
+    /// A request body that consists of a unique stamp followed by bytes that all blobs share, which are sent without copying.
+    /// </summary>
     private sealed class StampedContent(ulong stamp, ReadOnlyMemory<byte> rest) : HttpContent
     {
         protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context)

@@ -4,8 +4,8 @@ using System.Text.Json;
 namespace Walrus.Benchmarks.Network;
 
 /// <summary>
-/// <c>network --against PATH</c>: starts, stores, reads and memory of this build as ratios to another. Both servers run side by side
-/// and get their load in turns, so that other work on the machine meets them alike.
+/// <c>network --against PATH</c> compares the startup time, writes, reads and memory use of this build with another build. Both servers run
+/// side by side and the load alternates between them, so that background activity affects both equally.
 /// </summary>
 internal sealed class BuildComparison(NetworkBenchmarkOptions options, string folder)
 {
@@ -57,7 +57,7 @@ internal sealed class BuildComparison(NetworkBenchmarkOptions options, string fo
             Console.WriteLine(JsonSerializer.Serialize(_figures, JsonSerializerOptions.Web));
     }
 
-    /// <summary>Each build gets its first stores right after its start, before the other one starts.</summary>
+    /// <summary>Starts the servers. Each one receives its first writes right after it starts, before the other server is started.</summary>
     private async Task StartAsync()
     {
         foreach (string program in new[] { options.Server, options.Against }.OfType<string>())
@@ -76,7 +76,7 @@ internal sealed class BuildComparison(NetworkBenchmarkOptions options, string fo
     private async Task MeasureWarmAsync()
     {
         RequestRow[] rows = [.. Requests.Where(row => Wants(row.Name))];
-        // The runtime optimises by the number of calls, which grows with the shards.
+        // The JIT optimizes methods based on call counts, and each request makes more calls when there are more shards.
         int warmUp = rows.All(static row => row.IsRead) ? 0 : Scale(options.WarmUp * 2000 / _shards);
         foreach (Contender contender in _contenders)
             await contender.MeasureAsync(() => contender.Load(Small).StoreAsync(warmUp, Clients));
@@ -127,7 +127,7 @@ internal sealed class BuildComparison(NetworkBenchmarkOptions options, string fo
         Report("memory-idle", "MB after 60 s", contender => resident[_contenders.IndexOf(contender)] / 1e6);
     }
 
-    /// <summary>The first read of each blob after a restart. Reads of other blobs have warmed the code.</summary>
+    /// <summary>Measures the first read of each blob after a restart, once reads of other blobs have warmed up the JIT.</summary>
     private async Task MeasureColdReadsAsync()
     {
         const int Blobs = 12;
@@ -176,7 +176,7 @@ internal sealed class BuildComparison(NetworkBenchmarkOptions options, string fo
         public double? Ratio => Other > 0 ? Value / Other : null;
     }
 
-    /// <summary>The server of one build, and what was measured of it for the current row.</summary>
+    /// <summary>The server of one build, and its measurements for the current row.</summary>
     private sealed class Contender(ServerUnderTest server)
     {
         private readonly Dictionary<int, BlobLoad> _loads = [];

@@ -8,8 +8,9 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Benchmarks.Network;
 
 /// <summary>
-/// <c>cluster [FIRST PORT] [BASELINE]</c>: the processor time for S3 objects of 8 MiB, at a gateway and at nodes in another process.
-/// Networks of 4 and of 10 nodes use TLS between them. A baseline is compared in cleartext, which every release speaks.
+/// <c>cluster [FIRST PORT] [BASELINE]</c> measures the CPU time for 8 MiB S3 objects, at a gateway and at nodes that run in another
+/// process. The networks of 4 and 10 nodes use TLS between the processes. The comparison with a baseline uses cleartext, which every
+/// release supports.
 /// </summary>
 internal static class ClusterCost
 {

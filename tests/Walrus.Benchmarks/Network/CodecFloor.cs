@@ -7,9 +7,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Benchmarks.Network;
 
-/// <summary>
-/// What no store can do without: encoding a blob once, and verifying each of its slivers once, with nothing beside it.
-/// </summary>
+/// <summary>Measures the minimum work for storing a blob: encoding it once and verifying each of its slivers once.</summary>
 internal sealed class CodecFloor
 {
     private const int WarmUps = 40;
@@ -52,7 +50,7 @@ internal sealed class CodecFloor
             VerifyAll(Encode());
     }
 
-    // One by one, as a node gets them.
+    // The slivers are verified one at a time, as a node receives them.
     private void VerifyAll(VerifiedBlobMetadata metadata)
     {
         for (int pair = 0; pair < _encoder.Parameters.Shards; pair++)

@@ -3,16 +3,16 @@ using System.Net.Sockets;
 
 namespace Walrus.Benchmarks.Network;
 
-/// <summary>TCP proxies on loopback that hold each short request back for a whole round trip.</summary>
+/// <summary>TCP proxies on loopback that delay each short request by a full round trip.</summary>
 internal sealed class DelayingProxies(TimeSpan roundTrip) : IDisposable
 {
     private readonly List<TcpListener> _listeners = [];
     private int _delayed;
 
-    /// <summary>The requests so far.</summary>
+    /// <summary>The number of requests delayed so far.</summary>
     public int Delayed => _delayed;
 
-    /// <summary>Starts a proxy for a port, and returns the proxy's own.</summary>
+    /// <summary>Starts a proxy for the target port, and returns the port on which the proxy listens.</summary>
     public int Add(int target)
     {
         TcpListener listener = new(IPAddress.Loopback, 0);
@@ -24,7 +24,7 @@ internal sealed class DelayingProxies(TimeSpan roundTrip) : IDisposable
 
     public void Dispose() => _listeners.ForEach(static listener => listener.Dispose());
 
-    /// <summary>Ends when the listener is disposed.</summary>
+    /// <summary>Accepts connections until the listener is disposed.</summary>
     private async Task AcceptAsync(TcpListener listener, int target)
     {
         while (true)

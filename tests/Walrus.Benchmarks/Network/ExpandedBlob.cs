@@ -3,19 +3,19 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Benchmarks.Network;
 
-/// <summary>What a disk sees of an encoded blob: as many slivers as it has, as long as they are, of random bytes.</summary>
+/// <summary>Simulates an encoded blob for disk benchmarks. The slivers have the correct count and lengths, but random content.</summary>
 internal sealed class ExpandedBlob(int nodes, int shards, int size)
 {
     private readonly byte[] _primary = Random(new RedStuffParameters(shards).SliverLength(Axis.Primary, size));
     private readonly byte[] _secondary = Random(new RedStuffParameters(shards).SliverLength(Axis.Secondary, size));
 
-    /// <summary>How many nodes share the slivers.</summary>
+    /// <summary>The number of nodes over which the slivers are distributed.</summary>
     public int Nodes => nodes;
 
-    /// <summary>Bytes of all slivers.</summary>
+    /// <summary>The total size of all slivers in bytes.</summary>
     public long Length => (long)shards * (_primary.Length + _secondary.Length);
 
-    /// <summary>The slivers that one node gets.</summary>
+    /// <summary>Returns the slivers that are assigned to one node.</summary>
     public IEnumerable<(int Shard, Axis Axis, byte[] Bytes)> SliversOf(int node)
     {
         for (int shard = node; shard < shards; shard += nodes)

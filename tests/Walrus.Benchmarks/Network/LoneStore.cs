@@ -4,7 +4,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Benchmarks.Network;
 
-/// <summary>A node's sliver store by itself: checksums, log and index, and a flush when a blob's slivers are in it.</summary>
+/// <summary>Writes directly to a node's sliver store, with its checksums, log and index, and flushes after each blob.</summary>
 internal sealed class LoneStore : INodeWriter
 {
     private readonly EmbeddedSliverStore _store;

@@ -4,10 +4,10 @@ using System.Text.Json;
 namespace Walrus.Benchmarks.Network;
 
 /// <summary>
-/// <c>network [--folder DIR] [--blobs N] [--in-flight K] [--rounds R] [--json]</c>: a whole network on one machine, ten nodes and 100
-/// shards in one server process, stores on disk. Stores of 20 MB blobs beside the same slivers put into ten sliver stores and
-/// written to ten plain files, in turns, and what the codec alone allows; then stores of smaller sizes, and reads of three sizes, with all
-/// nodes and with as many down as the network bears.
+/// <c>network [--folder DIR] [--blobs N] [--in-flight K] [--rounds R] [--json]</c> measures a network of ten nodes and 100 shards in one
+/// server process, with on-disk stores. It first stores 20 MB blobs, in alternation with writing the same slivers directly to ten sliver
+/// stores and to ten plain files, and reports the throughput of the codec alone. It then stores smaller blobs, and reads blobs of three
+/// sizes, both with all nodes up and with as many down as the network tolerates.
 /// </summary>
 internal sealed class NetworkBenchmark(NetworkBenchmarkOptions options)
 {
@@ -17,7 +17,7 @@ internal sealed class NetworkBenchmark(NetworkBenchmarkOptions options)
     private const int Large = 20_000_000;
     private const int Small = 500_000;
 
-    // Size, requests in flight together, single requests.
+    // Each entry has the blob size, the request count of the concurrent phase, and the request count of the sequential phase.
     private static readonly (int Size, int Together, int Singles)[] Stores = [(1000, 400, 100), (64 << 10, 400, 100), (1 << 20, 200, 50)];
     private static readonly (int Size, int Together, int Singles)[] Reads = [(64 << 10, 400, 300), (1 << 20, 200, 200), (Large, 40, 100)];
 
@@ -51,7 +51,7 @@ internal sealed class NetworkBenchmark(NetworkBenchmarkOptions options)
         }
         finally
         {
-            // A folder that was given may hold more than this.
+            // A folder that the user specified may contain other files, so only the data subfolder is deleted.
             string own = options.Folder is null ? folder : data;
             if (Directory.Exists(own))
                 Directory.Delete(own, recursive: true);
@@ -80,13 +80,13 @@ internal sealed class NetworkBenchmark(NetworkBenchmarkOptions options)
 
     private async Task StoreRoundsAsync(ServerUnderTest server, BlobLoad large, Baseline stores, Baseline disk)
     {
-        // Small blobs take as many slivers as large ones: they have the code compiled at less expense.
+        // Small blobs have as many slivers as large ones, so they warm up the JIT at a lower cost.
         await new BlobLoad(server.Gateway, Small).StoreAsync(options.WarmUp * 20, options.InFlight);
         await large.StoreAsync(options.WarmUp, options.InFlight);
         await stores.RunAsync(options.InFlight, options.InFlight);
         await disk.RunAsync(options.InFlight, options.InFlight);
         Say($"\nstore    blobs MB/s   segments MB/s   stores alone MB/s   disk MB/s   disk/stores   disk/segments   CPU s/blob   cores");
-        // In turn, so that what else the machine does meets all alike.
+        // Alternate the measurements, so that background activity affects all of them equally.
         for (int round = 0; round < options.Rounds; round++)
         {
             long before = server.SegmentBytes();
@@ -130,7 +130,7 @@ internal sealed class NetworkBenchmark(NetworkBenchmarkOptions options)
         foreach ((int size, int together, int singles) in Reads)
         {
             BlobLoad load = loads.Single(load => load.Size == size);
-            // Until the code of reads is compiled for what it does.
+            // Warm up until the JIT has optimized the read path.
             await load.ReadAsync(2 * together, options.InFlight);
             RequestFigures figures = await MeasureAsync(server, load, load.ReadAsync, nodesDown, together, singles);
             _reads.Add(figures);

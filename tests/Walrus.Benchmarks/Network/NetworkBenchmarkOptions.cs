@@ -2,28 +2,28 @@ using System.Globalization;
 
 namespace Walrus.Benchmarks.Network;
 
-/// <summary>What the command line of the network benchmark asks for.</summary>
+/// <summary>The command-line options of the network benchmark.</summary>
 internal sealed record NetworkBenchmarkOptions
 {
-    /// <summary>Where the data go; null: a temporary folder.</summary>
+    /// <summary>The data folder, or null to use a temporary folder.</summary>
     public string? Folder { get; private init; }
 
-    /// <summary>Blobs stored in a round.</summary>
+    /// <summary>The number of blobs to store in each round.</summary>
     public int Blobs { get; private init; } = 16;
 
-    /// <summary>Requests at a time.</summary>
+    /// <summary>The number of concurrent requests.</summary>
     public int InFlight { get; private init; } = 6;
 
-    /// <summary>Rounds of stores.</summary>
+    /// <summary>The number of write rounds.</summary>
     public int Rounds { get; private init; } = 3;
 
-    /// <summary>Blobs stored before the first round.</summary>
+    /// <summary>The number of blobs to store before the first round.</summary>
     public int WarmUp { get; private init; } = 24;
 
-    /// <summary>Whether to go on to the reads.</summary>
+    /// <summary>Whether to measure reads as well.</summary>
     public bool Reads { get; private init; } = true;
 
-    /// <summary>All figures as JSON, in place of the table.</summary>
+    /// <summary>Whether to print the results as JSON instead of a table.</summary>
     public bool Json { get; private init; }
 
     /// <summary>The server to measure.</summary>
@@ -32,19 +32,19 @@ internal sealed record NetworkBenchmarkOptions
     /// <summary>The server to compare it with.</summary>
     public string? Against { get; private init; }
 
-    /// <summary>The rows of the comparison; null: all.</summary>
+    /// <summary>The rows to include in the comparison, or null for all rows.</summary>
     public string[]? Rows { get; private init; }
 
-    /// <summary>The networks of the comparison.</summary>
+    /// <summary>The shard counts of the networks to compare.</summary>
     public int[] Shards { get; private init; } = [301, 1000];
 
-    /// <summary>A quarter of the requests of the comparison.</summary>
+    /// <summary>Whether the comparison sends only a quarter of the usual requests.</summary>
     public bool Short { get; private init; }
 
-    /// <summary>The size of the blobs of the memory rows.</summary>
+    /// <summary>The blob size for the memory measurements, in megabytes.</summary>
     public int MemoryBlobMegabytes { get; private init; } = 20;
 
-    /// <summary>The search for free ports starts here.</summary>
+    /// <summary>The port at which the search for free ports starts.</summary>
     public int? Port { get; private init; }
 
     public static NetworkBenchmarkOptions Parse(string[] args)
@@ -83,7 +83,7 @@ internal sealed record NetworkBenchmarkOptions
         ? name
         : throw new ArgumentException($"There is no row {name}. The rows: {string.Join(", ", BuildComparison.Rows)}.");
 
-    /// <summary>Takes the server's file, its folder, or a checkout that was built in Release.</summary>
+    /// <summary>Finds the server assembly, given its path, its folder, or a checkout that was built in the Release configuration.</summary>
     private static string FindServer(string path) =>
         Array.Find([path, $"{path}/Walrus.Server.dll", $"{path}/src/Walrus.Server/bin/Release/net10.0/Walrus.Server.dll"], File.Exists)
         ?? throw new ArgumentException($"{path} holds no Release build of Walrus.Server.");

@@ -1,19 +1,19 @@
 namespace Walrus.Benchmarks.Network;
 
-/// <summary>The codec alone.</summary>
-/// <param name="Encode">Processor time to encode a blob.</param>
-/// <param name="Verify">Processor time to verify all its slivers.</param>
-/// <param name="BlobsPerSecond">Blobs encoded and verified a second by all processors together.</param>
+/// <summary>The results for the codec alone.</summary>
+/// <param name="Encode">The CPU time to encode a blob.</param>
+/// <param name="Verify">The CPU time to verify all slivers of a blob.</param>
+/// <param name="BlobsPerSecond">The number of blobs encoded and verified per second on all processors.</param>
 internal sealed record CodecFigures(TimeSpan Encode, TimeSpan Verify, double BlobsPerSecond);
 
-/// <summary>One round of stores, and beside it the same slivers in the nodes' stores alone and in plain files.</summary>
-/// <param name="Blobs">How many were stored.</param>
-/// <param name="BlobBytes">Bytes of all of them.</param>
-/// <param name="SegmentBytes">Bytes by which the nodes' segment files grew.</param>
-/// <param name="Cost">What the server spent.</param>
-/// <param name="SliverBytes">Bytes of all slivers.</param>
-/// <param name="Alone">Time that ten sliver stores took for them.</param>
-/// <param name="Disk">Time that ten plain files took for them.</param>
+/// <summary>The results of one write round, and of writing the same slivers directly to sliver stores and to plain files.</summary>
+/// <param name="Blobs">The number of blobs stored.</param>
+/// <param name="BlobBytes">The total size of the blobs.</param>
+/// <param name="SegmentBytes">The number of bytes by which the nodes' segment files grew.</param>
+/// <param name="Cost">The elapsed time and the server's CPU time.</param>
+/// <param name="SliverBytes">The total size of the slivers.</param>
+/// <param name="Alone">The time to write the slivers to ten sliver stores.</param>
+/// <param name="Disk">The time to write the slivers to ten plain files.</param>
 internal sealed record StoreFigures(
     int Blobs, long BlobBytes, long SegmentBytes, ServerCost Cost, long SliverBytes, TimeSpan Alone, TimeSpan Disk)
 {
@@ -34,13 +34,13 @@ internal sealed record StoreFigures(
     public double CpuPerBlob => Cost.Cpu.TotalSeconds / Blobs;
 }
 
-/// <summary>Stores or reads of one size.</summary>
-/// <param name="Size">Bytes of a blob.</param>
-/// <param name="NodesDown">Stopped storage nodes.</param>
-/// <param name="Count">Requests in flight together.</param>
-/// <param name="Together">What the server spent on them.</param>
-/// <param name="Singles">Times of single requests, one after the other, sorted.</param>
-/// <param name="PeakMemory">Peak of the server's resident memory meanwhile, in bytes.</param>
+/// <summary>The results for writes or reads of one blob size.</summary>
+/// <param name="Size">The blob size in bytes.</param>
+/// <param name="NodesDown">The number of stopped storage nodes.</param>
+/// <param name="Count">The number of requests in the concurrent phase.</param>
+/// <param name="Together">The elapsed time and the server's CPU time for the concurrent phase.</param>
+/// <param name="Singles">The sorted latencies of the sequential requests.</param>
+/// <param name="PeakMemory">The server's peak resident memory during the measurement, in bytes.</param>
 internal sealed record RequestFigures(int Size, int NodesDown, int Count, ServerCost Together, TimeSpan[] Singles, long PeakMemory)
 {
     public double BlobsPerSecond => Count / Together.Wall.TotalSeconds;

@@ -5,8 +5,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Benchmarks.Network;
 
 /// <summary>
-/// One append-only file, flushed as a node flushes its segments: every write is begun to be written to the disk at once, the file is synced
-/// when a blob's slivers are in it, and older bytes than a node leaves in the system's cache leave it. No checksums, no index, no order.
+/// An append-only file that is flushed like a node's segments. Writeback starts immediately after each write, the file is synced after each
+/// blob, and data older than a node's cached tail is evicted from the page cache. It has no checksums, index or ordering.
 /// </summary>
 internal sealed class PlainFile : INodeWriter
 {
@@ -28,7 +28,7 @@ internal sealed class PlainFile : INodeWriter
             await _file.WriteAsync(offset, [bytes]);
             _file.BeginSync(offset, bytes.Length);
         }
-        // What this sync makes durable, and what others still write, is newer than the tail.
+        // The evicted range excludes the tail, which contains the data that this sync makes durable and any writes still in progress.
         long old = Interlocked.Read(ref _end) - CachedTail;
         await _file.SyncAsync();
         long from = old > 0 ? Interlocked.Exchange(ref _uncached, old) : 0;

@@ -7,16 +7,16 @@ using Walrus.Core.Signatures;
 
 namespace Walrus.Benchmarks.Network;
 
-/// <summary>Processor time and wall time of a piece of work, the processor time being the server's alone.</summary>
+/// <summary>The wall time of an operation, and the CPU time that the server used for it.</summary>
 internal readonly record struct ServerCost(TimeSpan Wall, TimeSpan Cpu)
 {
-    /// <summary>Processors that the server kept busy.</summary>
+    /// <summary>The average number of cores that the server kept busy.</summary>
     public double Cores => Cpu / Wall;
 }
 
 /// <summary>
-/// The server as users run it: one process with gateway, ledger and all storage nodes on loopback ports, everything on disk with the
-/// default settings. A process of its own, so that its processor time and memory are not mixed with those of its client.
+/// Runs the server as users do: one process with the gateway, the ledger and all storage nodes, on loopback ports, with on-disk storage and
+/// default settings. It is a separate process so that its CPU time and memory do not include the client's.
 /// </summary>
 internal sealed class ServerUnderTest : IAsyncDisposable
 {
@@ -36,7 +36,7 @@ internal sealed class ServerUnderTest : IAsyncDisposable
             "--nodes", Text(nodes), "--shards", Text(shards), "--gateway-port", Text(port), "--node-base-port", Text(port + 1),
             "--dashboard-port", Text(port + 1 + nodes), .. more,
         ];
-        // A build without the S3 interface refuses its option.
+        // A build without the S3 interface rejects the --s3-port option.
         if (File.Exists(Path.Combine(Path.GetDirectoryName(program)!, "Walrus.S3.dll")))
             arguments = [.. arguments, "--s3-port", Text(port + 2 + nodes)];
         _start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
@@ -66,10 +66,10 @@ internal sealed class ServerUnderTest : IAsyncDisposable
 
     public int ProcessId => _process.Id;
 
-    /// <summary>What it has printed, restarts included.</summary>
+    /// <summary>The server's output, across all restarts.</summary>
     public string Log => string.Join('\n', _said);
 
-    /// <summary>The time until it said <c>ready</c>.</summary>
+    /// <summary>The time from launch until the server printed <c>ready</c>.</summary>
     public TimeSpan StartTime { get; private set; }
 
     public static async Task<ServerUnderTest> StartAsync(
@@ -88,7 +88,7 @@ internal sealed class ServerUnderTest : IAsyncDisposable
         }
     }
 
-    /// <summary>Replaces the process by one that has seen none of the stored blobs, and does not start by scrubbing them.</summary>
+    /// <summary>Restarts the server with scrubbing disabled, so that the new process has not read any of the stored blobs.</summary>
     public async Task RestartAsync()
     {
         if (!_start.ArgumentList.Contains("--scrub-rate"))
@@ -111,7 +111,7 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     }
 
     /// <summary>
-    /// The time that the work takes, and the processor time until the server is quiet: a store continues after its answer.
+    /// Measures an operation's wall time, and the server's CPU time until it is idle again, because a write continues after its response.
     /// </summary>
     public async Task<ServerCost> MeasureAsync(Func<Task> work)
     {
@@ -129,7 +129,7 @@ internal sealed class ServerUnderTest : IAsyncDisposable
         return new ServerCost(wall, _process.TotalProcessorTime - cpu);
     }
 
-    /// <summary>Resident memory in bytes after a pause.</summary>
+    /// <summary>Waits for the specified time, and then returns the resident memory in bytes.</summary>
     public async Task<long> MemoryAfterAsync(TimeSpan pause)
     {
         using var timer = new PeriodicTimer(pause);
@@ -138,7 +138,7 @@ internal sealed class ServerUnderTest : IAsyncDisposable
         return _process.WorkingSet64;
     }
 
-    /// <summary>Bytes in the segment files of all nodes: what they have written, for nothing is deleted.</summary>
+    /// <summary>Returns the total size of all nodes' segment files. This equals the bytes written, because nothing is deleted.</summary>
     public long SegmentBytes() => Directory.EnumerateDirectories(Path.Combine(Folder, "slivers"))
         .SelectMany(static node => new DirectoryInfo(node).EnumerateFiles())
         .Sum(static file => file.Length);
@@ -151,14 +151,14 @@ internal sealed class ServerUnderTest : IAsyncDisposable
         answer.EnsureSuccessStatusCode();
     }
 
-    /// <summary>Forgets the peak of resident memory, where the system can.</summary>
+    /// <summary>Resets the peak resident memory counter. This has an effect only on Linux.</summary>
     public void ResetPeakMemory()
     {
         if (OperatingSystem.IsLinux())
             File.WriteAllText($"/proc/{_process.Id}/clear_refs", "5");
     }
 
-    /// <summary>Peak of resident memory in bytes.</summary>
+    /// <summary>Returns the peak resident memory in bytes.</summary>
     public long PeakMemory()
     {
         _process.Refresh();
@@ -213,7 +213,7 @@ internal sealed class ServerUnderTest : IAsyncDisposable
         Memory.Dispose();
     }
 
-    /// <summary>The first of so many free ports in a row, below the range that the system hands out by itself.</summary>
+    /// <summary>Finds consecutive free ports below the system's ephemeral range, and returns the first.</summary>
     private static int FindRow(int first, int count)
     {
         for (; first + count < 32_000; first += count)

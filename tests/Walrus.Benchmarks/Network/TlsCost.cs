@@ -6,9 +6,9 @@ using Walrus.Core.Signatures;
 namespace Walrus.Benchmarks.Network;
 
 /// <summary>
-/// <c>tls [FIRST PORT]</c>: the processor time of storing and reading 20 MB with TLS, as a ratio to cleartext. Two networks get their load
-/// in turns. First each is one server, where only the client's connection is a socket. Then each has its gateway and its nodes apart, so
-/// every sliver is encrypted and decrypted too.
+/// <c>tls [FIRST PORT]</c> compares the CPU time to store and read 20 MB with TLS and in cleartext. The load alternates between two
+/// networks. In the first comparison, each network is one server, so only the client's connection uses a socket. In the second, the gateway
+/// and the nodes are separate processes, so every sliver is also encrypted and decrypted.
 /// </summary>
 internal sealed class TlsCost(ServerUnderTest gateway, ServerUnderTest? nodes) : IAsyncDisposable
 {
@@ -23,7 +23,9 @@ internal sealed class TlsCost(ServerUnderTest gateway, ServerUnderTest? nodes) :
     private readonly BlobLoad _load = new(gateway.Gateway, Size);
     private double _storeMs, _readMs;
 
-    /// <returns>1 if a store and a read at one server together cost more than <see cref="MaxRatio"/> times as much.</returns>
+    /// <returns>
+    /// 1 if, on a single server, a write plus a read costs over <see cref="MaxRatio"/> times as much with TLS. Otherwise, 0.
+    /// </returns>
     public static async Task<int> RunAsync(string[] args)
     {
         int? port = args is [string first] ? int.Parse(first, CultureInfo.InvariantCulture) : null;
@@ -102,7 +104,7 @@ internal sealed class TlsCost(ServerUnderTest gateway, ServerUnderTest? nodes) :
             (_storeMs, _readMs) = (_storeMs + store / Rounds, _readMs + read / Rounds);
     }
 
-    /// <summary>The milliseconds of processor time of the network.</summary>
+    /// <summary>Returns the CPU time, in milliseconds, that the network's processes use for an operation.</summary>
     private async Task<double> CostOfAsync(Func<Task> work)
     {
         if (nodes is null)

@@ -4,15 +4,15 @@ using Walrus.Benchmarks.Network;
 
 namespace Walrus.Benchmarks.S3;
 
-/// <summary>What lost nodes and a busy machine do to large downloads. Every byte is compared.</summary>
+/// <summary>Measures how failed nodes and a busy machine affect large downloads. All downloaded data is verified.</summary>
 internal static class Downloads
 {
     private const int Rounds = 3, Megabyte = 1_000_000, Bytes = 400 * Megabyte, Files = 400;
 
-    /// <summary>The nodes in the order in which they are stopped. Failures come by chance, so the first three are not neighbours.</summary>
+    /// <summary>The order in which nodes are stopped. Real failures are random, so the first three nodes are not adjacent.</summary>
     public static readonly int[] Failing = [1, 4, 8, 2, 6, 9];
 
-    /// <summary>The server's processor time for 400 MB with three nodes gone, beside that with none gone.</summary>
+    /// <summary>Compares the server's CPU time for a 400 MB download with three nodes down and with all nodes up.</summary>
     public static async Task CompareAsync(S3UnderTest s3)
     {
         Download[] downloads = [await UploadByAwsAsync(s3, Bytes), await StoreBlobAsync(s3), await PublishAsync(s3)];
@@ -28,7 +28,9 @@ internal static class Downloads
         }
     }
 
-    /// <summary>Ten downloads of 1 GiB, two at a time, with six nodes gone and eight busy processes. Any failure ends the run.</summary>
+    /// <summary>
+    /// Downloads 1 GiB ten times, two at a time, with six nodes down and eight busy-looping processes. Any failure ends the run.
+    /// </summary>
     public static async Task OverloadAsync(S3UnderTest s3)
     {
         Download download = await UploadByAwsAsync(s3, 1 << 30);
@@ -58,7 +60,9 @@ internal static class Downloads
             await s3.Server.SwitchAsync(node, "stop");
     }
 
-    /// <summary>Each download from the disk, after a round that is not counted. The peak includes the downloads before it.</summary>
+    /// <summary>
+    /// Measures each download with a cold page cache, after a warm-up round. The peak memory includes the earlier downloads.
+    /// </summary>
     private static async Task<Figure[]> MeasureAsync(S3UnderTest s3, Download[] downloads)
     {
         List<Figure> figures = [];

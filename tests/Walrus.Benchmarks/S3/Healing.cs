@@ -11,7 +11,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Benchmarks.S3;
 
 /// <summary>
-/// How fast a wiped node heals blobs of an earlier epoch, beside another release. That one runs first, and its data is then deleted.
+/// Measures how fast a wiped node recovers blobs from an earlier epoch, compared with a baseline release. The baseline runs first, and its
+/// data is then deleted.
 /// </summary>
 internal static class Healing
 {
@@ -58,7 +59,7 @@ internal static class Healing
         });
         await EndEpochAsync(s3.Server);
 
-        // Each node registers the address of a proxy, so that the others reach it through a socket, and late.
+        // Each node registers the address of a proxy, so that the other nodes reach it over a socket with added latency.
         using DelayingProxies proxies = new(RoundTrip);
         LedgerClient ledger = new(s3.Server.Gateway);
         KeyRing keys = new(Path.Combine(s3.Server.Folder, "keys"), seed: null);
@@ -80,7 +81,7 @@ internal static class Healing
         response.EnsureSuccessStatusCode();
     }
 
-    /// <summary>Wipes a node. If it heals quickly, more follow, and the median counts.</summary>
+    /// <summary>Wipes a node and measures its recovery. If that is quick, more nodes are wiped and the median is reported.</summary>
     private static async Task<Figure> HealAsync(S3UnderTest s3, int amount)
     {
         WalrusSide side = new(s3);

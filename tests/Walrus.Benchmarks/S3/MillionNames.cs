@@ -2,12 +2,15 @@ using Microsoft.Data.Sqlite;
 
 namespace Walrus.Benchmarks.S3;
 
-/// <summary>Pages of 1000 entries out of 1000 folders with 1000 names each, beside a bucket that has only the names of one page.</summary>
+/// <summary>
+/// Measures listing a page of 1000 entries from a bucket with 1000 folders of 1000 keys each, compared with a bucket that has only one page
+/// of keys.
+/// </summary>
 internal static class MillionNames
 {
     private const int WarmUp = 60, Rounds = 41;
 
-    // Copies of each bucket's one object, which is empty and so refers to no extent.
+    // This script copies each bucket's only object, which is empty and therefore references no extent.
     private const string Seed = """
         PRAGMA cache_size = -500000;
         BEGIN IMMEDIATE;
@@ -46,7 +49,8 @@ internal static class MillionNames
         List<TimeSpan> million = [], thousand = [];
         for (int round = 0; round < WarmUp + Rounds; round++)
         {
-            // The small bucket has one name in each folder: only a delimiter that they lack lists them as objects.
+            // The small bucket has one key in each folder, so its keys are listed as objects only with a delimiter that they do not
+            // contain.
             Dictionary<string, string> query = new()
             {
                 ["list-type"] = "2",

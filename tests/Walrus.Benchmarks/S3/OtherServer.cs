@@ -5,8 +5,8 @@ using Walrus.Benchmarks.Network;
 namespace Walrus.Benchmarks.S3;
 
 /// <summary>
-/// Puts and gets of every size, in turns with any other S3 server. The content is random, and every byte that is read is compared.
-/// The goals are ratios to MinIO with ten drives.
+/// Compares PUT and GET requests of various sizes with any other S3 server, alternating between the servers. The content is random, and all
+/// reads are verified. The goals are ratios to MinIO with ten drives.
 /// </summary>
 internal static class OtherServer
 {
@@ -70,7 +70,7 @@ internal static class OtherServer
                 results.Add(await side.RunAsync(load, contents));
         }
 
-        // The first round warms up.
+        // The first round is a warm-up and is not counted.
         Figure[] medians = [.. figures.Select(static all => all.Skip(1).OrderBy(static one => one.Value).ElementAt(Rounds / 2))];
         double ratio = medians[0].Value / medians[1].Value;
         string beside = $"other: {medians[1].Value:F1}" + (medians is [_, _, var old] ? $"; baseline: {old}" : "");
@@ -81,7 +81,7 @@ internal static class OtherServer
 
     private sealed record Load(string Name, int Bytes, int Count, int InFlight, double Goal)
     {
-        /// <summary>How often a round reads each object.</summary>
+        /// <summary>The number of times that each object is read in a round.</summary>
         public int Passes { get; init; } = 1;
 
         public bool IsRead => Name.StartsWith("get", StringComparison.Ordinal);
@@ -89,7 +89,7 @@ internal static class OtherServer
         public bool IsRate => InFlight > 1;
     }
 
-    /// <summary>Requests a second or median milliseconds, and the server's processor time for one request.</summary>
+    /// <summary>The requests per second or the median latency in milliseconds, and the server's CPU time per request.</summary>
     private readonly record struct Figure(double Value, TimeSpan Cpu)
     {
         public override string ToString() => $"{Value:F1} ({Cpu.TotalMilliseconds:F2} ms of processor time)";
@@ -102,7 +102,9 @@ internal static class OtherServer
 
         public string Bucket => bucket;
 
-        /// <summary>The runtime optimises a method after 400 calls, and a server runs for much longer than that.</summary>
+        /// <summary>
+        /// Warms up the server. The JIT optimizes a method after 400 calls, which a long-running server has far exceeded.
+        /// </summary>
         public async Task WarmUpAsync()
         {
             Load load = new("warm-up", 200 * Kilobyte, Count: 500, InFlight: 2, Goal: 0);

@@ -9,33 +9,33 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Benchmarks.S3;
 
-/// <summary>A server whose ten nodes or drives can be taken away, brought back and replaced.</summary>
+/// <summary>A server whose ten nodes or drives can be taken offline, brought back online, or replaced.</summary>
 internal abstract class OutageSide(ThinS3Client client, string bucket, int processId, string folder)
 {
     public ThinS3Client Client => client;
 
     public string Bucket => bucket;
 
-    /// <summary>What the server has read from the disk since its start, without hits in the page cache.</summary>
+    /// <summary>The number of bytes that the server has read from disk since it started, excluding page cache hits.</summary>
     public long DiskBytes => File.ReadLines($"/proc/{processId}/io")
         .Select(static line => line.Split(':'))
         .Where(static pair => pair[0] == "read_bytes")
         .Sum(static pair => long.Parse(pair[1], CultureInfo.InvariantCulture));
 
-    /// <summary>Switches a node or a drive off, or on again.</summary>
+    /// <summary>Takes a node or drive offline, or brings it back online.</summary>
     public abstract Task SwitchAsync(int index, bool isOn);
 
-    /// <summary>Replaces a node or a drive by an empty one.</summary>
+    /// <summary>Replaces a node or drive with an empty one.</summary>
     public abstract Task ReplaceAsync(int index);
 
     public abstract Task<bool> IsHealingAsync(int index);
 
-    /// <summary>Drops the server's files from the page cache, so that a read is like the first one of an old object.</summary>
+    /// <summary>Evicts the server's files from the page cache, to simulate the first read of an old object.</summary>
     public void Uncache()
     {
         foreach (FileInfo file in new DirectoryInfo(folder).EnumerateFiles("*", new EnumerationOptions { RecurseSubdirectories = true }))
         {
-            // These are locks and metadata. MinIO's own files, which come and go, are hidden.
+            // Small files are locks and metadata. MinIO's short-lived internal files are hidden, so the enumeration skips them.
             if (file.Length < 4096)
                 continue;
             using SafeFileHandle handle = File.OpenHandle(file.FullName, share: FileShare.ReadWrite | FileShare.Delete);
@@ -67,7 +67,10 @@ internal sealed class WalrusSide(S3UnderTest s3) : OutageSide(s3, "bench", s3.Se
         (await s3.Server.Gateway.GetFromJsonAsync("/dev/v1/nodes", ApiJsonContext.Default.NodeListBody))!.Nodes[index].Backlog > 0;
 }
 
-/// <summary>MinIO's drives are the folders 1 to 10. A file in a drive's place keeps MinIO from creating it again.</summary>
+/// <summary>
+/// Controls a MinIO server whose drives are the folders 1 to 10. An offline drive is replaced with a file, so that MinIO cannot recreate
+/// the folder.
+/// </summary>
 internal sealed class MinioSide(ThinS3Client client, int processId, string drives)
     : OutageSide(client, $"walrus-benchmark-{Guid.NewGuid():N}", processId, drives)
 {
@@ -97,7 +100,7 @@ internal sealed class MinioSide(ThinS3Client client, int processId, string drive
         return Task.CompletedTask;
     }
 
-    /// <summary>MinIO tracks a drive's healing in MessagePack, where 0xC3 is true.</summary>
+    /// <summary>Reads the drive's healing state, which MinIO stores in MessagePack format, where 0xC3 means true.</summary>
     public override async Task<bool> IsHealingAsync(int index)
     {
         string tracker = Path.Combine(DriveOf(index), ".minio.sys", "buckets", ".healing.bin");

@@ -6,17 +6,17 @@ using Walrus.Benchmarks.Network;
 namespace Walrus.Benchmarks.S3;
 
 /// <summary>
-/// Reads from the disk with none, three and six of ten nodes gone, and while a replaced node heals, in turns with MinIO and its drives.
-/// The content is random, and every byte that is read is compared.
+/// Measures reads from disk with zero, three and six of ten nodes down, and while a replaced node heals. The measurements alternate with
+/// those of MinIO under equivalent drive failures. The content is random, and all reads are verified.
 /// </summary>
 internal sealed class Outages(OutageSide ours, OutageSide minio)
 {
     private const int Rounds = 3, Megabyte = 1_000_000, Mebibyte = 1 << 20;
 
-    // A node's second read of the same bytes fills the page cache. Once that is dropped, later reads work like the first.
+    // A node's second read of the same data fills the page cache. After that cache is dropped, later reads behave like the first.
     private const int UncountedRounds = 2;
 
-    // There are more small objects than the server keeps metadata for.
+    // The number of small objects exceeds the capacity of the server's metadata cache.
     private static readonly ObjectSet Small = new(Megabyte, Count: 140, InFlight: 1);
     private static readonly ObjectSet Parts = new(8 * Mebibyte, Count: 24, InFlight: 8);
     private static readonly ObjectSet Large = new(100 * Megabyte, Count: 3, InFlight: 1);
@@ -137,7 +137,7 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
         return [.. figures.Select(static all => all.Skip(UncountedRounds).OrderBy(static one => one.Value).ElementAt(Rounds / 2))];
     }
 
-    /// <summary>The runtime optimises a method after 400 calls, and a server runs for much longer than that.</summary>
+    /// <summary>Warms up the server. The JIT optimizes a method after 400 calls, which a long-running server has far exceeded.</summary>
     private static Task WarmUpAsync(ObjectSet set, OutageSide side) => Ratios.RepeatAsync(600, inFlight: 2, request =>
     {
         int start = Random.Shared.Next(set.Bytes - Megabyte + 1), length = set == Small ? Megabyte : Megabyte / 4;
@@ -157,7 +157,7 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
         async Task TimeAsync(int index) => times[index] = await S3UnderTest.TimeAsync(() => load.Reads[index].SendAsync(side));
     }
 
-    /// <summary>First alone, then beside a user who puts and gets 1 MB in turn.</summary>
+    /// <summary>Measures healing on an idle server, and then while a client alternates between writing and reading 1 MB.</summary>
     private async Task CompareHealingAsync()
     {
         double megabytes = new[] { Small, Parts, Large }.Sum(static set => (double)set.Bytes * set.Count) / Megabyte;
@@ -184,7 +184,7 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
         await S3UnderTest.TimeAsync(() => PutAsync(side, $"{Guid.NewGuid():N}", Small.Contents[0])),
         await S3UnderTest.TimeAsync(() => new Read(Small, Random.Shared.Next(Small.Count), Part: null).SendAsync(side))));
 
-    /// <summary>The time from the start of healing to its end. MinIO takes up to ten seconds to notice a new drive.</summary>
+    /// <summary>Returns the duration of healing. It excludes the up to ten seconds that MinIO takes to detect a new drive.</summary>
     private static async Task<TimeSpan> HealAsync(OutageSide side, int index, Func<Task>? meanwhile)
     {
         using CancellationTokenSource limit = new(TimeSpan.FromSeconds(90));

@@ -3,13 +3,14 @@ using Walrus.Benchmarks.Network;
 namespace Walrus.Benchmarks.S3;
 
 /// <summary>
-/// Goals that are ratios. Both sides take turns, so a busy machine slows them alike, and each is also counted in processor time.
+/// Measures the goals that are defined as ratios. The two sides alternate, so that a busy machine slows both equally, and CPU time is
+/// reported as well as wall time.
 /// </summary>
 internal static class Ratios
 {
     private const int WarmUp = 3, Rounds = 9, InFlight = 32;
 
-    /// <summary>A page of 1000 keys that have 100 old versions each, beside one of keys without any.</summary>
+    /// <summary>Compares listing 1000 keys that have 100 old versions each with listing 1000 keys that have none.</summary>
     public static async Task MeasureVersionsAsync(S3UnderTest s3)
     {
         const int Keys = 1000, OldVersions = 100, Pages = 100;
@@ -25,13 +26,13 @@ internal static class Ratios
             () => RepeatAsync(Pages, inFlight: 1, _ => MillionNames.TimePageAsync(s3, bucket, new() { ["list-type"] = "2" })));
     }
 
-    /// <summary>Small stores and reads, beside those of the release that <c>--baseline</c> names.</summary>
+    /// <summary>Compares small writes and reads with those of the release that <c>--baseline</c> specifies.</summary>
     public static async Task MeasureBaselineAsync(S3UnderTest s3)
     {
         const int Requests = 3000;
         await using S3UnderTest baseline = await s3.StartBaselineAsync();
 
-        // Every file is replaced within a minute, so none is packed during the row.
+        // Every file is overwritten within a minute, so no packing occurs during the measurement.
         byte[] bytes = new byte[1000];
         foreach (int inFlight in new[] { 1, InFlight })
         {

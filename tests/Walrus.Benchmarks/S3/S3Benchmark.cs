@@ -4,7 +4,10 @@ using Walrus.Benchmarks.Network;
 
 namespace Walrus.Benchmarks.S3;
 
-/// <summary>The goals of S3, each beside its yardstick. Every row has a new server, so that maintenance never works on old data.</summary>
+/// <summary>
+/// Measures each S3 performance goal and prints it with a reference value. Every row uses a new server, so that maintenance of earlier data
+/// does not affect it.
+/// </summary>
 internal static class S3Benchmark
 {
     public static readonly OrderedDictionary<string, Func<S3UnderTest, Task>> Rows = new()
@@ -134,7 +137,9 @@ internal static class S3Benchmark
         }
     }
 
-    /// <summary>Repeats one megabyte. Encryption makes every blob of it different.</summary>
+    /// <summary>
+    /// A request body that repeats the same megabyte. The resulting blobs still differ, because the server encrypts them.
+    /// </summary>
     private sealed class HugeContent(int megabytes, Action betweenTenths) : HttpContent
     {
         private readonly byte[] _megabyte = RandomNumberGenerator.GetBytes(1_000_000);

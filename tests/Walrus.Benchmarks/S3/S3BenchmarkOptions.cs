@@ -2,10 +2,12 @@ using System.Globalization;
 
 namespace Walrus.Benchmarks.S3;
 
-/// <summary>The command line of the S3 benchmark. README.md in this folder describes it.</summary>
+/// <summary>The command-line options of the S3 benchmark, which README.md in this folder describes.</summary>
 internal sealed record S3BenchmarkOptions
 {
-    /// <summary>By default, the other server's row if there is one, and otherwise all rows that can run.</summary>
+    /// <summary>
+    /// The rows to run. The default is the "other" row if another server is specified, and otherwise all rows that can run.
+    /// </summary>
     public string[] Rows
     {
         get => field ?? (Other is null ? [.. S3Benchmark.Rows.Keys.Where(row => MissingOption(row) is null)] : ["other"]);

@@ -6,7 +6,7 @@ using Walrus.Client.S3;
 
 namespace Walrus.Benchmarks.S3;
 
-/// <summary>A Walrus server with ten nodes and the bucket <c>bench</c>, and a client of it.</summary>
+/// <summary>Runs a Walrus server with ten nodes and a bucket named <c>bench</c>, and acts as its S3 client.</summary>
 internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
 {
     private S3UnderTest(ServerUnderTest server, S3BenchmarkOptions options, Dictionary<string, string> variables) : base(variables) =>
@@ -26,7 +26,7 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
             S3UnderTest s3 = new(server, options, ReadVariables(folder));
             await s3.PutAsync("/bench");
 
-            // Otherwise the first snapshot of the catalog would fall into the measurement.
+            // Take the first catalog snapshot now, so that it does not run during the measurement.
             (await s3.SendAsync(HttpMethod.Post, "/_walrus/snapshot")).Dispose();
             return s3;
         }
@@ -41,11 +41,11 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
         .Select(static line => line.Split('=', 2))
         .ToDictionary(static pair => pair[0], static pair => pair[1]);
 
-    /// <summary>Starts the release that <c>--baseline</c> names beside this server.</summary>
+    /// <summary>Starts a second server with the release that <c>--baseline</c> specifies.</summary>
     public Task<S3UnderTest> StartBaselineAsync() =>
         StartAsync(Options.Baseline!, Path.Combine(Server.Folder, "baseline"), Options.Port + 15, Options);
 
-    /// <summary>Stores 1 KB under new keys, or under the one that is given. Returns how long each store took.</summary>
+    /// <summary>Stores 1 KB objects under new keys, or under the specified key. Returns the duration of each request.</summary>
     public async Task<TimeSpan[]> StoreSmallAsync(int count, int inFlight, string? key = null)
     {
         var times = new TimeSpan[count];
@@ -78,7 +78,7 @@ internal class ThinS3Client(Uri endpoint, string keyId, string secret) : IDispos
     public ThinS3Client(Dictionary<string, string> variables)
         : this(new Uri(variables["AWS_ENDPOINT_URL"]), variables["AWS_ACCESS_KEY_ID"], variables["AWS_SECRET_ACCESS_KEY"]) { }
 
-    /// <summary>Returns when the headers of a successful answer are here.</summary>
+    /// <summary>Sends a request and returns as soon as the response headers arrive. Throws if the status is not successful.</summary>
     public async Task<HttpResponseMessage> SendAsync(
         HttpMethod method, string path, HttpContent? body = null, Dictionary<string, string>? query = null, Range? part = null)
     {

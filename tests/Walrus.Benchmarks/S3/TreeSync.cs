@@ -10,7 +10,9 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.Benchmarks.S3;
 
-/// <summary>The time of <c>aws s3 sync</c> with many small files, and their space on the network ten minutes later.</summary>
+/// <summary>
+/// Measures how long <c>aws s3 sync</c> takes for many small files, and how much network storage they use ten minutes later.
+/// </summary>
 internal static class TreeSync
 {
     public static async Task MeasureAsync(S3UnderTest s3)
@@ -30,7 +32,7 @@ internal static class TreeSync
             $"the server's processor time: {cost.Cpu.TotalSeconds:F1} s", "≤ 10 s",
             cost.Wall.TotalSeconds <= 10);
 
-        // In steps as long as the keepers' own.
+        // Advance the clock by ten minutes, in steps that match the interval of the background maintenance.
         for (int step = 0; step < 60; step++)
             (await s3.Server.Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds = 10 })).EnsureSuccessStatusCode().Dispose();
         S3BucketBody bucket = (await s3.GetStatusAsync()).Buckets.Single(static bucket => bucket.Name == "tree");
@@ -58,12 +60,12 @@ internal static class TreeSync
             RedirectStandardOutput = true,
         };
 
-        // The user's own keys and settings stay outside.
+        // Isolate the AWS CLI from the user's own credentials and settings.
         start.Environment.Clear();
         (start.Environment["HOME"], start.Environment["PATH"]) = (home.FullName, Environment.GetEnvironmentVariable("PATH"));
         start.Environment["AWS_EC2_METADATA_DISABLED"] = "true";
 
-        // The client would hide a failed request by repeating it.
+        // Disable retries, which would hide failed requests.
         start.Environment["AWS_MAX_ATTEMPTS"] = "1";
         foreach ((string name, string value) in s3.Variables)
             start.Environment[name] = value;

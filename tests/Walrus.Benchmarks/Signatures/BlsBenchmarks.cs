@@ -3,7 +3,7 @@ using Walrus.Core.Signatures;
 
 namespace Walrus.Benchmarks.Signatures;
 
-/// <summary>Signing and verifying; every message is new, so that no point of it is remembered.</summary>
+/// <summary>Measures BLS signatures. Signing uses a new message each time, so that the message's curve point is never cached.</summary>
 [IterationCount(30)]
 public class BlsBenchmarks
 {

@@ -6,7 +6,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Benchmarks.Storage;
 
 /// <summary>
-/// <c>space</c>: the disk that one of ten nodes takes after ten waves of small blobs that expire, with one long-lived blob in each.
+/// <c>space</c> measures the disk usage of one of ten nodes after ten waves of small blobs have expired. Each wave also contains one
+/// long-lived blob.
 /// </summary>
 internal static class StoreSpace
 {
@@ -27,7 +28,7 @@ internal static class StoreSpace
         {
             await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(folder.FullName);
             long stored = await StoreWavesAsync(store, shards);
-            // Rewriting starts ten seconds after something was erased.
+            // Compaction starts ten seconds after a deletion.
             using var pause = new PeriodicTimer(TimeSpan.FromSeconds(15));
             await pause.WaitForNextTickAsync();
             SliverStoreStatistics now = store.GetStatistics();
@@ -53,7 +54,7 @@ internal static class StoreSpace
                 var blob = new BlobId(RandomNumberGenerator.GetBytes(Bytes32.Length));
                 await store.PutSliversAsync(blob, metadata, slivers);
                 await store.SetEndAsync(blob, new Epoch(i == BlobsPerWave / 2 ? 50 : wave));
-                // As on a node, where every confirmation flushes and so leaves a mark between the blobs.
+                // A real node flushes for every confirmation, and each flush writes a marker between the blobs.
                 await store.FlushAsync();
             }
             await store.DeleteExpiredAsync(new Epoch(wave));

@@ -8,15 +8,18 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Benchmarks.Storage;
 
 /// <summary>
-/// What the embedded sliver store makes of a disk: slivers put by several writers and flushed, and read back, beside the same bytes
-/// written to one plain file with the same syncs.
+/// Measures the throughput of the embedded sliver store. Several writers put and flush slivers, which are then read back. The result is
+/// compared with writing the same amount of data to one plain file with the same syncs.
 /// </summary>
 internal static class StoreThroughput
 {
     private const int Writers = 16;
     private const int Rounds = 5;
 
-    /// <summary>Arguments: folder (a temporary one), MiB in all (256), MiB between flushes (16).</summary>
+    /// <summary>
+    /// Runs the benchmark. The optional arguments are the folder (temporary by default), the total MiB (256), and the MiB between flushes
+    /// (16).
+    /// </summary>
     public static async Task<int> RunAsync(string[] args)
     {
         string folder = args.Length > 0 ? Path.GetFullPath(args[0]) : Directory.CreateTempSubdirectory("walrus-store-").FullName;
@@ -32,7 +35,7 @@ internal static class StoreThroughput
     private static async Task CompareAsync(string folder, int length, long bytes, long between)
     {
         (double disk, double put, double read) best = default;
-        // In turn, so that what else the machine does meets both alike.
+        // Alternate the measurements, so that background activity affects both equally.
         for (int round = 0; round < Rounds; round++)
         {
             string place = Directory.CreateDirectory(Path.Combine(folder, $"{length}-{round}")).FullName;
