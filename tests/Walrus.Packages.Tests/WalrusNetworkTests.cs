@@ -103,7 +103,7 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
         return (await network.Walrus.StoreAsync(new MemoryStream(bytes))).BlobId;
     }
 
-    /// <summary>Milliseconds of the best run, which other work on the machine changes least.</summary>
+    /// <summary>Returns the time of the fastest run in milliseconds, because that run is least affected by background activity.</summary>
     private async Task<double> MeasureAsync(string name, int runs, Func<int, Task> run)
     {
         double[] times = new double[runs];

@@ -4,7 +4,7 @@ using Walrus.Testing;
 
 namespace Walrus.Packages.Tests;
 
-/// <summary>Bytes and files, with their names, content types and expiry dates.</summary>
+/// <summary>Tests storing and reading bytes and files, including their names, content types and expiration dates.</summary>
 public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), IDisposable
 {
     private readonly DataFolder _folder = new();

@@ -3,7 +3,7 @@ using Walrus.Testing;
 
 namespace Walrus.Packages.Tests;
 
-/// <summary>One network for the tests of a class.</summary>
+/// <summary>A network that all tests in a class share.</summary>
 public sealed class NetworkFixture : IAsyncLifetime
 {
     public WalrusNetwork Network { get; private set; } = null!;
@@ -53,7 +53,7 @@ public abstract class NetworkTest(NetworkFixture fixture) : IClassFixture<Networ
     protected WalrusClientOptions Options(bool verifies) =>
         verifies ? Network.CreateVerifyingOptions() : new() { RetryDelay = TimeSpan.Zero };
 
-    /// <summary>A client whose requests to the gateway pass through the test.</summary>
+    /// <summary>Creates a client whose gateway requests pass through an interceptor.</summary>
     protected WalrusClient Intercept(WalrusClientOptions options, Interceptor interceptor, WalrusNetwork? network = null) =>
         new(
             new HttpClient(new Handler(
@@ -61,7 +61,7 @@ public abstract class NetworkTest(NetworkFixture fixture) : IClassFixture<Networ
             { BaseAddress = new Uri("http://gateway.test") },
             options);
 
-    /// <summary>The number of times that a blob was paid for.</summary>
+    /// <summary>Returns the number of times that a blob was registered, and therefore paid for.</summary>
     protected int Registrations(BlobId blob) => Network.Ledger.Read(machine => machine.FindBlob(blob)?.Objects.Count ?? 0);
 
     private sealed class Handler(HttpMessageHandler inner, Interceptor interceptor) : DelegatingHandler(inner)

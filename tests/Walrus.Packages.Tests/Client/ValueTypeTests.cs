@@ -14,7 +14,7 @@ using JsonSerializer = System.Text.Json.JsonSerializer;
 
 namespace Walrus.Packages.Tests;
 
-/// <summary>The client's results work with the libraries that applications pass them to.</summary>
+/// <summary>Checks that the client's result types work with common serialization and binding libraries.</summary>
 public sealed partial class ValueTypeTests
 {
     private static readonly BlobId Id = BlobId.Parse("AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8");

@@ -10,7 +10,7 @@ using Walrus.Testing;
 
 namespace Walrus.Packages.Tests;
 
-/// <summary>A client that trusts only the genesis, among gateways and nodes that lie.</summary>
+/// <summary>Tests a client that trusts only the genesis against dishonest gateways and nodes.</summary>
 public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixture)
 {
     [Fact]
@@ -107,7 +107,7 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
         using WalrusClient walrus = network.CreateClient(network.CreateVerifyingOptions() with { Account = account });
         byte[] bytes = NewBytes(50_000);
         WalrusBlob blob = await walrus.StoreAsync(new MemoryStream(bytes));
-        // Every node takes a turn, so that those which a read asks first lie too.
+        // Rotate through all nodes, so that the nodes that a read contacts first are also tested as liars.
         foreach (WalrusTestNode[] liars in network.Nodes.Chunk(3))
         {
             await Task.WhenAll(liars.Select(node => node.InjectAsync(TestFault.Lie)));

@@ -191,7 +191,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
         foreach (WalrusTestNode node in network.Nodes.Take(4))
             await node.StopAsync();
 
-        // With waiting, the four attempts take 40 s.
+        // If the client waited for the stopped nodes, its four attempts would take 40 s.
         Task<WalrusBlob> store = network.Walrus.StoreAsync(NewContent()).WaitAsync(TimeSpan.FromSeconds(30));
 
         Assert.Contains("6 of 10 shards", (await FailsAsync(WalrusError.Unavailable, store)).Message, StringComparison.Ordinal);

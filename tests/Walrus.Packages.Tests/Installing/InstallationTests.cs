@@ -4,12 +4,14 @@ using System.Text.Json.Nodes;
 
 namespace Walrus.Packages.Tests;
 
-/// <summary>The four kinds of users, each with the folder feed and the examples of their page, and the gallery sample.</summary>
+/// <summary>
+/// Installs the packages from a local feed, and runs the manual's examples for each of the four kinds of user, plus the gallery sample.
+/// </summary>
 [Collection("One at a time")]
 [Needs(Tool.Shell, Tool.TypeScript)]
 public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
 {
-    // Replaces the last line of the AppHost's example: does what a person would do with the running application.
+    // This code replaces the last line of the AppHost example, and exercises the running application as a user would.
     private const string AppHostDriver = """
         var api = builder.CreateResourceBuilder<ProjectResource>("api").WithHttpEndpoint();
         gallery.WithEnvironment("Gallery__Gateway", storage.GetEndpoint("http")).WithHttpEndpoint().WithHttpHealthCheck("/");

@@ -5,8 +5,8 @@ using System.Xml.Linq;
 namespace Walrus.Packages.Tests;
 
 /// <summary>
-/// A folder outside the checkout with its own NuGet cache, so that no package of ours outlives the test. The machine's cache is a read-only
-/// fallback for third-party packages.
+/// A folder outside the checkout with its own NuGet cache, so that no Walrus package stays cached after the test. The machine's cache is a
+/// read-only fallback for third-party packages.
 /// </summary>
 internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposable
 {
@@ -22,7 +22,7 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
 
     public string this[string name] => Path.Combine(_folder.Path, name);
 
-    /// <summary>A C# example of a page in docs/, with some of its text replaced.</summary>
+    /// <summary>Returns a C# example from a page in docs/, with the specified replacements applied.</summary>
     public static string Example(string page, int index, params (string Old, string New)[] changes) =>
         changes.Aggregate(CodeBlock().Matches(Repository.Read($"docs/{page}"))[index].Groups[1].Value, (code, change) =>
         {
@@ -30,7 +30,7 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
             return code.Replace(change.Old, change.New, StringComparison.Ordinal);
         });
 
-    /// <summary>The version of a third-party package that the checkout uses, and that is therefore cached.</summary>
+    /// <summary>Returns the version of a third-party package that the checkout uses, which is therefore already cached.</summary>
     public static string VersionOf(string package)
     {
         XElement versions = XElement.Parse(Repository.Read("Directory.Packages.props"));
@@ -39,7 +39,7 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
         return version.StartsWith('$') ? versions.Descendants(version[2..^1]).Single().Value : version;
     }
 
-    /// <summary>Clones the repository into the folder <c>clone</c>, as Git for Windows does by default.</summary>
+    /// <summary>Clones the repository into the <c>clone</c> folder with CRLF line endings, as Git for Windows does by default.</summary>
     public Task CloneAsync() =>
         RunAsync("git", "clone", "--quiet", "--config", "core.autocrlf=true", new Uri(Repository.Root).AbsoluteUri, "clone");
 
@@ -66,7 +66,7 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
             """);
     }
 
-    /// <summary>Copies the gallery into the folder <c>sample</c>, with these examples among its tests.</summary>
+    /// <summary>Copies the gallery into the <c>sample</c> folder, and adds the specified examples to its test project.</summary>
     public void CopySample(params string[] examples)
     {
         string source = Path.Combine(Repository.Root, "samples", "Gallery");

@@ -3,7 +3,7 @@ using System.Reflection.PortableExecutable;
 
 namespace Walrus.Packages.Tests;
 
-/// <summary>The files of a release, used as they would be after a download. Wine and qemu stand in for Windows and ARM64.</summary>
+/// <summary>Tests the release files as a user would use them after a download. Wine and qemu emulate Windows and ARM64.</summary>
 [Suite(Suite.Release)]
 [Collection("One at a time")]
 [Needs(Tool.Emulators, Tool.Helm, Tool.Shell, Tool.TypeScript)]
@@ -14,7 +14,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
     // Neither Wine nor qemu can run code that the runtime maps twice.
     private const string SingleMapping = "DOTNET_EnableWriteXorExecute=0";
 
-    // Not ASCII, to show that paths and messages survive a Windows code page.
+    // The name is not ASCII, to check that paths and messages are not corrupted by a Windows code page.
     private const string Data = "données 海象";
 
     private readonly UserFolder _user = new(output);
@@ -82,7 +82,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
         string[] prefix = [$"WINEPREFIX={_user["wine"]}", "WINEDEBUG=-all", "LC_ALL=C.UTF-8", SingleMapping];
         string[] wine = [.. prefix, "WINEDLLOVERRIDES=mshtml=;winedbg.exe=d", Wine];
 
-        // Wine's own services outlive the program that starts them, and would hold its output open.
+        // Start Wine's services separately. They outlive the program that starts them, and would keep its output stream open.
         Directory.CreateDirectory(_user["wine"]);
         string boot = $"exec >wine.log 2>&1; {WineServer} -p; {Wine} wineboot -i";
         await _user.RunAsync("env", [.. prefix, "WINEDLLOVERRIDES=mscoree=;mshtml=", "sh", "-c", boot]);
@@ -111,7 +111,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
         await StoreKillAndReadAsync(folder, qemu, "");
     }
 
-    /// <summary>Runs the protocol's vectors against the archive's own precompiled code.</summary>
+    /// <summary>Runs the protocol's test vectors against the archive's precompiled code.</summary>
     private async Task PassVectorsAsync(string platform, string folder, string[] machine, params string[] moreClasses)
     {
         string project = Path.Combine(Repository.Root, "tests", "Walrus.Core.Tests");
@@ -144,7 +144,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
         Process second = _user.Start("env", server);
         await ReadUntilAsync(second, "ready");
 
-        // This machine computes the id, so the two must agree on it.
+        // Compute the blob id natively, which checks that the emulated platform computed the same id.
         string plain = Path.Combine(Repository.Root, "src", "Walrus.Cli", "bin", "Release", "net10.0", "walrus.dll");
         string id = await _user.RunAsync("dotnet", plain, "blob-id", "stored", "--n-shards", "10");
         await _user.RunAsync("env", [.. walrus, "read", id, "--out", "read", "--url", Gateway]);
@@ -160,13 +160,13 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
         Assert.Contains($"$env:WALRUS_URL = '{Gateway}'", await ReadUntilAsync(up, "  walrus store FILE"), StringComparison.Ordinal);
         up.Kill();
 
-        // The server shares this stream, which therefore ends only when both have.
+        // The server shares this stream, so the stream ends only after both processes have exited.
         await up.StandardError.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(1));
         using HttpClient http = new();
         await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync($"{Gateway}/health"));
     }
 
-    /// <summary>Times a default network in an empty environment, and checks which runtime it used.</summary>
+    /// <summary>Measures the startup of a default network with an empty environment, and checks which runtime it loaded.</summary>
     private async Task<double> TimeUpAsync(string folder, string dotnet)
     {
         string[] command = ["-i", $"DOTNET_ROOT={dotnet}", $"{folder}/walrus", "up", "--", .. ServerOptions(Path.GetRandomFileName())];

@@ -2,7 +2,10 @@ using System.Xml.Linq;
 
 namespace Walrus.Packages.Tests;
 
-/// <summary>The release in the folder that WALRUS_RELEASE names, or else a new one from a clone with core.autocrlf.</summary>
+/// <summary>
+/// Provides the release in the WALRUS_RELEASE folder. If that variable is not set, it builds a release from a clone with core.autocrlf
+/// enabled.
+/// </summary>
 public sealed class ReleaseFolder : IAsyncLifetime
 {
     private readonly UserFolder _builder = new(output: null);
