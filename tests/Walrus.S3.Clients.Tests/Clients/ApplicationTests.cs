@@ -8,7 +8,7 @@ public sealed class OneServerApplicationTests(OneServer place) : Applications(pl
 [Needs(Tool.LatestS3Clients, Tool.Nginx, Tool.Postgres)]
 public sealed class TwoGatewaysApplicationTests(TwoGateways place) : Applications(place), IClassFixture<TwoGateways>;
 
-/// <summary>Web applications and administration tools, with their default settings.</summary>
+/// <summary>Tests web applications and administration tools with their default settings.</summary>
 public abstract class Applications(Place place) : IDisposable
 {
     private const string Status = """status() { curl -sS -o /dev/null -w '%{http_code}' "$ENDPOINT/$BUCKET/$1"; }""";

@@ -3,17 +3,19 @@ using Amazon.S3.Transfer;
 
 namespace Walrus.S3.Clients.Tests;
 
-/// <summary>The gate: Debian's clients, one server, little data.</summary>
+/// <summary>The gate's tests, which run Debian's clients against one server with a small amount of data.</summary>
 public sealed class SmallTreeTests(OneServer place) : CommonClients(place, isCampaign: false), IClassFixture<OneServer>;
 
-/// <summary>The clients of the gate, for any place and size. Removing a bucket proves that it is empty.</summary>
+/// <summary>
+/// The client tests that run in both the gate and the campaign. A successful bucket deletion proves that the bucket was empty.
+/// </summary>
 public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
 {
     protected Terminal Shell { get; } = new(place, prefersCurrent: isCampaign);
 
     protected int Files => isCampaign ? Terminal.CampaignFiles : 24;
 
-    /// <summary>At full size 70 MB, which every client uploads in parts.</summary>
+    /// <summary>The size of the large file. In the campaign it is 70 MB, so every client uses a multipart upload.</summary>
     protected int BigBytes => isCampaign ? 12_000_000 + 29_000 * Files : 9_000_000;
 
     [Fact]
@@ -29,7 +31,7 @@ public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
             aws s3 sync --only-show-errors tree s3://$BUCKET
             """);
 
-        // The small files move from the database into quilts.
+        // Advance the clock so that the small files move from the database into quilts.
         await place.AdvanceAsync(minutes: 6);
         await Shell.RunAsync("""
             aws s3 sync --only-show-errors s3://$BUCKET back
@@ -80,7 +82,7 @@ public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
         Shell.WriteTree(Files);
         Shell.WriteFile("tree/big", BigBytes);
 
-        // As a client of Amazon it sends other requests, and needs TLS.
+        // With the AWS provider setting, rclone sends different requests and requires TLS.
         return Shell.RunAsync($"""
             export RCLONE_S3_PROVIDER={(place.CertificateFile is not null && Shell.HasCurrentClients ? "AWS" : "Other")}
             rclone copy --s3-upload-cutoff 8M tree s3:$BUCKET/first

@@ -13,7 +13,7 @@ public sealed class OneServerListingTests(OneServer place) : ListingTests(place)
 [Needs(Tool.LatestS3Clients, Tool.Nginx, Tool.Postgres)]
 public sealed class TwoGatewaysListingTests(TwoGateways place) : ListingTests(place), IClassFixture<TwoGateways>;
 
-/// <summary>Every key arrives by a request of its own, and no request is repeated.</summary>
+/// <summary>Tests listings of a large bucket. Each key is uploaded in a separate request, without retries.</summary>
 public abstract class ListingTests(Place place)
 {
     [Fact]
@@ -22,7 +22,7 @@ public abstract class ListingTests(Place place)
         using HttpClient http = place.CreateHttpClient();
         S3Signer signer = new(new Uri(place.Endpoint), Place.AccessKey, place.SecretKey, TimeProvider.System);
 
-        // nginx refuses a path that climbs above its root, which a key such as "../.." does.
+        // Exclude keys such as "../..", because nginx rejects a path that goes above its root.
         ListingModel model = new(50 * Terminal.CampaignFiles, static key => key.Split('/').Count(static segment => segment == "..") < 2);
         await SendAsync(HttpMethod.Put, key: "");
         await Parallel.ForEachAsync(

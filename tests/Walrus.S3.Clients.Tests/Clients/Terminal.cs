@@ -4,8 +4,8 @@ using System.Diagnostics;
 namespace Walrus.S3.Clients.Tests;
 
 /// <summary>
-/// A shell with an empty home folder and the name of a bucket, in which every client talks to one place. It runs Debian's clients, or with
-/// <c>prefersCurrent</c> those that the campaign has installed from conda-forge.
+/// A shell with an empty home folder and a unique bucket name, in which all clients are configured for one deployment. It runs Debian's
+/// clients or, with <c>prefersCurrent</c>, the clients that the campaign installed from conda-forge.
 /// </summary>
 public sealed class Terminal(Place place, bool prefersCurrent) : IDisposable
 {
@@ -16,14 +16,14 @@ public sealed class Terminal(Place place, bool prefersCurrent) : IDisposable
     private readonly DataFolder _home = new();
     private readonly ConcurrentQueue<string> _lines = new();
 
-    /// <summary>The size of the campaign's tree. <c>WALRUS_TEST_FILES</c> shortens a run.</summary>
+    /// <summary>The number of files in the campaign's tree. Set <c>WALRUS_TEST_FILES</c> to a lower number for a shorter run.</summary>
     public static int CampaignFiles => int.TryParse(Environment.GetEnvironmentVariable("WALRUS_TEST_FILES"), out int files) ? files : 2000;
 
     public string Bucket { get; } = $"bucket-{Guid.NewGuid():N}";
 
     public bool HasCurrentClients => prefersCurrent && Directory.Exists(CurrentClients);
 
-    /// <summary>The lines that the running or last script has printed.</summary>
+    /// <summary>The output lines of the current or most recent script.</summary>
     public IReadOnlyCollection<string> Lines => _lines;
 
     public string PathOf(string name) => Path.Combine(_home.Path, name);
@@ -42,11 +42,11 @@ public sealed class Terminal(Place place, bool prefersCurrent) : IDisposable
         Directory.CreateDirectory(Path.GetDirectoryName(PathOf(name))!);
         File.WriteAllBytes(PathOf(name), bytes);
 
-        // Listings have whole seconds, so a file that is uploaded in the second of its creation would look newer than its object.
+        // Backdate the file. Listings use whole seconds, so a file uploaded in the second it was created would look newer than its object.
         File.SetLastWriteTimeUtc(PathOf(name), File.GetLastWriteTimeUtc(PathOf(name)).AddMinutes(-1));
     }
 
-    /// <summary>Runs a script after <c>profile.sh</c>. The first command that fails ends the test.</summary>
+    /// <summary>Sources <c>profile.sh</c> and runs a script. The test fails at the first command that fails.</summary>
     public async Task RunAsync(string script, CancellationToken cancellationToken = default)
     {
         _lines.Clear();
@@ -79,7 +79,7 @@ public sealed class Terminal(Place place, bool prefersCurrent) : IDisposable
             RedirectStandardOutput = true,
         };
 
-        // The developer's own keys and settings stay outside.
+        // Isolate the clients from the developer's own credentials and settings.
         start.Environment.Clear();
         start.Environment["HOME"] = _home.Path;
         start.Environment["PATH"] = $"{(HasCurrentClients ? $"{CurrentClients}:" : "")}/usr/bin:/bin";

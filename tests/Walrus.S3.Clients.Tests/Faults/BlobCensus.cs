@@ -4,15 +4,18 @@ using Walrus.Client.Ledger;
 
 namespace Walrus.S3.Clients.Tests;
 
-/// <summary>A blob that holds bytes of an object; with a patch, one file of a quilt.</summary>
+/// <summary>A blob that holds part of an object. If the blob is a quilt, the patch identifies the file in it.</summary>
 internal sealed record Piece(string Blob, string? Patch);
 
 /// <summary>
-/// Compares the blobs that S3's account pays for with those that keys name. It asks the ledger and the nodes, not S3's own records.
+/// Compares the blobs that the S3 account pays for with the blobs that objects reference. It queries the ledger and the nodes rather than
+/// S3's own records.
 /// </summary>
 internal static class BlobCensus
 {
-    /// <summary>Returns a summary. <paramref name="locked"/> has the blobs that the receipts of locked versions name.</summary>
+    /// <summary>
+    /// Runs the check and returns a summary. <paramref name="locked"/> contains the blobs listed in the receipts of locked versions.
+    /// </summary>
     public static async Task<string> CheckAsync(Place place, IReadOnlyCollection<Piece> pieces, IReadOnlySet<string> locked)
     {
         List<LedgerBlob> owned = await new OwnedObjects(place.Ledger, place.Account).GetBlobsAsync().ToListAsync();

@@ -13,16 +13,16 @@ using Walrus.Client.S3;
 namespace Walrus.S3.Clients.Tests;
 
 /// <summary>
-/// Stores, overwrites and deletes at random, and knows what each key may hold: its last acknowledged value, or a later one whose request
-/// failed. Every key has one writer, which checks it before each change, so that no overwrite hides a loss.
-/// The bucket keeps versions, a lifecycle rule deletes the old ones, and some are locked in compliance mode.
+/// Stores, overwrites and deletes objects at random, and tracks the values that each key may have: its last acknowledged value, or a later
+/// value whose request failed. Each key has one writer, which checks the key before each change so that an overwrite cannot hide a lost
+/// value. The bucket is versioned, a lifecycle rule deletes old versions, and some versions are locked in compliance mode.
 /// </summary>
 internal sealed class ChangeLoad : IDisposable
 {
     private const string Bucket = "changes", ValueHeader = "x-amz-meta-value";
     private const int Writers = 10, KeysPerWriter = 200;
 
-    // Objects of these sizes are stored in two pieces, all others in one.
+    // Objects of these two sizes are stored in two pieces. All other objects are stored in one.
     private const int TwoParts = 5_400_000, TwoBlobs = 26_000_000;
 
     private static readonly TimeSpan MaxOutage = TimeSpan.FromMinutes(2);
@@ -60,7 +60,7 @@ internal sealed class ChangeLoad : IDisposable
         return load;
     }
 
-    /// <summary>Returns when so many more changes are acknowledged.</summary>
+    /// <summary>Runs until the specified number of additional changes has been acknowledged.</summary>
     public Task RunAsync(int changes) => Task.WhenAll(Enumerable.Range(0, Writers).Select(writer => Task.Run(async () =>
     {
         using PeriodicTimer retry = new(TimeSpan.FromMilliseconds(250));
@@ -77,14 +77,14 @@ internal sealed class ChangeLoad : IDisposable
         }
     })));
 
-    /// <summary>An open multipart upload rightly keeps its parts.</summary>
+    /// <summary>Aborts all incomplete multipart uploads, which would otherwise keep their parts.</summary>
     public async Task AbortUploadsAsync()
     {
         foreach (MultipartUpload upload in (await _sdk.ListMultipartUploadsAsync(Bucket)).MultipartUploads ?? [])
             await _sdk.AbortMultipartUploadAsync(Bucket, upload.Key, upload.UploadId);
     }
 
-    /// <summary>Returns when the only old versions are locked ones.</summary>
+    /// <summary>Waits until the lifecycle rule has deleted all old versions that are not locked.</summary>
     public async Task WaitForLifecycleAsync()
     {
         using CancellationTokenSource limit = new(MaxOutage);
@@ -95,7 +95,8 @@ internal sealed class ChangeLoad : IDisposable
     }
 
     /// <summary>
-    /// Reads every version whose lock was acknowledged. Returns the blobs of all locked ones, since a failed store may count.
+    /// Reads every version whose lock was acknowledged. Returns the blobs of all locked versions, including unacknowledged ones, because a
+    /// failed request may still have taken effect.
     /// </summary>
     public async Task<IReadOnlySet<string>> VerifyLocksAsync()
     {
@@ -117,7 +118,7 @@ internal sealed class ChangeLoad : IDisposable
         return receipts.Values.SelectMany(static receipt => receipt.Blobs.Concat(receipt.Records)).ToHashSet();
     }
 
-    /// <summary>Reads every key, compares the listing, and returns where the bytes are.</summary>
+    /// <summary>Verifies every key and the listing, and returns the pieces in which the objects are stored.</summary>
     public async Task<IReadOnlyCollection<Piece>> VerifyAsync()
     {
         ConcurrentBag<Piece> pieces = [];
@@ -164,7 +165,10 @@ internal sealed class ChangeLoad : IDisposable
         }
     }
 
-    /// <summary>A dead process may cause a broken connection, nginx's 502 or S3's 503. Any other failure is a fault.</summary>
+    /// <summary>
+    /// Describes a failure that a killed process can cause: a broken connection, a 502 from nginx or a 503 from S3. Returns null for any
+    /// other failure, which is a bug.
+    /// </summary>
     private static string? DescribeOutage(Exception failure) =>
         ((int?)((failure as AmazonServiceException)?.StatusCode ?? (failure as HttpRequestException)?.StatusCode) ?? 0) switch
         {
@@ -204,7 +208,7 @@ internal sealed class ChangeLoad : IDisposable
         _sdk.Paginators.ListVersions(new ListVersionsRequest { BucketName = Bucket })
             .Versions.Where(static found => found.IsDeleteMarker != true);
 
-    /// <summary>Null if the version is not locked, or has just expired.</summary>
+    /// <summary>Returns a version's receipt, or null if the version is not locked or has just expired.</summary>
     private async Task<S3ReceiptBody?> FindReceiptAsync(S3ObjectVersion version)
     {
         using HttpRequestMessage request = _signer.CreateRequest(
@@ -215,7 +219,9 @@ internal sealed class ChangeLoad : IDisposable
             : await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync(S3Json.Default.S3ReceiptBody);
     }
 
-    /// <summary>A value that was seen must stay, like one that was acknowledged.</summary>
+    /// <summary>
+    /// Checks that a key has one of its possible values. Once a value has been read, it must persist like an acknowledged one.
+    /// </summary>
     private async Task<Value?> CheckAsync(string key, HttpVerb verb)
     {
         using HttpResponseMessage answer = await SendAsync(key, verb, range: null);
@@ -243,7 +249,7 @@ internal sealed class ChangeLoad : IDisposable
             blob.Single(), answer.Headers.TryGetValues("x-walrus-quilt-patch-id", out IEnumerable<string>? patch) ? patch.Single() : null);
     }
 
-    // The SDK drops the headers that it does not know.
+    // This uses a presigned URL, because the AWS SDK drops response headers that it does not recognize.
     private async Task<HttpResponseMessage> SendAsync(string key, HttpVerb verb, RangeHeaderValue? range, string? version = null)
     {
         string link = await _sdk.GetPreSignedURLAsync(new GetPreSignedUrlRequest

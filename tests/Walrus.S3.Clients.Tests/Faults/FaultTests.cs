@@ -2,7 +2,7 @@ using Walrus.Client.Http;
 
 namespace Walrus.S3.Clients.Tests;
 
-/// <summary>Gateway, database and nodes are one process here, and die together.</summary>
+/// <summary>Runs the fault tests with the gateway, database and nodes in one process, so they all crash together.</summary>
 [Suite(Suite.S3Faults)]
 [Needs(Tool.LatestS3Clients)]
 public sealed class OneServerFaultTests() : FaultTests(new OneServer { Nodes = 4, Day = "4s" })
@@ -16,7 +16,7 @@ public sealed class OneServerFaultTests() : FaultTests(new OneServer { Nodes = 4
 [Needs(Tool.LatestS3Clients, Tool.Nginx, Tool.Postgres)]
 public sealed class TwoGatewaysFaultTests() : FaultTests(new TwoGateways { Nodes = 4, SeparatesNodes = true, Day = "4s" })
 {
-    // Without two of four nodes there is no quorum.
+    // Killing two of the four nodes breaks the quorum.
     protected override string[][] Victims =>
         [
             [TwoGateways.Database], ["node-0", "node-1"], ["gateway-0"], ["gateway-1", "node-2"],
@@ -26,7 +26,7 @@ public sealed class TwoGatewaysFaultTests() : FaultTests(new TwoGateways { Nodes
     protected override string[] GatewayDatabaseAndNodes => [TwoGateways.Database, "node-0", "node-1", "gateway-1"];
 }
 
-/// <summary>Objects outlive processes. Each test has a network of its own.</summary>
+/// <summary>Checks that objects survive process crashes. Each test uses its own network.</summary>
 public abstract class FaultTests(Place place) : IAsyncLifetime
 {
     private readonly Terminal _shell = new(place, prefersCurrent: true);
@@ -75,7 +75,7 @@ public abstract class FaultTests(Place place) : IAsyncLifetime
         for (int index = 0; index < largerFiles; index++)
             _shell.WriteFile($"tree/larger/{index}", 70_000 + index);
 
-        // The larger files need the nodes. One transfer starts with them, the others with the smallest.
+        // Only the larger files need the nodes. One transfer starts with the largest files, and the others start with the smallest.
         using CancellationTokenSource stop = new();
         Task copying = _shell.RunAsync(
             "rclone copy -v --check-first --order-by size,mixed,75 --retries 10 --low-level-retries 20 tree s3:$BUCKET", stop.Token);
@@ -90,7 +90,7 @@ public abstract class FaultTests(Place place) : IAsyncLifetime
             await stop.CancelAsync();
         }
 
-        // A later pass of rclone would send a lost file again, and hide the loss.
+        // Each file must be copied only once. Otherwise, a retry by rclone could hide a lost file by uploading it again.
         Assert.Distinct(_shell.Lines.Where(IsCopied).Select(static line => line.Split(": ")[1]));
         await place.AdvanceAsync(minutes: 6);
         await _shell.RunAsync("rclone check --download tree s3:$BUCKET");

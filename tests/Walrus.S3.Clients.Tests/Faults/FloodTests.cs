@@ -7,7 +7,10 @@ using Amazon.S3;
 
 namespace Walrus.S3.Clients.Tests;
 
-/// <summary>A thousand unsigned connections send the largest documents and the costliest matches, while another bucket stores.</summary>
+/// <summary>
+/// Measures writes to one bucket while a thousand anonymous connections send the largest request bodies and trigger the most expensive
+/// policy matches.
+/// </summary>
 [Suite(Suite.S3Faults)]
 [CollectionDefinition(nameof(FloodTests), DisableParallelization = true), Collection(nameof(FloodTests))]
 public sealed class FloodTests(ITestOutputHelper output) : IAsyncLifetime
@@ -16,7 +19,7 @@ public sealed class FloodTests(ITestOutputHelper output) : IAsyncLifetime
 
     private static readonly TimeSpan Phase = TimeSpan.FromSeconds(30);
 
-    // In a container, the runtime gives its heap three quarters of the limit.
+    // This simulates a container, where the runtime limits its heap to three quarters of the memory limit.
     private readonly OneServer _place = new() { Environment = { ["DOTNET_GCHeapHardLimit"] = $"{MaxMemory / 4 * 3:x}" } };
     private readonly ConcurrentDictionary<string, int> _answers = [];
 
@@ -47,7 +50,7 @@ public sealed class FloodTests(ITestOutputHelper output) : IAsyncLifetime
         Assert.InRange(_place.PeakMemory, 1, MaxMemory);
         Assert.DoesNotContain("500", _answers.Keys);
 
-        // During the flood, one of their requests may never get its turn.
+        // During the flood, an anonymous request may never be served, so this is checked afterward.
         await Until("a stranger's costly request is served again", async () => await SendAsync(requests[2], Test) == "200");
     }
 
@@ -56,7 +59,7 @@ public sealed class FloodTests(ITestOutputHelper output) : IAsyncLifetime
         foreach (string bucket in new[] { "other", "closed", "costly", "open" })
             await s3.PutBucketAsync(bucket);
 
-        // Each pattern is searched in the whole header.
+        // Each pattern requires a search through the whole header.
         string patterns = string.Join(',', Enumerable.Range(0, 1200).Select(static number => $"\"*aaaa{number}*\""));
         await s3.PutBucketPolicyAsync("costly", $$$"""
             {"Statement": [{"Effect": "Allow", "Principal": "*", "Action": "s3:*", "Resource": "arn:aws:s3:::costly/*",
@@ -99,7 +102,7 @@ public sealed class FloodTests(ITestOutputHelper output) : IAsyncLifetime
             _answers.AddOrUpdate(await SendAsync(request, stop), 1, static (_, count) => count + 1);
     }
 
-    /// <summary>The status of the answer, or "closed".</summary>
+    /// <summary>Sends a raw request, and returns the response's status code or "closed".</summary>
     private async Task<string> SendAsync(byte[] request, CancellationToken stop)
     {
         byte[] answer = new byte["HTTP/1.1 200".Length];

@@ -12,7 +12,7 @@ public sealed class OneServerLifetimeTests() : LifetimeTests(new OneServer { Nod
 [Needs(Tool.LatestS3Clients, Tool.Nginx, Tool.Postgres)]
 public sealed class TwoGatewaysLifetimeTests() : LifetimeTests(new TwoGateways { Nodes = 4 });
 
-/// <summary>Objects outlive the longest lifetime that the ledger sells.</summary>
+/// <summary>Checks that objects remain stored beyond the maximum storage period that the ledger sells.</summary>
 public abstract class LifetimeTests(Place place) : IAsyncLifetime
 {
     private readonly Terminal _shell = new(place, prefersCurrent: true);
@@ -48,7 +48,10 @@ public abstract class LifetimeTests(Place place) : IAsyncLifetime
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>The account paid for writes and for space. It reuses space, so that costs at most as much as buying anew.</summary>
+    /// <summary>
+    /// Checks that the account paid only for writes and storage space. Space is reused, so it costs no more than buying new space for each
+    /// blob.
+    /// </summary>
     private async Task AssertExplainedAsync(long spent)
     {
         LedgerInfo info = await place.Ledger.GetInfoAsync();

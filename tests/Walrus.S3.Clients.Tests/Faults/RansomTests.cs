@@ -13,7 +13,7 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.S3.Clients.Tests;
 
-/// <summary>An intruder has the disk and the keys of the S3 host. Versions in compliance mode survive all that this allows.</summary>
+/// <summary>Checks that versions locked in compliance mode survive an attacker who has the disk and the keys of the S3 host.</summary>
 [Suite(Suite.Backups)]
 public sealed class RansomTests : IAsyncLifetime
 {
@@ -37,7 +37,7 @@ public sealed class RansomTests : IAsyncLifetime
         File.Copy(victim.KeyFile, copy);
         await SaveReceiptsAsync(victim, "before");
 
-        // The development clock is ahead of the machine's, and --before goes by the ledger's.
+        // Take the time from the ledger, because --before uses ledger time and the development clock is ahead of the machine's clock.
         await _network.AdvanceAsync(epochs: 1);
         ulong height = (await _network.Ledger.GetInfoAsync()).HeadHeight;
         var theft = DateTimeOffset.FromUnixTimeMilliseconds((long)(await _network.Ledger.GetBlockAsync(height)).Header.TimestampMs);
@@ -129,7 +129,10 @@ public sealed class RansomTests : IAsyncLifetime
         });
     }
 
-    /// <summary>The intruder points every name at a note in the database, and has the server seal records of that.</summary>
+    /// <summary>
+    /// Simulates the attacker, who edits the database to point every object at a ransom note and makes the server seal records of the
+    /// change.
+    /// </summary>
     private async Task ForgeRecordsAsync(S3Host host)
     {
         await host.Sdk.PutObjectAsync(Put(Note, "Pay us."u8.ToArray(), ObjectLockMode.Compliance));
@@ -165,7 +168,7 @@ public sealed class RansomTests : IAsyncLifetime
             await _network.SubmitAsync(stolen, index % 2 == 0 ? new BurnBlob(blob.Id) : new TransferObject(blob.Id, intruder.Address));
         }
 
-        // All the account's WAL buys less than a shard, so no certificate of the intruder's node has any weight.
+        // The account's whole balance is too little stake for one shard, so certificates from the attacker's node have no weight.
         ObjectId node = await _network.RegisterAsync(stolen, keys, "intruder", FreePorts.Take());
         await _network.SubmitAsync(stolen, new StakeWal(node, (await _network.Ledger.GetAccountAsync(stolen.Address)).Balance - 1));
         await _network.AdvanceAsync(epochs: 2);
@@ -185,7 +188,7 @@ public sealed class RansomTests : IAsyncLifetime
         Assert.Equal(0UL, (await _network.Ledger.GetAccountAsync(stolen.Address)).Balance);
         Assert.Empty(await new OwnedObjects(_network.Ledger, stolen.Address).GetBlobsAsync().ToListAsync());
 
-        // It claims the signatures of all seven members.
+        // The forged certificate claims to be signed by all seven members.
         Certificate Sign(MessageBody body)
         {
             byte[] message = new ProtocolMessage(epoch, body).ToBytes();

@@ -15,7 +15,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.S3.Clients.Tests;
 
-/// <summary>An S3 server with no nodes, and with no key but its own.</summary>
+/// <summary>An S3 server that hosts no storage nodes and has only its own key.</summary>
 internal sealed record S3Host(string Folder, ServerProcessHandle Process, AmazonS3Client Sdk)
 {
     public string KeyFile => Path.Combine(Folder, "keys", "buckets.key");
@@ -26,8 +26,8 @@ internal sealed record S3Host(string Folder, ServerProcessHandle Process, Amazon
 }
 
 /// <summary>
-/// A founder that orders the ledger, and three operators that have joined it and hold most shards. Each is a process with its own folder
-/// and keys. They share nothing but the genesis and HTTP.
+/// A network with a founder that orders the ledger, and three operators that have joined it and hold most of the shards. Each is a separate
+/// process with its own folder and keys. They share only the genesis and communicate over HTTP.
 /// </summary>
 internal sealed class Operators : IAsyncDisposable
 {
@@ -68,7 +68,9 @@ internal sealed class Operators : IAsyncDisposable
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }
 
-    /// <summary>Starts S3 in an empty folder, with a copy of a key or with a new one. Its account has only what it is sent.</summary>
+    /// <summary>
+    /// Starts an S3 server in an empty folder, with a copy of the specified key or a new key. Its account is not funded automatically.
+    /// </summary>
     public async Task<S3Host> StartS3Async(string name, string? keyFile = null)
     {
         (string folder, int port) = (PathOf(name), FreePorts.Take());
@@ -98,7 +100,7 @@ internal sealed class Operators : IAsyncDisposable
     public Task<TransactionEffects> SubmitAsync(Ed25519Account sender, Command command) =>
         new AccountClient(Ledger, sender).SubmitAsync(new TransactionBuilder().Add(command));
 
-    /// <summary>Registers a node in the name of an account, and returns its id.</summary>
+    /// <summary>Registers a node that the specified account owns, and returns the node's id.</summary>
     public async Task<ObjectId> RegisterAsync(Ed25519Account owner, KeyRing keys, string name, int port)
     {
         Epoch epoch = (await Ledger.GetInfoAsync()).Epoch;

@@ -9,9 +9,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.S3.Clients.Tests;
 
-/// <summary>
-/// A development network of real processes that serves S3. A process that was killed starts again on its folder and its ports.
-/// </summary>
+/// <summary>A development network of real processes that serves S3. A killed process restarts with the same folder and ports.</summary>
 public abstract class Place : IAsyncLifetime
 {
     public const int Shards = 100;
@@ -26,26 +24,26 @@ public abstract class Place : IAsyncLifetime
     /// <summary>The length of a day in lifecycle rules.</summary>
     public string Day { get; init; } = "1d";
 
-    /// <summary>Further variables of every server.</summary>
+    /// <summary>Additional environment variables for every server.</summary>
     public Dictionary<string, string> Environment { get; } = [];
 
-    /// <summary>The most memory that any running server has had.</summary>
+    /// <summary>The highest peak working set of any running server.</summary>
     public long PeakMemory => Servers.Max(name => System.Diagnostics.Process.GetProcessById(Find(name).Id).PeakWorkingSet64);
 
     public string SecretKey { get; } = RandomNumberGenerator.GetHexString(40);
 
-    /// <summary>The URL of S3, without a slash at its end.</summary>
+    /// <summary>The URL of the S3 endpoint, without a trailing slash.</summary>
     public string Endpoint { get; protected set; } = "";
 
-    /// <summary>The certificate that clients must trust; null without TLS.</summary>
+    /// <summary>The certificate that clients must trust, or null if TLS is not used.</summary>
     public virtual string? CertificateFile => null;
 
-    /// <summary>The first gateway, for the ledger and the development controls.</summary>
+    /// <summary>A client for the first gateway, which is used for the ledger API and the development controls.</summary>
     public HttpClient Gateway { get; } = new() { Timeout = TimeSpan.FromMinutes(5) };
 
     public LedgerClient Ledger => new(Gateway);
 
-    /// <summary>The names of the servers, in the order of their start.</summary>
+    /// <summary>The names of the servers, in the order in which they were started.</summary>
     public IReadOnlyCollection<string> Servers => _launchers.Keys;
 
     public Address Account
@@ -81,12 +79,12 @@ public abstract class Place : IAsyncLifetime
             throw new HttpRequestException($"{path}: {await answer.Content.ReadAsStringAsync()}", inner: null, answer.StatusCode);
     }
 
-    /// <summary>Moves the network's clock, which waits for the keepers.</summary>
+    /// <summary>Advances the network's clock, and waits for the background maintenance that becomes due.</summary>
     public Task AdvanceAsync(int minutes) => ControlAsync("clock/advance", new { seconds = 60 * minutes });
 
     public virtual HttpClient CreateHttpClient() => new();
 
-    /// <summary>The SDK repeats no request, so a test sees every failure.</summary>
+    /// <summary>Creates an AWS SDK client with retries disabled, so that a test sees every failure.</summary>
     public AmazonS3Client CreateSdk() => new(new BasicAWSCredentials(AccessKey, SecretKey), new AmazonS3Config
     {
         ServiceURL = Endpoint,
@@ -125,7 +123,7 @@ public abstract class Place : IAsyncLifetime
     }
 }
 
-/// <summary>One process with nodes, gateway and S3: SQLite and plain HTTP.</summary>
+/// <summary>A single process that runs the nodes, the gateway and S3, using SQLite and plain HTTP.</summary>
 public sealed class OneServer : Place
 {
     public const string Name = "server";

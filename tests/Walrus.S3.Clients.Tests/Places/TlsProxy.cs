@@ -5,7 +5,9 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Walrus.S3.Clients.Tests;
 
-/// <summary>nginx with a certificate of its own. It streams each request to the next server, and skips one that is down.</summary>
+/// <summary>
+/// An nginx proxy with a self-signed certificate. It streams requests to the servers in round-robin order, and skips any that are down.
+/// </summary>
 internal sealed class TlsProxy(string folder) : IAsyncDisposable
 {
     public string CertificateFile => Path.Combine(folder, "certificate.pem");

@@ -4,7 +4,10 @@ using Walrus.Support.Servers;
 
 namespace Walrus.S3.Clients.Tests;
 
-/// <summary>Two gateways that nginx asks in turn, with TLS. One PostgreSQL holds the names, the ledger and the table of members.</summary>
+/// <summary>
+/// Two gateways behind an nginx load balancer that terminates TLS. One PostgreSQL server holds the S3 catalog, the ledger and the
+/// membership table.
+/// </summary>
 public sealed class TwoGateways : Place
 {
     public const string Database = "database";
@@ -12,7 +15,7 @@ public sealed class TwoGateways : Place
     private readonly PostgresServer _postgres = new();
     private TlsProxy? _proxy;
 
-    /// <summary>Whether each node is a process; otherwise they share one.</summary>
+    /// <summary>Whether each node runs in its own process. Otherwise, all nodes share one process.</summary>
     public bool SeparatesNodes { get; init; }
 
     public override string CertificateFile => _proxy!.CertificateFile;
