@@ -2,7 +2,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Walrus.Hosting.Tests;
 
-/// <summary>A folder of its own for one test, gone after it.</summary>
+/// <summary>A temporary folder for one test, which is deleted on disposal.</summary>
 internal sealed class TemporaryFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("walrus-hosting-").FullName;

@@ -27,7 +27,9 @@ public sealed class ClusterSiloTests
     public void A_silo_port_that_is_none_is_refused(string text) =>
         Assert.Equal($"Orleans:Endpoints:SiloPort {text}: expected a port from 1 to 65535.", Refusal(text));
 
-    /// <summary>The lock of the ledger is free 15 s after its holder has fallen silent: the others must know as soon that it has.</summary>
+    /// <summary>
+    /// The ledger's lock is released 15 s after its holder stops responding, so the cluster must detect the failure by then.
+    /// </summary>
     [Fact]
     public void A_frozen_process_is_given_up_within_15_s()
     {

@@ -16,7 +16,7 @@ public sealed class DeadSilosTests
     [Fact]
     public async Task A_process_at_whose_port_nobody_listens_is_given_up_and_one_that_does_not_answer_is_not()
     {
-        // It accepts nothing and answers nothing, as a process that has no processor to run on.
+        // This listener never accepts or responds, like a process that is starved of CPU.
         using TcpListener slow = new(IPAddress.Loopback, 0);
         slow.Start();
         using TcpListener fallen = new(IPAddress.Loopback, 0);
@@ -31,7 +31,7 @@ public sealed class DeadSilosTests
         Assert.Equal([deadSilo], membership.All.Distinct());
     }
 
-    /// <summary>A firewall that rejects connections looks like a process that has ended, from this machine alone.</summary>
+    /// <summary>Seen from a single machine, a firewall that rejects connections looks the same as a process that has exited.</summary>
     [Fact]
     public async Task Two_machines_must_find_it_gone_where_there_are_two()
     {
@@ -41,7 +41,7 @@ public sealed class DeadSilosTests
         using JobRunner watch = Watch(membership, table);
         await watch.StartAsync(Test);
         await table.Suspected.WaitAsync(TimeSpan.FromSeconds(30), Test);
-        // A process of the same machine is behind the same firewall.
+        // A second suspicion from the same machine does not count, because that process is behind the same firewall.
         table.Suspect(refused, neighbour);
         int looks = table.Reads;
         await Until("the table is read three more times", () => table.Reads >= looks + 3);

@@ -3,7 +3,7 @@ using Orleans.TestingHost;
 
 namespace Walrus.Hosting.Tests;
 
-/// <summary>The file of actors' state never keeps a server from working.</summary>
+/// <summary>Checks that problems with the grain state file never prevent a server from working.</summary>
 public sealed class GrainStateFileTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

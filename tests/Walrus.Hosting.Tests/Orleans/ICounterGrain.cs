@@ -1,6 +1,6 @@
 namespace Walrus.Hosting.Tests;
 
-/// <summary>A grain with state and a reminder, to see where they rest.</summary>
+/// <summary>A grain with state and a reminder, which tests use to check where these are persisted.</summary>
 [Alias("walrus.tests.ICounterGrain")]
 public interface ICounterGrain : IGrainWithStringKey
 {

@@ -13,7 +13,7 @@ public sealed class JoinGateTests : IDisposable
     private readonly TaskCompletionSource _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly HealthBoard _health;
 
-    // It refuses connections until it listens.
+    // This socket refuses connections until the test calls Listen.
     private readonly Socket _peer = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
     public JoinGateTests()

@@ -1,6 +1,6 @@
 namespace Walrus.Hosting.Tests;
 
-/// <summary>A table of members that are all active.</summary>
+/// <summary>An in-memory membership table in which all members are active.</summary>
 internal sealed class MembersInMemory(params SiloAddress[] silos) : IMembershipTable
 {
     private readonly Lock _lock = new();
@@ -8,13 +8,13 @@ internal sealed class MembersInMemory(params SiloAddress[] silos) : IMembershipT
     private readonly List<(SiloAddress Silo, SiloAddress By)> _suspicions = [];
     private int _reads;
 
-    /// <summary>Completes when one is suspected by whoever uses the table.</summary>
+    /// <summary>Completes when the code under test records a suspicion against a member.</summary>
     public Task Suspected => _suspected.Task;
 
-    /// <summary>How often it was read.</summary>
+    /// <summary>The number of times that the table was read.</summary>
     public int Reads => Volatile.Read(ref _reads);
 
-    /// <summary>When the members last wrote that they are alive.</summary>
+    /// <summary>Returns the time of the members' last heartbeat.</summary>
     public Func<DateTime> Heartbeat { get; init; } = static () => default;
 
     public void Suspect(SiloAddress silo, SiloAddress by)

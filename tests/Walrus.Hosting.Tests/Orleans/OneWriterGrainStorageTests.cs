@@ -70,7 +70,9 @@ public sealed class OneWriterGrainStorageTests
 
     private static GrainId Id(int number) => GrainId.Create("counter", $"{number}");
 
-    /// <summary>Tells what is begun, and ends it when it is told to; reads end at once.</summary>
+    /// <summary>
+    /// Records each operation as it starts. Writes stay pending until the test completes them, and reads complete immediately.
+    /// </summary>
     private sealed class HeldStorage : IGrainStorage
     {
         private readonly Lock _lock = new();

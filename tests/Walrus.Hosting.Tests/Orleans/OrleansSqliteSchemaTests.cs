@@ -29,7 +29,7 @@ public sealed class OrleansSqliteSchemaTests : IDisposable
     [Fact]
     public async Task Several_processes_may_start_on_a_new_file_at_once()
     {
-        // Which moment the others hit is a matter of luck: many files give it many chances.
+        // The race depends on timing, so repeat it with many files.
         for (int round = 0; round < 25; round++)
         {
             string file = new SqliteConnectionStringBuilder { DataSource = _folder.File($"{round}.db") }.ConnectionString;

@@ -25,7 +25,7 @@ public sealed class ReservedPortTests
 
     private static bool IsTaken(int port)
     {
-        // For ProtocolType.Tcp, .NET asks Unix to share the port with sockets that do not listen.
+        // Avoid ProtocolType.Tcp, for which .NET on Unix allows sharing the port with sockets that are not listening.
         using Socket other = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Unspecified);
         try
         {

@@ -8,7 +8,7 @@ using Walrus.Core.Signatures;
 
 namespace Walrus.Hosting.Tests;
 
-/// <summary>A silo greets every connection that it accepts, so the first byte tells whether a peer got in.</summary>
+/// <summary>A silo sends a preamble on every connection that it accepts, so receiving a byte shows that a peer was admitted.</summary>
 public sealed class SiloTlsTests
 {
     private static readonly ClusterSecret Secret = ClusterSecret.TryParse("kq3Zr8vT1xYb6Nw0Lp5Hd9Sg2Jm7Cf4Ae8Uo1Ri6Xt0=")!;
@@ -21,7 +21,7 @@ public sealed class SiloTlsTests
     {
         int port = FreePorts.Take();
         using IHost first = await StartAsync(port, port);
-        // It reads the table of members from the first one.
+        // The second silo reads the membership table from the first.
         using IHost second = await StartAsync(FreePorts.Take(), port);
 
         Assert.True(await IsGreetedAsync(port, Secret));
@@ -65,6 +65,6 @@ public sealed class SiloTlsTests
         }
     }
 
-    // Releases that share a cluster must agree on this purpose.
+    // All releases that run in one cluster must derive the key with this same purpose string.
     private static NetworkKey KeyOf(ClusterSecret secret) => NetworkKey.FromSeed(secret.Derive("tls/silo"));
 }

@@ -2,7 +2,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Walrus.Hosting.Tests;
 
-/// <summary>Looks into SQLite files.</summary>
+/// <summary>Runs SQL statements against SQLite files.</summary>
 internal static class Sqlite
 {
     public static void Execute(string file, string sql) => Run(file, sql, static command => command.ExecuteNonQuery());

@@ -6,7 +6,7 @@ using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Tests;
 
-/// <summary>Processes of one machine find each other in a SQLite file.</summary>
+/// <summary>Tests the SQLite membership table, through which processes on one machine discover each other.</summary>
 public sealed class SqliteMembershipTests : IDisposable
 {
     private const string Clustering = "Orleans:Clustering";
@@ -93,7 +93,7 @@ public sealed class SqliteMembershipTests : IDisposable
         using IHost host = Process(OrleansDefaults.FileName);
         Assert.True(await (await OpenAsync(host)).InsertRowAsync(Entry(port: 1), new TableVersion(1, "0")));
         Assert.Equal(1, Sqlite.ReadNumber(file, "SELECT count(*) FROM grain_state"));
-        // Older programs can go on with it.
+        // The schema version is unchanged, so older releases can still use the file.
         Assert.Equal(1, Sqlite.ReadNumber(file, "PRAGMA user_version"));
     }
 

@@ -14,7 +14,7 @@ public sealed class SqliteRemindersTests
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(folder.Path);
         IReminderTable table = Table(cluster);
         GrainId id = GrainId.Create("walrus", "long");
-        // Longer than a 32-bit count of milliseconds, which the provider sends as another type.
+        // The period does not fit in a 32-bit count of milliseconds, so the provider sends it as a different type.
         ReminderEntry entry = new() { GrainId = id, ReminderName = "year", StartAt = Start, Period = TimeSpan.FromDays(365) };
         string? first = await table.UpsertRow(entry);
         string? second = await table.UpsertRow(entry);
@@ -55,7 +55,9 @@ public sealed class SqliteRemindersTests
         Assert.Empty((await table.ReadRows(0, 0)).Reminders);
     }
 
-    /// <summary>After begin, up to and with end, around the ring; begin = end is the whole ring.</summary>
+    /// <summary>
+    /// Returns whether a hash is in the range (begin, end] on the ring. If begin equals end, the range is the whole ring.
+    /// </summary>
     private static bool IsIn(uint hash, uint begin, uint end) =>
         begin < end ? hash > begin && hash <= end : hash > begin || hash <= end;
 

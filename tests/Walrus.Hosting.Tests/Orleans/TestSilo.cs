@@ -3,7 +3,9 @@ using Orleans.TestingHost;
 
 namespace Walrus.Hosting.Tests;
 
-/// <summary>One silo that keeps what <see cref="OrleansDefaults"/> gives it in a folder, or in memory.</summary>
+/// <summary>
+/// Starts one silo with the providers from <see cref="OrleansDefaults"/>, which store their data in a folder or in memory.
+/// </summary>
 internal static class TestSilo
 {
     public static async Task<InProcessTestCluster> StartAsync(string? dataFolder, params (string Key, string Value)[] settings)

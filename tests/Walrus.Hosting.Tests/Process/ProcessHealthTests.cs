@@ -9,7 +9,7 @@ using Walrus.Hosting.Process;
 
 namespace Walrus.Hosting.Tests.Process;
 
-/// <summary>A reported problem shows in <c>/health</c>, in the metric and in the log.</summary>
+/// <summary>Checks that a reported problem appears in <c>/health</c>, in the metric and in the log.</summary>
 public sealed class ProcessHealthTests : IDisposable
 {
     private static readonly Problem Full = new("disk_full") { Node = "node-1" };

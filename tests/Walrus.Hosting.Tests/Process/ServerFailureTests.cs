@@ -9,7 +9,9 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Hosting.Tests;
 
-/// <summary>Supervisors start a process again unless another start would say the same.</summary>
+/// <summary>
+/// Tests the classification of failures. A supervisor should restart the process unless it would fail in the same way again.
+/// </summary>
 public sealed class ServerFailureTests
 {
     public static TheoryData<Exception> Passing =>

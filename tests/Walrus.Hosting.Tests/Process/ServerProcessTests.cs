@@ -21,7 +21,7 @@ public sealed class ServerProcessTests
         await using ServerProcess process =
             await ServerProcess.OpenAsync(ServerOptions.From(configuration), TimeProvider.System, CancellationToken.None);
         ulong capacity = process.Parts.Founding.Genesis.Nodes.Aggregate(0UL, static (sum, node) => sum + node.Votes.NodeCapacity);
-        // The smallest blob is charged for a symbol and the metadata at every shard.
+        // Even the smallest blob is charged for a symbol and the metadata on every shard.
         Assert.True(capacity / (66 << 20) > SmallBlobs);
     }
 

@@ -3,7 +3,7 @@ using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Tests.Tls;
 
-/// <summary>A mistake in the options for TLS or sign-in stops the start. It never leaves a listener open.</summary>
+/// <summary>Checks that invalid TLS or sign-in options prevent startup, rather than leaving a listener unprotected.</summary>
 public sealed class AccessOptionTests
 {
     private const string Secret = "0123456789abcdef";

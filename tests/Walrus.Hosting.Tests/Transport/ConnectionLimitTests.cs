@@ -62,7 +62,7 @@ public sealed class ConnectionLimitTests
 
     private ConnectionLimit Create(int limit) => new(limit, () => _others + _open.Count, _time, _warnings.Add);
 
-    /// <summary>Connects until the first is asked to make way.</summary>
+    /// <summary>Adds connections until the first one is asked to close.</summary>
     private List<LinkedListNode<Action>> Fill(ConnectionLimit room)
     {
         List<LinkedListNode<Action>> places = [];
@@ -73,7 +73,7 @@ public sealed class ConnectionLimitTests
 
     private LinkedListNode<Action>? Enter(ConnectionLimit room)
     {
-        // The system has opened it when it asks to come in.
+        // The operating system has already opened the connection's descriptor when the limit is checked.
         int number = ++_last;
         _open.Add(number);
         LinkedListNode<Action>? place = room.Enter(() => _asked.Add(number));

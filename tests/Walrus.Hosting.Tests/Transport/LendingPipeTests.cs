@@ -82,7 +82,7 @@ public sealed class LendingPipeTests
                 ReadResult read = await pipe.ReadAsync(CancellationToken.None);
                 long take = Math.Min(reads[turn % reads.Length], read.Buffer.Length);
                 received.AddRange(read.Buffer.Slice(0, take).ToArray());
-                // Examined is what was taken, so that the rest is given again.
+                // Mark only the consumed bytes as examined, so that the next read returns the rest.
                 pipe.AdvanceTo(read.Buffer.GetPosition(take));
                 if (read.IsCompleted && take == read.Buffer.Length)
                     break;

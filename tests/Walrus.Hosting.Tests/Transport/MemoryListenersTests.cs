@@ -30,7 +30,7 @@ public sealed class MemoryListenersTests : IAsyncDisposable
         _connector = new SocketNodeConnector(inProcess: _listeners.Connect);
         _client = new HttpClient(_connector.HandlerFor(Place)) { BaseAddress = Place };
         _server = Build();
-        // The web server describes a connection to whoever measures it.
+        // Enable all meters, because Kestrel reads a connection's endpoint details only when its metrics have a listener.
         _meters.InstrumentPublished = static (instrument, listener) => listener.EnableMeasurementEvents(instrument);
         _meters.Start();
     }
@@ -85,7 +85,7 @@ public sealed class MemoryListenersTests : IAsyncDisposable
         Assert.Equal([1], await PutAsync([1]));
         await _server.StopAsync(Cancellation);
         await _server.DisposeAsync();
-        // Nobody listens by TCP either.
+        // The fallback to TCP also fails, because nothing is listening on that port.
         await Assert.ThrowsAsync<HttpRequestException>(() => PutAsync([2]));
 
         _server = Build();

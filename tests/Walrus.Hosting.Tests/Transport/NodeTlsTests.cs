@@ -16,7 +16,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Hosting.Tests.Transport;
 
-/// <summary>A node's listener and the clients that pin its key, over real sockets.</summary>
+/// <summary>Tests a node's TLS listener and the clients that pin its key, over real sockets.</summary>
 public sealed class NodeTlsTests : IAsyncDisposable
 {
     private static readonly NetworkKey Key = NetworkKey.FromSeed(SHA256.HashData("node"u8));
@@ -79,7 +79,7 @@ public sealed class NodeTlsTests : IAsyncDisposable
     public async Task A_node_with_another_key_gets_no_request_and_is_reported_once()
     {
         await StartAsync(OtherKey);
-        // Its connection to the same address stays open.
+        // Open a pooled connection to the same address with the other key. It must not be reused for the pinned key.
         await GetAsync(_connector.HandlerFor(Https, OtherKey.PublicKey), Https);
 
         NodeUnreachableException refused = await RefusalAsync();
