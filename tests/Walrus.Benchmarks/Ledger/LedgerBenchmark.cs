@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Walrus.Benchmarks.Ledger;
 
 /// <summary>
-/// <c>ledger [transactions] [--folder DIR]</c> measures the throughput of the real orderer with an on-disk journal, and the latency at half
+/// <c>ledger [transactions]</c> measures the throughput of the real orderer with an on-disk journal, and the latency at half
 /// that rate. It measures both with and without the second ledger that replays blocks before nodes sign them. It also reports the CPU time
 /// of each step, with certifications listed separately. <c>ledger memory [blobs]</c> measures the memory per live blob.
 /// </summary>
