@@ -32,7 +32,7 @@ public sealed class ManifestTests
     }
 
     [Fact]
-    public void Every_storage_node_is_a_process_and_the_gateway_is_what_others_see()
+    public void Each_storage_node_is_a_separate_process_and_only_the_gateway_is_external()
     {
         Assert.Equal(
             ["gateway", .. Enumerable.Range(0, Manifest.Processes.Count - 1).Select(index => $"node-{index}")],
@@ -41,7 +41,7 @@ public sealed class ManifestTests
     }
 
     [Theory, MemberData(nameof(ProcessNames))]
-    public void What_a_process_keeps_is_in_a_volume_of_its_own(string name)
+    public void Each_process_stores_its_data_and_keys_in_its_own_volume(string name)
     {
         JsonElement process = Manifest.Processes[name];
         JsonElement volume = Assert.Single(process.GetProperty("volumes").EnumerateArray());

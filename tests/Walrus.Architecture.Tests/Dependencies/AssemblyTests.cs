@@ -16,7 +16,7 @@ public sealed class AssemblyTests
         .ToDictionary(file => ProjectOf(Path.GetFileNameWithoutExtension(file)), ReadReferences);
 
     [Fact]
-    public void The_whole_product_is_looked_at()
+    public void The_checks_cover_the_main_product_assemblies()
     {
         string[] libraries =
         [
@@ -27,7 +27,7 @@ public sealed class AssemblyTests
     }
 
     [Fact]
-    public void Compiled_references_point_down_the_layers() =>
+    public void Assemblies_reference_only_lower_layers() =>
         Findings.None(
             "Assemblies that use one of a higher layer",
             from assembly in References
@@ -36,7 +36,7 @@ public sealed class AssemblyTests
             select $"{assembly.Key} → {used}");
 
     [Fact]
-    public void Lower_layers_know_no_framework_of_the_higher_ones() =>
+    public void Lower_layers_do_not_reference_forbidden_frameworks() =>
         Findings.None(
             "Assemblies that use a framework they must not know",
             from rule in Layers.Forbidden

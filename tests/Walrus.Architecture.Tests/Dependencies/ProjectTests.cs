@@ -3,7 +3,7 @@ namespace Walrus.Architecture.Tests;
 public sealed class ProjectTests
 {
     [Fact]
-    public void Every_project_has_its_place_in_the_layers() =>
+    public void Every_product_project_is_assigned_to_a_layer() =>
         Findings.None(
             "Projects that Layers does not name",
             from project in ProjectFile.All
@@ -11,7 +11,7 @@ public sealed class ProjectTests
             select project.Path);
 
     [Fact]
-    public void Project_references_point_down_the_layers() =>
+    public void Projects_reference_only_lower_layers() =>
         Findings.None(
             "References against the direction of dependencies",
             from project in ProjectFile.All
@@ -21,7 +21,7 @@ public sealed class ProjectTests
             select $"{project.Name} → {reference}");
 
     [Fact]
-    public void Programs_are_never_libraries() =>
+    public void Only_AppHost_and_tests_reference_executable_projects() =>
         Findings.None(
             "References to a program",
             from project in ProjectFile.All
@@ -31,7 +31,7 @@ public sealed class ProjectTests
             select $"{project.Name} → {reference}");
 
     [Fact]
-    public void Tests_are_never_libraries() =>
+    public void Only_shared_test_libraries_are_referenced_and_only_by_tests() =>
         Findings.None(
             "References to a test project that is none of the libraries of tests",
             from project in ProjectFile.All
@@ -40,7 +40,7 @@ public sealed class ProjectTests
             select $"{project.Name} → {reference}");
 
     [Fact]
-    public void Versions_of_packages_stand_in_one_place() =>
+    public void Package_versions_are_managed_centrally() =>
         Findings.None(
             "Versions outside Directory.Packages.props",
             from project in ProjectFile.All
@@ -49,7 +49,7 @@ public sealed class ProjectTests
             select $"{project.Path}: {(string?)package.Attribute("Include")}");
 
     [Fact]
-    public void No_project_softens_the_warnings() =>
+    public void No_project_overrides_warnings_as_errors() =>
         Findings.None(
             "Projects that change what is an error",
             from project in ProjectFile.All

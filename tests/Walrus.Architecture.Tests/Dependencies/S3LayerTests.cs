@@ -25,7 +25,7 @@ public sealed class S3LayerTests
     ];
 
     [Fact]
-    public void A_layer_uses_only_those_below_it()
+    public void Each_layer_uses_only_lower_layers()
     {
         Assert.Equal(MayUse.Keys.Order(), Sources.Select(static source => source.Layer).Distinct().Order());
         Findings.None(
@@ -42,7 +42,7 @@ public sealed class S3LayerTests
     [InlineData("the ledger's objects", @"Walrus\.Ledger\.(Commands|Objects)|Walrus\.Gateway\.(?!Websites)", "Content", "Maintenance")]
     [InlineData(
         "objects and their keys", @"\b(StoredObject|ObjectSummary|MultipartUpload)\b", "Model", "Catalog", "Maintenance", "Protocol")]
-    public void Knowledge_stays_in_its_layer(string subject, string pattern, params string[] layers)
+    public void Implementation_details_appear_only_in_their_own_layers(string subject, string pattern, params string[] layers)
     {
         string[] knowing = [.. Sources.Where(source => Regex.IsMatch(source.Text, pattern)).Select(static source => source.Path)];
         Assert.NotEmpty(knowing);

@@ -14,7 +14,7 @@ public sealed partial class SolutionTests
     }
 
     [Fact]
-    public void The_default_build_takes_every_project() =>
+    public void The_default_build_includes_every_project() =>
         Findings.None(
             "Projects that are not built with the solution",
             from line in ProjectLines().Matches(Solution)

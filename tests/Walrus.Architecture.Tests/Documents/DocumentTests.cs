@@ -19,11 +19,11 @@ public sealed class DocumentTests
     [InlineData("// First line\n/// as the HTTP\n/// API 7.1 to\n/// 7.77 say.", "2: HTTP API 7.77")]
     [InlineData("See `data-plane.md` 99.", "1: data plane 99")]
     [InlineData("(rulings 12)", "1: rulings 12")]
-    public void A_section_that_does_not_exist_is_found(string text, string finding) =>
+    public void A_citation_of_a_missing_section_is_reported(string text, string finding) =>
         Assert.Equal(finding, Assert.Single(Specification.Missing(text)));
 
     [Fact]
-    public void Links_lead_somewhere() =>
+    public void Links_point_to_existing_files_and_headings() =>
         Findings.None(
             "Links to files or headings that do not exist",
             from path in Repository.Files(".md")
@@ -32,7 +32,7 @@ public sealed class DocumentTests
             select $"{path}:{link.Line}: {link.Target}");
 
     [Fact]
-    public void Every_image_is_on_a_page()
+    public void Every_image_is_used_by_a_page()
     {
         IEnumerable<string> linked =
             from page in Repository.Files(".md")

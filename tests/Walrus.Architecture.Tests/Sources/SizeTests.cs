@@ -15,7 +15,7 @@ public sealed class SizeTests
     private static readonly string[] Sources = [.. Repository.ProductSources, .. Repository.TestSources];
 
     [Fact]
-    public void A_file_holds_one_idea() =>
+    public void Files_do_not_exceed_the_line_limit() =>
         Findings.None(
             $"Files of more than {LinesPerFileMax} lines",
             from path in Sources
@@ -24,7 +24,7 @@ public sealed class SizeTests
             select $"{path}: {lines}");
 
     [Fact]
-    public void A_method_fits_on_a_screen() =>
+    public void Methods_do_not_exceed_the_line_limit() =>
         Findings.None(
             $"Methods of more than {LinesPerMethodMax} lines",
             from path in Sources
@@ -36,7 +36,7 @@ public sealed class SizeTests
             select $"{path}:{span.StartLinePosition.Line + 1}: {lines}");
 
     [Fact]
-    public void A_line_fits_on_a_screen() =>
+    public void Source_lines_do_not_exceed_the_column_limit() =>
         Findings.None(
             $"Lines of more than {ColumnsMax} columns",
             from path in Sources
@@ -46,7 +46,7 @@ public sealed class SizeTests
             select $"{path}:{line.LineNumber + 1}: {line.Span.Length}");
 
     [Fact]
-    public void So_does_a_line_of_markup() =>
+    public void Razor_lines_do_not_exceed_the_column_limit() =>
         Findings.None(
             $"Lines of more than {ColumnsMax} columns",
             from path in Repository.Files(".razor")
@@ -55,7 +55,7 @@ public sealed class SizeTests
             select $"{path}:{line.Index + 1}: {line.Item.Length}");
 
     [Fact]
-    public void Every_source_parses() =>
+    public void Every_source_file_parses_without_errors() =>
         Findings.None(
             "Files that do not parse, so that the other rules may not see them",
             from path in Sources

@@ -19,19 +19,19 @@ public sealed partial class WordingTests
     private static IEnumerable<string> Sources => Repository.ProductSources.Concat(Repository.TestSources);
 
     [Fact]
-    public void Nothing_is_left_unfinished_or_switched_off() =>
+    public void Sources_contain_no_unfinished_code_or_skipped_tests() =>
         Findings.None("Unfinished or switched off", Find(Sources, Unfinished()));
 
     [Fact]
-    public void Tests_do_not_wait_by_the_wall_clock() =>
+    public void Tests_do_not_sleep_in_real_time() =>
         Findings.None("Waits by the wall clock", Find(Repository.TestSources.Except(["tests/Walrus.Support/Waiting.cs"]), Waits()));
 
     [Fact]
-    public void Properties_draw_the_same_values_on_every_run() =>
+    public void Property_tests_use_a_fixed_seed() =>
         Findings.None("Properties without a seed; use ForAll", Find(Repository.TestSources, Unseeded()));
 
     [Fact]
-    public void No_error_is_swallowed() =>
+    public void Empty_catch_blocks_have_an_explanatory_comment() =>
         Findings.None(
             "Empty catch blocks",
             from path in Repository.ProductSources
@@ -40,14 +40,14 @@ public sealed partial class WordingTests
             select $"{path}:{caught.GetLocation().GetLineSpan().StartLinePosition.Line + 1}");
 
     [Fact]
-    public void One_place_makes_HTTP_connections()
+    public void HTTP_handlers_are_created_only_in_the_designated_files()
     {
         IEnumerable<string> product = Repository.ProductSources.Where(static path => path.StartsWith("src/", StringComparison.Ordinal));
         Findings.None("Handlers that HttpHandlers should make", Find(product.Except(HandlerMakers), NewHandler()));
     }
 
     [Fact]
-    public void The_project_knows_no_machine() =>
+    public void Files_contain_no_machine_specific_paths() =>
         Findings.None("Paths of somebody's machine", Find(Repository.Texts, MachinePaths()));
 
     private static IEnumerable<string> Find(IEnumerable<string> paths, Regex pattern) =>
