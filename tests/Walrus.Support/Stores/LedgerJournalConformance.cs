@@ -32,7 +32,7 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Records_come_back_in_order_with_their_positions()
+    public async Task Records_are_read_in_order_with_their_positions()
     {
         await Journal.AcquireWriterAsync(Cancel);
         Assert.Equal(2, await Journal.AppendAsync(0, [Bytes.Of("a"), Bytes.Of("bb")], Cancel));
@@ -45,7 +45,7 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_record_is_found_by_its_position_without_a_writer()
+    public async Task A_single_record_can_be_found_by_position()
     {
         Assert.Null(await Journal.FindAsync(0, Cancel));
         await Journal.AcquireWriterAsync(Cancel);
@@ -60,11 +60,11 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Appending_before_acquiring_is_refused() =>
+    public async Task Appending_before_acquiring_the_writer_throws() =>
         await Assert.ThrowsAsync<InvalidOperationException>(async () => await Journal.AppendAsync(0, [Bytes.Of("a")], Cancel));
 
     [Fact]
-    public async Task Appending_nothing_changes_nothing()
+    public async Task Appending_an_empty_batch_has_no_effect()
     {
         await Journal.AcquireWriterAsync(Cancel);
         Assert.Equal(0, await Journal.AppendAsync(0, [], Cancel));
@@ -75,7 +75,7 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
     [InlineData(0)]
     [InlineData(2)]
     [InlineData(-1)]
-    public async Task Another_expected_position_is_a_conflict_and_writes_nothing(long expected)
+    public async Task Appending_at_the_wrong_position_throws_a_conflict_and_writes_nothing(long expected)
     {
         await Journal.AcquireWriterAsync(Cancel);
         await Journal.AppendAsync(0, [Bytes.Of("a")], Cancel);
@@ -86,7 +86,7 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Acquiring_again_confirms_the_head()
+    public async Task Acquiring_the_writer_again_returns_the_current_head()
     {
         await Journal.AcquireWriterAsync(Cancel);
         await Journal.AppendAsync(0, [Bytes.Of("a")], Cancel);
@@ -95,7 +95,7 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Of_several_writers_one_wins_each_position()
+    public async Task Exactly_one_concurrent_append_succeeds_at_each_position()
     {
         const int writers = 8, rounds = 25;
         await Journal.AcquireWriterAsync(Cancel);
@@ -113,7 +113,7 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_record_above_the_limit_is_refused()
+    public async Task A_record_above_the_size_limit_is_rejected()
     {
         await Journal.AcquireWriterAsync(Cancel);
         await Assert.ThrowsAsync<ArgumentException>(
@@ -122,11 +122,11 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_negative_position_cannot_be_read() =>
+    public async Task Reading_from_a_negative_position_throws() =>
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => ReadAsync(-1));
 
     [Fact]
-    public async Task What_the_caller_changes_after_the_append_changes_nothing()
+    public async Task Modifying_the_buffer_after_an_append_does_not_change_the_record()
     {
         byte[] record = [1, 2, 3];
         await Journal.AcquireWriterAsync(Cancel);
@@ -137,7 +137,7 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Waiting_ends_with_the_append()
+    public async Task WaitForAppend_completes_when_the_position_is_written()
     {
         await Journal.AcquireWriterAsync(Cancel);
         Task waiting = Journal.WaitForAppendAsync(1, Cancel).AsTask();
@@ -149,7 +149,7 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Waiting_can_be_cancelled()
+    public async Task WaitForAppend_can_be_canceled()
     {
         await Journal.AcquireWriterAsync(Cancel);
         using var cancel = new CancellationTokenSource();
@@ -159,7 +159,7 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_reader_that_follows_sees_every_record_once()
+    public async Task A_reader_tailing_the_journal_sees_every_record_once()
     {
         const int appends = 200;
         await Journal.AcquireWriterAsync(Cancel);

@@ -22,7 +22,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     protected abstract ValueTask<ISliverStore> CreateAsync();
 
     [Fact]
-    public async Task Slivers_put_together_are_added_to_those_held_and_are_read_together_in_any_order()
+    public async Task Batch_puts_add_only_new_slivers_and_batch_reads_accept_any_order()
     {
         SliverKey[] keys = Bytes.Keys(1, 12);
         await Store.PutSliverAsync(keys[3], Bytes.For(keys[3]), Cancel);
@@ -37,7 +37,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Of_slivers_put_together_only_the_damaged_ones_are_dropped()
+    public async Task A_batch_read_drops_only_the_damaged_slivers()
     {
         SliverKey[] keys = Bytes.Keys(1, 12);
         await Store.PutTogetherAsync(keys, Bytes.For);
@@ -51,7 +51,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_new_store_holds_nothing_and_has_an_identity()
+    public async Task A_new_store_is_empty_and_has_an_id()
     {
         Assert.NotEqual(Guid.Empty, Store.StoreId);
         Assert.Equal(Store.StoreId, Store.StoreId);
@@ -71,7 +71,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     [InlineData(7)]
     [InlineData(4096)]
     [InlineData(1_000_003)]
-    public async Task What_was_put_is_read_back_in_exactly_its_length(int length)
+    public async Task Slivers_and_metadata_of_any_length_round_trip(int length)
     {
         byte[] sliver = Bytes.Random(length, length), metadata = Bytes.Random(length + 1, length);
         Assert.True(await Store.PutSliverAsync(Bytes.Key(1, 2, Axis.Secondary), sliver, Cancel));
@@ -85,7 +85,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Parts_are_read_of_the_slivers_that_have_them()
+    public async Task Partial_reads_skip_slivers_that_are_missing_or_too_short()
     {
         byte[] first = Bytes.Random(1, 40_000), second = Bytes.Random(2, 600);
         await Store.PutSliverAsync(Bytes.Key(1), first, Cancel);
@@ -106,7 +106,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     [Theory]
     [InlineData(20_000)]
     [InlineData(64)]
-    public async Task Pieces_of_a_sliver_are_read_one_after_another(int distance)
+    public async Task Evenly_spaced_pieces_of_a_sliver_are_read_into_one_buffer(int distance)
     {
         byte[] sliver = Bytes.Random(1, 3 + 7 * distance), read = new byte[7 * 50];
         await Store.PutSliverAsync(Bytes.Key(1), sliver, Cancel);
@@ -120,7 +120,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_second_put_is_refused_and_what_is_held_stays()
+    public async Task A_second_put_returns_false_and_keeps_the_first_value()
     {
         Assert.True(await Store.PutSliverAsync(Bytes.Key(1), Bytes.Of("first"), Cancel));
         Assert.False(await Store.PutSliverAsync(Bytes.Key(1), Bytes.Of("second"), Cancel));
@@ -131,7 +131,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Of_many_puts_of_one_sliver_at_once_exactly_one_wins()
+    public async Task Exactly_one_concurrent_put_of_the_same_sliver_succeeds()
     {
         bool[] won = await Task.WhenAll(Enumerable.Range(0, 64)
             .Select(i => Task.Run(() => Store.PutSliverAsync(Bytes.Key(1), Bytes.Of($"{i}"), Cancel).AsTask(), Cancel)));
@@ -141,7 +141,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Payloads_above_the_limit_are_refused()
+    public async Task Payloads_above_the_size_limit_are_rejected()
     {
         // The buffer is never accessed, because only its length is checked.
         ReadOnlyMemory<byte> large = GC.AllocateUninitializedArray<byte>(SliverStoreLimits.PayloadBytesMax + 1);
@@ -150,7 +150,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_deleted_blob_is_gone_and_can_be_put_again()
+    public async Task A_deleted_blob_is_removed_and_can_be_stored_again()
     {
         await PutBlobAsync(1);
         await PutBlobAsync(2);
@@ -175,7 +175,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_deleted_shard_takes_its_slivers_of_all_blobs_and_leaves_the_rest()
+    public async Task Deleting_a_shard_removes_its_slivers_from_all_blobs_and_keeps_the_rest()
     {
         await PutBlobAsync(1);
         await PutBlobAsync(2);
@@ -212,7 +212,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Dropping_all_empties_the_store_and_changes_its_identity()
+    public async Task DropAll_empties_the_store_and_changes_its_id()
     {
         await PutBlobAsync(1);
         await Store.FlushAsync(Cancel);
@@ -227,7 +227,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Statistics_count_what_is_held()
+    public async Task Statistics_count_the_stored_blobs_slivers_and_bytes()
     {
         await PutBlobAsync(1);
         await PutBlobAsync(2);
@@ -240,7 +240,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Every_rotten_sliver_is_found_dropped_and_can_be_put_again()
+    public async Task Every_corrupted_sliver_is_detected_and_dropped_and_can_be_stored_again()
     {
         for (byte number = 0; number < 40; number++)
             await PutBlobAsync(number);
@@ -268,7 +268,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Puts_reads_deletes_and_flushes_run_at_once()
+    public async Task Puts_reads_deletes_and_flushes_can_run_concurrently()
     {
         await Task.WhenAll(Enumerable.Range(0, 8).Select(worker => Task.Run(() => WorkAsync((byte)worker), Cancel)));
         Assert.Equal(8 * 12, Store.GetStatistics().Slivers);
@@ -277,7 +277,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Blobs_whose_end_has_come_are_forgotten_and_no_others()
+    public async Task DeleteExpired_removes_only_blobs_that_have_reached_their_end_epoch()
     {
         for (byte number = 1; number <= 4; number++)
         {
@@ -298,7 +298,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_end_may_come_before_the_blob_and_goes_with_it()
+    public async Task An_end_epoch_can_be_set_before_a_blob_is_stored_and_is_deleted_with_it()
     {
         await Store.SetEndAsync(Bytes.Blob(1), new Epoch(5), Cancel);
         Assert.Empty(Store.ListBlobs(null, 10));
@@ -312,7 +312,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task More_blobs_than_fit_one_page_expire_at_once()
+    public async Task DeleteExpired_removes_more_than_one_page_of_blobs_in_one_call()
     {
         const int count = 700;
         byte[] id = new byte[Bytes32.Length];
@@ -326,7 +326,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Buffers_read_belong_to_the_reader()
+    public async Task Modifying_a_read_buffer_does_not_change_the_stored_sliver()
     {
         await Store.PutSliverAsync(Bytes.Key(1), Bytes.Of("same"), Cancel);
         using IMemoryOwner<byte> first = (await Store.ReadSliverAsync(Bytes.Key(1), Cancel))!;
