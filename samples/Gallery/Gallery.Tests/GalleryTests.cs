@@ -50,7 +50,7 @@ public sealed class GalleryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_film_outlives_three_nodes_and_sixty_epochs()
+    public async Task A_video_is_readable_after_three_nodes_stop_and_sixty_epochs_pass()
     {
         Uri film = await UploadAsync("A day", Film);
         // A write returns once a quorum has confirmed it, so wait for the remaining nodes.
@@ -72,7 +72,7 @@ public sealed class GalleryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_examples_are_added_once_and_their_film_can_seek_and_be_deleted()
+    public async Task Examples_are_added_once_and_their_video_supports_seeking_and_deletion()
     {
         await _album.AddExamplesAsync(Examples);
         await _album.AddExamplesAsync(Examples);
@@ -90,7 +90,7 @@ public sealed class GalleryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Names_stay_text_and_only_pictures_and_films_are_stored()
+    public async Task Names_are_stored_verbatim_and_invalid_uploads_are_rejected()
     {
         const string Name = "../<b>Tromsø</b> 100%\r\n.html";
         using HttpResponseMessage served = await _browser.GetAsync(await UploadAsync(Name, Picture));
