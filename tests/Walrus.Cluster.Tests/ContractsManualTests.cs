@@ -5,7 +5,7 @@ namespace Walrus.Cluster.Tests;
 public sealed class ContractsManualTests
 {
     [Fact, Suite(Suite.Contracts), Needs(Tool.Anvil, Tool.Shell)]
-    public async Task The_recipe_works_on_plain_anvil()
+    public async Task The_commands_in_the_manual_work_on_a_plain_anvil_chain()
     {
         using DataFolder folder = new();
         ServerPorts ports = ServerPorts.Find();

@@ -19,7 +19,7 @@ public sealed class LongHistoryTests(PostgresServer postgres)
     [Theory]
     [InlineData(SharedJournal.Postgres)]
     [InlineData(SharedJournal.Azure)]
-    public async Task A_process_reads_the_end_of_the_journal(SharedJournal kind)
+    public async Task Startup_and_block_lookups_do_not_read_the_whole_journal(SharedJournal kind)
     {
         await using AzuriteServer azurite = new();
         await using OldNetwork network = await OldNetwork.CreateAsync(kind, Blocks, postgres, azurite);
@@ -44,7 +44,7 @@ public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer red
     [InlineData(SharedJournal.Postgres, null)]
     [InlineData(SharedJournal.Postgres, 1 << 20)]
     [InlineData(SharedJournal.Azure, null)]
-    public async Task Three_million_blocks_keep_no_start_back(SharedJournal kind, int? bytesPerSecond)
+    public async Task Three_million_blocks_do_not_delay_startup(SharedJournal kind, int? bytesPerSecond)
     {
         await using AzuriteServer azurite = new();
         await using OldNetwork network = await OldNetwork.CreateAsync(kind, Blocks, postgres, azurite);
@@ -58,7 +58,7 @@ public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer red
     }
 
     [Fact]
-    public async Task Three_million_blocks_keep_no_successor_back()
+    public async Task Three_million_blocks_do_not_delay_orderer_failover()
     {
         await using ServerCluster cluster =
             await ServerCluster.StartAsync(new ClusterPlan(Membership.Redis, Nodes: 4, Shards: 100) { Blocks = Blocks }, postgres, redis);

@@ -15,7 +15,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
 
     [Fact]
     [Needs(Tool.S3Clients)]
-    public async Task Readme_and_S3()
+    public async Task The_commands_in_the_readme_tour_and_S3_pages_work()
     {
         Dictionary<string, string> places = new()
         {
@@ -42,7 +42,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
 
     [Fact]
     [Suite(Suite.Publishing)]
-    public async Task Publishing()
+    public async Task The_commands_in_the_publishing_page_work()
     {
         PageShell shell = await OpenAsync(ServerPorts.Find(), []);
         shell.Paste($"cd {_folder.Path}\nexport XDG_DATA_HOME=$PWD\ndotnet {BesideTests("Walrus.Server.dll")} &\n{Healthy}");
@@ -56,7 +56,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
     [Fact]
     [Suite(Suite.Backups)]
     [Needs(Tool.Azurite)]
-    public async Task One_server_and_its_backup()
+    public async Task The_commands_in_the_single_server_and_backup_pages_work()
     {
         await using AzuriteServer azurite = new();
         ServerPorts ports = ServerPorts.Find();
@@ -74,7 +74,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
 
     [Fact]
     [Suite(Suite.Deployments)]
-    public async Task Key_files()
+    public async Task The_commands_in_the_key_files_page_work()
     {
         Dictionary<string, string> places = [];
         int first = FreePorts.Take(12);

@@ -11,7 +11,7 @@ public sealed class ProcessLossTests(PostgresServer postgres, RedisServer redis,
     [InlineData(Membership.Postgres)]
     [InlineData(Membership.Redis)]
     [InlineData(Membership.Sqlite)]
-    public async Task Blobs_outlive_killed_nodes_and_the_killed_orderer(Membership membership)
+    public async Task Acknowledged_blobs_survive_when_nodes_and_the_orderer_are_killed(Membership membership)
     {
         await using ServerCluster cluster =
             await ServerCluster.StartAsync(new ClusterPlan(membership, Nodes: 4, Shards: 100), postgres, redis);
@@ -29,7 +29,7 @@ public sealed class ProcessLossTests(PostgresServer postgres, RedisServer redis,
 public sealed class ProcessLossCampaign(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {
     [Fact]
-    public async Task Two_hundred_blobs_outlive_killed_nodes_and_the_killed_orderer()
+    public async Task Two_hundred_blobs_survive_when_nodes_and_the_orderer_are_killed()
     {
         await using ServerCluster cluster =
             await ServerCluster.StartAsync(new ClusterPlan(Membership.Postgres, Nodes: 10, Shards: 100), postgres, redis);

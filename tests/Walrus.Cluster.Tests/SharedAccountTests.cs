@@ -35,7 +35,7 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Equal_stores_are_paid_for_once_at_whichever_step_their_leader_is_killed()
+    public async Task Identical_uploads_are_charged_once_when_the_leading_gateway_is_killed_at_any_step()
     {
         ClusterPlan plan =
             new(Membership.Postgres, Nodes: 2, Shards: 10) { SharesAccount = true, HasLinks = true, Epoch = TimeSpan.FromDays(1) };

@@ -38,7 +38,7 @@ public sealed class TwoClustersTests : IDisposable
     private readonly int _farPort = FreePorts.Take();
 
     [Fact]
-    public async Task A_node_of_another_cluster_is_a_member_like_any_other()
+    public async Task A_node_of_another_cluster_joins_the_committee_and_catches_up_after_a_restart()
     {
         await using ServerProcessHandle near =
             await ServerProcessHandle.StartAsync(_ports, _near.Path, "--nodes", $"{NearNodes}", "--shards", $"{Shards}");

@@ -24,7 +24,7 @@ public sealed partial class HelmTests
     [Fact]
     [Suite(Suite.Deployments)]
     [Needs(Tool.Kubernetes)]
-    public async Task A_real_API_server_accepts_the_commands_of_the_manual_and_an_upgrade_with_every_value()
+    public async Task A_real_API_server_accepts_the_documented_install_and_an_upgrade_that_sets_every_value()
     {
         await using HostNetwork network = await HostNetwork.CreateAsync();
         TestHost host = await network.AddHostAsync("kubernetes");
@@ -57,7 +57,7 @@ public sealed partial class HelmTests
 
     [Fact]
     [Needs(Tool.Postgres, Tool.S3Clients)]
-    public async Task Its_pods_found_a_cluster_from_empty_volumes_and_serve_its_bucket_over_TLS()
+    public async Task The_pods_create_a_cluster_from_empty_volumes_and_serve_a_bucket_over_TLS()
     {
         await using DeploymentHosts hosts = await CreateAsync("walrus-postgres");
         await hosts.IssueCertificateAsync("walrus-gateway-0", "walrus-gateway-1");

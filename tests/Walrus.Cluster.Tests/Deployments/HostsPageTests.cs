@@ -27,7 +27,7 @@ public sealed partial class HostsPageTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _hosts.DisposeAsync();
 
     [Fact]
-    public async Task Four_nodes_and_two_gateways_serve_S3_over_TLS_and_survive_what_the_page_says()
+    public async Task Four_nodes_and_two_gateways_serve_S3_over_TLS_and_survive_the_documented_failures()
     {
         await RunAsync(_workstation, _page["Create the secret"]);
         List<HostService> nodes = [];

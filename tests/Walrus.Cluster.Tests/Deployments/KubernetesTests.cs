@@ -17,7 +17,7 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void Budgets_and_services_select_pods_that_exist()
+    public void Disruption_budgets_and_services_select_existing_pods()
     {
         HashSet<string> pods = [.. _objects.OfType<V1StatefulSet>().Select(static set => set.Spec.Template.Metadata.Labels["app"])];
         Assert.Equal(["gateway", "node", "postgres"], pods.Order());
@@ -32,7 +32,7 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
     [Fact]
     [Suite(Suite.Deployments)]
     [Needs(Tool.Postgres, Tool.Shell)]
-    public async Task Its_processes_store_and_read_a_blob_and_stop_in_time()
+    public async Task The_pods_store_and_read_a_blob_and_stop_within_the_grace_period()
     {
         V1StatefulSet nodes = Find("node"), gateways = Find("gateway");
         (int nodeCount, int gatewayCount) = (nodes.Spec.Replicas!.Value, gateways.Spec.Replicas!.Value);

@@ -18,7 +18,7 @@ public sealed partial class SecretClusterTests
     private readonly string _secret = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
 
     [Fact]
-    public async Task The_containers_of_the_manifest_need_only_its_parameters()
+    public async Task The_Aspire_manifest_containers_run_with_only_the_declared_parameters()
     {
         await using DeploymentHosts hosts = await CreateAsync("database");
         string file = Path.Combine(Repository.Root, "aspire-manifest.json");
@@ -50,7 +50,7 @@ public sealed partial class SecretClusterTests
     }
 
     [Fact]
-    public async Task A_cluster_with_key_files_takes_a_secret_and_then_does_without_them()
+    public async Task A_cluster_can_migrate_from_key_files_to_a_secret()
     {
         await using HostCluster cluster = await HostCluster.CreateAsync(new HostPlan(Nodes: 2, Gateways: 1));
         await cluster.StartAsync();

@@ -16,7 +16,7 @@ public sealed class ServiceUnitTests : IDisposable
     [InlineData("walrus-node@.service", "walrus-node@0.service")]
     [InlineData("walrus-gateway.service", "walrus-gateway.service")]
     [Needs(Tool.Systemd)]
-    public async Task Systemd_and_the_server_know_everything_in_a_unit(string file, string instance)
+    public async Task Systemd_and_the_server_recognize_every_setting_in_a_unit(string file, string instance)
     {
         string unit = await File.ReadAllTextAsync(Path.Combine(Folder, file));
         string command = unit.Split('\n').Single(static line => line.StartsWith($"ExecStart={Program} ", StringComparison.Ordinal));
@@ -28,7 +28,7 @@ public sealed class ServiceUnitTests : IDisposable
     }
 
     [Fact]
-    public async Task The_server_knows_all_settings_of_the_environment_file()
+    public async Task The_server_recognizes_every_setting_in_the_environment_file()
     {
         string[] variables = [.. (await File.ReadAllLinesAsync(Path.Combine(Folder, "environment")))
             .Where(static line => line.Contains('=') && !line.StartsWith('#')).Select(static line => line.Split('=')[0])];

@@ -48,7 +48,7 @@ public sealed class GrowthCampaign(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Everything_reads_back_after_the_first_machine_is_erased()
+    public async Task All_data_is_readable_from_the_cluster_after_the_original_machine_is_erased()
     {
         TestHost first = await _network.AddHostAsync("first");
         (BlobId blob, S3KeyBody key) = await FillAsync(first);

@@ -10,7 +10,7 @@ namespace Walrus.Cluster.Tests.Hosts;
 public sealed class HostNetworkTests
 {
     [Fact]
-    public async Task A_cut_is_silent_until_it_heals_and_no_route_leads_outside()
+    public async Task A_partition_drops_packets_until_it_is_healed_and_hosts_have_no_external_route()
     {
         await using HostNetwork network = await HostNetwork.CreateAsync();
         (TestHost here, TestHost there) = (await network.AddHostAsync("here"), await network.AddHostAsync("there"));

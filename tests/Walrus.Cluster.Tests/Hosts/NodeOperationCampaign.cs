@@ -33,7 +33,7 @@ public sealed class NodeOperationCampaign(ITestOutputHelper output) : IAsyncLife
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task A_node_is_added_one_replaced_and_one_retired_without_a_failed_request(bool hasSecret)
+    public async Task Adding_replacing_and_retiring_nodes_causes_no_failed_requests(bool hasSecret)
     {
         await (hasSecret ? StartWithSecretAsync() : _cluster.StartAsync());
         await StoreAsync(blob: 0, _cluster.Gateways[0]);
@@ -70,7 +70,7 @@ public sealed class NodeOperationCampaign(ITestOutputHelper output) : IAsyncLife
     }
 
     [Fact]
-    public async Task A_node_that_is_cut_off_says_so_and_one_that_moves_is_found_at_once()
+    public async Task A_partitioned_node_reports_degraded_health_and_is_usable_right_after_a_move()
     {
         await _cluster.StartAsync();
         TestHost host = _cluster.Nodes[3];

@@ -34,7 +34,7 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     [Fact]
-    public async Task The_network_outlives_its_founder()
+    public async Task The_network_keeps_working_after_its_founder_is_lost()
     {
         await _network.FoundAsync(operators: 7, epoch: "150s");
         await Task.WhenAll(Founders.Select(at => UntilStoredAsync(at, $"{at.Name} has stored a blob")));

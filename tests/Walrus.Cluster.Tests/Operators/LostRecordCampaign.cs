@@ -8,7 +8,7 @@ namespace Walrus.Cluster.Tests.Operators;
 public sealed class LostRecordCampaign(ITestOutputHelper output)
 {
     [Fact]
-    public async Task A_node_that_the_ledger_needs_votes_again_once_its_operator_allows_it()
+    public async Task A_node_that_lost_its_data_votes_again_once_its_operator_allows_it()
     {
         await using OperatorNetwork network = await OperatorNetwork.CreateAsync(output);
         await network.FoundAsync(operators: 4, epoch: "1h");

@@ -18,7 +18,7 @@ public sealed class OrderingSwitchCampaign(ITestOutputHelper output)
         ["--nodes", "4", "--shards", "20", "--epoch", "20s", "--node-base-port", $"{HostCluster.NodeBasePort}", "--dev", "false"];
 
     [Fact]
-    public async Task An_old_network_keeps_its_blobs_and_proofs()
+    public async Task Blobs_and_proofs_remain_valid_after_switching_to_committee_ordering()
     {
         string[] oldServer = ["dotnet", await ReleasedServer.BuildAsync(OldRelease)];
         await using OperatorNetwork network = await OperatorNetwork.CreateAsync(output);

@@ -13,7 +13,7 @@ public sealed class StoreLatencyCampaign(ITestOutputHelper output)
     private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(100), Target = TimeSpan.FromSeconds(1.5);
 
     [Fact]
-    public async Task A_small_store_among_seven_distant_operators_is_quick()
+    public async Task Small_write_latency_is_measured_among_seven_distant_operators()
     {
         await using OperatorNetwork network = await OperatorNetwork.CreateAsync(output);
         await network.FoundAsync(operators: 7, epoch: "1h");

@@ -28,7 +28,7 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     [Fact]
-    public async Task A_stranger_with_a_thousand_WAL_stops_no_store_epoch_or_challenge()
+    public async Task An_attacker_with_a_thousand_WAL_cannot_block_writes_epochs_or_challenges()
     {
         await _network.FoundAsync(operators: 4, epoch: "200s");
         BlobLoad before = new(_network), during = new(_network);
@@ -63,7 +63,7 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_rich_operator_cannot_outbid_a_due_extension()
+    public async Task A_rich_operator_cannot_outbid_the_extension_of_an_expiring_blob()
     {
         Release old = await Release.BuildFirstAsync();
         await _network.FoundAsync(operators: 4, epoch: "1h", change: genesis => Enrich(genesis, _network.Operators[3]));

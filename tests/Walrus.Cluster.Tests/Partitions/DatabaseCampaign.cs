@@ -21,7 +21,7 @@ public sealed class DatabaseCampaign
     private const int PoolSize = 10, Dead = (int)SiloStatus.Dead;
 
     [Fact]
-    public async Task Ten_processes_fit_and_the_database_ends_dead_sessions()
+    public async Task Ten_processes_stay_within_the_connection_limit_and_dead_sessions_are_closed()
     {
         await using Trial trial = await Trial.StartAsync(new HostPlan(Nodes: 8, Shards: 16));
         HostCluster cluster = trial.Cluster;
@@ -46,7 +46,7 @@ public sealed class DatabaseCampaign
     }
 
     [Fact]
-    public async Task A_gateway_without_the_database_refuses_writes_and_delays_no_other()
+    public async Task A_gateway_that_loses_the_database_does_not_delay_the_other_gateway()
     {
         await using Trial trial = await Trial.StartAsync();
         (TestHost cut, TestHost other) = (trial.Cluster.Gateways[0], trial.Cluster.Gateways[1]);
@@ -63,7 +63,7 @@ public sealed class DatabaseCampaign
     }
 
     [Fact]
-    public async Task Silence_during_a_challenge_fails_no_blob_read_and_S3_refuses_quickly()
+    public async Task During_a_database_outage_in_a_challenge_blob_reads_succeed_and_S3_fails_fast()
     {
         // Short epochs have challenges only if the allowed clock skew is small.
         GenesisParameter skew = new(GovernedParameter.ChallengeSkewMillis, 250);

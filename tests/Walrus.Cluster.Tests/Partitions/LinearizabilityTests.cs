@@ -23,7 +23,7 @@ public sealed class LinearizabilityTests
     [InlineData("w a 2 ?", "r a 0 1")] // A value is read before it is written.
     [InlineData("w a 0 1", "r x 2 3")] // A value is read that was never written.
     [InlineData("w - 0 ?, w a 2 3, r - 4 5, w b 6 7", "r - 8 9")] // A failed write takes effect twice.
-    public void A_history_without_one_names_the_impossible_read(string before, string read) =>
+    public void A_history_without_a_valid_order_reports_the_impossible_read(string before, string read) =>
         Assert.Equal(Parse(read).Single(), Linearizability.FindViolation(Parse($"{before}, {read}")));
 
     private static IEnumerable<Operation> Parse(string history) =>

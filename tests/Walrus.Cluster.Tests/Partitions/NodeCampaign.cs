@@ -11,7 +11,7 @@ namespace Walrus.Cluster.Tests.Partitions;
 public sealed class NodeCampaign
 {
     [Fact]
-    public async Task A_node_without_its_peers_serves_slivers_before_and_after_its_restart()
+    public async Task A_node_partitioned_from_its_peers_serves_slivers_before_and_after_it_restarts()
     {
         await using Trial trial = await Trial.StartAsync();
         HostCluster cluster = trial.Cluster;
@@ -35,7 +35,7 @@ public sealed class NodeCampaign
     }
 
     [Fact]
-    public async Task A_node_that_is_cut_from_all_says_so()
+    public async Task A_fully_partitioned_node_reports_degraded_health()
     {
         await using Trial trial = await Trial.StartAsync();
         TestHost node = trial.Cluster.Nodes[^1];
@@ -52,7 +52,7 @@ public sealed class NodeCampaign
     }
 
     [Fact]
-    public async Task A_node_with_a_new_address_is_found_within_the_epoch()
+    public async Task A_node_with_a_new_address_becomes_reachable_within_the_same_epoch()
     {
         await using Trial trial = await Trial.StartAsync();
         HostCluster cluster = trial.Cluster;

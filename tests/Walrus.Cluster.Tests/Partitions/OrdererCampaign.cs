@@ -15,24 +15,24 @@ public sealed class OrdererCampaign
     private static readonly TimeSpan CutDuration = TimeSpan.FromSeconds(70);
 
     [Fact]
-    public Task Cut_from_all() => RunAsync(CutFromAllAsync);
+    public Task Writes_resume_when_the_orderer_loses_its_peers_and_the_database() => RunAsync(CutFromAllAsync);
 
     [Fact]
-    public Task Cut_from_its_peers() => RunAsync(static (cluster, orderer) => HostNetwork.CutAsync(orderer, cluster.Members));
+    public Task Losing_its_peers_causes_failover() => RunAsync(static (cluster, orderer) => HostNetwork.CutAsync(orderer, cluster.Members));
 
     [Fact]
-    public Task Cut_from_the_database() =>
+    public Task Writes_resume_when_the_orderer_loses_the_database() =>
         RunAsync(static (cluster, orderer) => HostNetwork.CutAsync(orderer, cluster.Database.Host), mayRestart: false);
 
     [Fact]
     public Task Cut_inbound() => RunAsync(static (cluster, orderer) => orderer.DropFromAsync([.. cluster.Members, cluster.Database.Host]));
 
     [Fact]
-    public Task Cut_outbound_to_its_peers() =>
+    public Task Writes_resume_when_packets_from_the_orderer_to_its_peers_are_dropped() =>
         RunAsync(static (cluster, orderer) => Task.WhenAll(cluster.Members.Select(peer => peer.DropFromAsync(orderer))));
 
     [Fact]
-    public async Task Processes_that_start_together_agree_on_one()
+    public async Task Processes_that_start_together_agree_on_one_orderer()
     {
         await using Trial trial = await Trial.StartAsync(new HostPlan { StartsAtOnce = true });
         await trial.FinishAsync();

@@ -28,7 +28,7 @@ public sealed class CaptureTests(ITestOutputHelper output)
     };
 
     [Fact]
-    public async Task A_cluster_with_a_secret_shows_nothing()
+    public async Task Traffic_of_a_cluster_with_a_secret_contains_no_sensitive_plaintext()
     {
         await using HostCluster cluster = await HostCluster.CreateAsync(SecretCluster.Plan);
         (string certificate, string key) = await EnableDatabaseTlsAsync(cluster);
@@ -49,7 +49,7 @@ public sealed class CaptureTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task The_same_search_finds_everything_in_a_cleartext_cluster()
+    public async Task Traffic_of_an_unencrypted_cluster_contains_sensitive_plaintext()
     {
         await using HostCluster cluster = await HostCluster.CreateAsync(new HostPlan());
 

@@ -12,7 +12,7 @@ public sealed class StrangerTests(ITestOutputHelper output)
     private const int LooksAtStranger = 30;
 
     [Fact]
-    public async Task A_process_without_the_secret_cannot_join_and_a_node_with_another_key_is_refused()
+    public async Task A_process_without_the_secret_cannot_join_and_a_node_with_the_wrong_key_is_rejected()
     {
         await using HostCluster cluster = await HostCluster.CreateAsync(SecretCluster.Plan);
         await cluster.StartWithSecretAsync(SecretCluster.NewSecret(), cluster.Database.ConnectionString);
