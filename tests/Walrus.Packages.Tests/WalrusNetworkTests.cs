@@ -10,7 +10,7 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
 {
     [Theory, InlineData(TestFault.Kill, "stop"), InlineData(TestFault.Partition, "partition"),
         InlineData(TestFault.Lie, "lie"), InlineData(TestFault.BitRot, "bit-rot")]
-    public async Task A_fault_of_all_nodes_fails_the_assertion_with_the_seed(TestFault fault, string logged)
+    public async Task AssertAvailable_fails_and_reports_the_seed_when_all_nodes_are_faulty(TestFault fault, string logged)
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Seed = 4711 });
         BlobId blob = await StoreAsync(network, 1);
@@ -40,7 +40,7 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task The_seed_chooses_the_faults_and_a_blob_survives_three()
+    public async Task Injected_faults_depend_on_the_seed_and_a_blob_survives_three_faults()
     {
         string[] plans = await Task.WhenAll(new ulong[] { 7, 7, 8 }.Select(async seed =>
         {
@@ -57,7 +57,7 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
 
     [Fact]
     [Suite(Suite.Epochs)]
-    public async Task Twenty_networks_at_a_time_do_not_disturb_each_other()
+    public async Task Twenty_concurrent_networks_do_not_interfere_with_each_other()
     {
         WalrusNetwork[] networks = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => Task.Run(() => WalrusNetwork.StartAsync())));
         BlobId[] blobs = await Task.WhenAll(networks.Select(StoreAsync));
@@ -78,7 +78,7 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
 
     [Fact]
     [Suite(Suite.Epochs)]
-    public async Task Starts_stores_and_reads_are_quick()
+    public async Task Starts_stores_and_reads_are_timed()
     {
         List<WalrusNetwork> networks = [];
         List<BlobId> blobs = [];

@@ -39,7 +39,7 @@ public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), ID
     [InlineData(" a;b.txt ", "", null)]
     [InlineData(null, "image/png", "image/png")]
     [InlineData(null, null, null)]
-    public async Task Any_name_comes_back_unchanged(string? name, string? type, string? expectedType)
+    public async Task Names_with_special_characters_round_trip(string? name, string? type, string? expectedType)
     {
         WalrusBlob blob = await Network.Walrus.StoreAsync(NewBytes(), new() { Name = name, ContentType = type });
 
@@ -48,7 +48,7 @@ public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), ID
     }
 
     [Fact]
-    public async Task A_file_name_stays_private_with_encryption_or_on_request()
+    public async Task A_file_name_is_not_stored_when_encrypting_or_when_the_name_is_empty()
     {
         using WalrusClient encrypting = Network.CreateClient(new() { Encryption = EncryptionKey.Generate() });
         string path = Write("diagnosis.pdf", NewBytes());
@@ -60,7 +60,7 @@ public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), ID
     }
 
     [Fact]
-    public async Task Only_a_given_name_pays_for_a_second_permanent_copy()
+    public async Task A_permanent_blob_is_stored_again_only_when_a_name_is_specified()
     {
         string path = Write("a.txt", NewBytes());
         await Network.Walrus.StoreFileAsync(path, new() { Permanent = true });
@@ -70,7 +70,7 @@ public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), ID
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task A_repeated_store_reports_the_name_of_the_first(bool verifies)
+    public async Task A_store_with_the_same_idempotency_key_returns_the_original_name(bool verifies)
     {
         using WalrusAccount account = await Network.CreateAccountAsync();
         using WalrusClient walrus = Network.CreateClient(Options(verifies) with { Account = account });
@@ -81,7 +81,7 @@ public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), ID
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task A_blob_lasts_until_its_date_and_expires_in_the_next_epoch(bool verifies)
+    public async Task A_blob_is_available_until_its_expiration_date_and_expires_in_the_next_epoch(bool verifies)
     {
         DateTimeOffset start = new(2031, 5, 6, 7, 8, 9, TimeSpan.FromHours(2));
         WalrusNetworkOptions options = new() { Nodes = 1, StartTime = start, Epoch = TimeSpan.FromDays(1) };
@@ -106,7 +106,7 @@ public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), ID
     }
 
     [Fact]
-    public async Task Bytes_and_files_read_back_by_every_kind_of_id()
+    public async Task Content_can_be_read_to_bytes_or_files_with_every_kind_of_id()
     {
         WalrusClient walrus = Network.Walrus;
         byte[] bytes = NewBytes();
@@ -126,7 +126,7 @@ public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), ID
     }
 
     [Fact]
-    public async Task A_download_that_breaks_off_changes_no_file()
+    public async Task An_interrupted_download_does_not_create_or_modify_the_target_file()
     {
         using WalrusClient walrus = Intercept(Options(false), (request, _) => Task.FromResult(request.Headers.Range is null
             ? new HttpResponseMessage { Content = new ByteArrayContent(new byte[10]) { Headers = { ContentLength = 20 } } }
@@ -140,7 +140,7 @@ public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), ID
     }
 
     [Fact]
-    public async Task Bad_names_types_dates_and_ids_are_refused_with_their_cause()
+    public async Task Invalid_names_types_dates_and_ids_are_rejected_with_a_reason()
     {
         WalrusClient walrus = Network.Walrus;
         (StoreOptions Options, string Cause)[] invalid =

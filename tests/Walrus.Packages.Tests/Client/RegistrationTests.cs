@@ -10,7 +10,7 @@ namespace Walrus.Packages.Tests;
 public sealed class RegistrationTests(NetworkFixture fixture) : NetworkTest(fixture)
 {
     [Fact]
-    public async Task A_service_gets_clients_health_checks_and_traces_from_its_configuration()
+    public async Task AddWalrusClient_registers_clients_health_checks_and_tracing_from_configuration()
     {
         Uri gateway = (await Network.ListenAsync()).Gateway;
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
@@ -35,7 +35,7 @@ public sealed class RegistrationTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public void A_service_gets_the_settings_of_its_buckets()
+    public void AddWalrusBucket_reads_the_bucket_settings_from_the_connection_string()
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration["ConnectionStrings:photos"] = "Endpoint=http://s3.test:7/;AccessKey=id;SecretKey=a=b+c;Bucket=our.photos";
@@ -57,7 +57,7 @@ public sealed class RegistrationTests(NetworkFixture fixture) : NetworkTest(fixt
     [InlineData("Endpoint=http://gateway.test", "has no Bucket")]
     [InlineData("Endpoint=s3.test;AccessKey=id;SecretKey=hidden;Bucket=photos", "invalid Endpoint")]
     [InlineData("SecretKey=\"hidden", "is malformed")]
-    public void A_bucket_with_an_invalid_connection_string_is_named_without_its_secret(string? connection, string words)
+    public void An_invalid_bucket_connection_string_throws_without_revealing_the_secret(string? connection, string words)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration["ConnectionStrings:photos"] = connection;
@@ -69,7 +69,7 @@ public sealed class RegistrationTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public void The_timeouts_of_service_defaults_do_not_apply()
+    public void The_default_resilience_handler_is_not_applied_to_the_client()
     {
         ServiceCollection services = new();
         string name = services.AddWalrusClient(new Uri("http://gateway.test")).Name;
@@ -85,7 +85,7 @@ public sealed class RegistrationTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Theory, InlineData("Encryption"), InlineData("Account"), InlineData("TrustedGenesis")]
-    public void A_key_in_the_configuration_is_not_silently_ignored(string option)
+    public void Setting_a_key_option_in_configuration_throws(string option)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration["ConnectionStrings:storage"] = "Endpoint=http://gateway.test";
@@ -95,7 +95,7 @@ public sealed class RegistrationTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Theory, InlineData(null), InlineData("Host=gateway.test"), InlineData("gateway.test:80")]
-    public void A_missing_or_invalid_connection_string_is_named(string? connection)
+    public void A_missing_or_invalid_connection_string_throws_with_its_name(string? connection)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration["ConnectionStrings:storage"] = connection;

@@ -22,7 +22,7 @@ public sealed partial class ValueTypeTests
     private static readonly QuiltPatchId Patch = new(Id, new QuiltColumns(new SliverIndex(1), new SliverIndex(2)));
 
     [Fact]
-    public void Results_survive_JSON_with_reflection_and_with_generated_code()
+    public void Results_round_trip_through_JSON_with_reflection_and_source_generation()
     {
         WalrusQuilt quilt = new(Blob, new Dictionary<string, QuiltPatchId> { ["a"] = Patch });
         string json =
@@ -37,7 +37,7 @@ public sealed partial class ValueTypeTests
     }
 
     [Fact]
-    public void Digests_and_network_ids_are_strings()
+    public void Digests_and_network_ids_serialize_as_JSON_strings()
     {
         (TransactionDigest digest, NetworkId network) = (new(Id.Bytes), new(Id.Bytes));
 
@@ -48,7 +48,7 @@ public sealed partial class ValueTypeTests
 
     /// <summary>Orleans stores grain state with Json.NET, including the shards that a node has lost.</summary>
     [Fact]
-    public void Json_NET_keeps_ids_and_its_stored_form_of_epochs()
+    public void Json_NET_round_trips_ids_and_preserves_the_stored_format_of_epochs()
     {
         const string Stored = """{"3":{"Value":7}}""";
         Dictionary<ShardIndex, Epoch> lostSince = new() { [new ShardIndex(3)] = new Epoch(7) };
@@ -59,7 +59,7 @@ public sealed partial class ValueTypeTests
     }
 
     [Fact]
-    public void Configuration_binds_them()
+    public void Result_types_bind_from_configuration()
     {
         using ConfigurationManager configuration =
             new() { ["BlobId"] = $"{Id}", ["ObjectId"] = "0x2a", ["Size"] = "5", ["EndEpoch"] = "7" };
@@ -69,7 +69,7 @@ public sealed partial class ValueTypeTests
     }
 
     [Fact]
-    public async Task Routes_and_queries_bind_them()
+    public async Task Ids_and_epochs_bind_from_routes_and_query_strings()
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseTestServer();

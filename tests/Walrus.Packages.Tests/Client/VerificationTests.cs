@@ -14,7 +14,7 @@ namespace Walrus.Packages.Tests;
 public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixture)
 {
     [Fact]
-    public async Task The_genesis_may_be_a_gateways_JSON_in_any_encoding()
+    public async Task The_trusted_genesis_can_be_JSON_from_a_gateway_in_any_text_encoding()
     {
         byte[] bytes = NewBytes();
         using WalrusClient writer = Network.CreateClient(Options(false));
@@ -27,7 +27,7 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Theory, InlineData("bytes"), InlineData("epochs"), InlineData("permanence")]
-    public async Task A_gateway_that_stores_something_else_is_detected(string changed)
+    public async Task A_gateway_that_changes_the_content_or_options_of_a_store_is_detected(string changed)
     {
         using WalrusClient walrus = Intercept(Options(true), (request, forward) =>
         {
@@ -42,7 +42,7 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task Wrong_bytes_of_a_gateway_deceive_only_a_client_that_trusts_it(bool verifies)
+    public async Task Wrong_content_from_a_gateway_affects_only_a_client_that_does_not_verify(bool verifies)
     {
         byte[] bytes = NewBytes(), wrong = NewBytes();
         WalrusBlob blob = await Network.Walrus.StoreAsync(new MemoryStream(bytes));
@@ -53,7 +53,7 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public async Task A_gateway_that_names_another_committee_is_detected()
+    public async Task A_gateway_that_reports_a_false_committee_is_detected()
     {
         WalrusBlob blob = await Network.Walrus.StoreAsync(NewContent());
         JsonNode info = JsonNode.Parse(await Network.Gateway.GetStringAsync("/v1/ledger/info"))!;
@@ -83,7 +83,7 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public async Task A_gateway_that_denies_a_payment_gets_no_second_one()
+    public async Task The_client_does_not_pay_twice_when_a_gateway_falsely_reports_a_failure()
     {
         using WalrusAccount account = await Network.CreateAccountAsync();
         using WalrusClient walrus = Intercept(Options(true) with { Account = account }, async (request, forward) =>
@@ -100,7 +100,7 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public async Task Up_to_f_lying_nodes_change_nothing_and_more_never_cause_a_wrong_byte()
+    public async Task Up_to_f_dishonest_nodes_are_tolerated_and_more_cause_an_error_instead_of_wrong_data()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync();
         using WalrusAccount account = await network.CreateAccountAsync();
@@ -144,7 +144,7 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public async Task An_old_state_is_detected_by_its_height_and_by_its_age()
+    public async Task Stale_ledger_state_is_detected_by_its_height_and_by_its_age()
     {
         using WalrusAccount account = await Network.CreateAccountAsync();
         AvailabilityProof? replayed = null;

@@ -13,7 +13,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     public static MatrixTheoryData<bool, bool> Modes => new([false, true], [false, true]);
 
     [Fact]
-    public async Task A_stream_at_its_end_is_refused_and_a_failed_store_leaves_it_at_its_start()
+    public async Task A_stream_at_its_end_is_rejected_and_a_failed_store_restores_the_position()
     {
         using WalrusClient walrus = Network.CreateClient(Options(false));
         using WalrusClient failing = Intercept(Options(false), static async (request, forward) =>
@@ -32,7 +32,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Theory, MemberData(nameof(Modes))]
-    public async Task Blobs_and_files_of_quilts_read_back_from_any_position(bool verifies, bool encrypts)
+    public async Task Blobs_and_quilt_files_can_be_read_from_any_position(bool verifies, bool encrypts)
     {
         using WalrusClient walrus =
             Network.CreateClient(Options(verifies) with { Encryption = encrypts ? EncryptionKey.Generate() : null });
@@ -60,7 +60,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task An_account_lists_extends_describes_and_deletes_its_blobs(bool verifies)
+    public async Task An_account_can_list_extend_annotate_and_delete_its_blobs(bool verifies)
     {
         using WalrusAccount account = await Network.CreateAccountAsync();
         using WalrusClient walrus = Network.CreateClient(Options(verifies) with { Account = account });
@@ -85,7 +85,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Theory, MemberData(nameof(Modes))]
-    public async Task A_store_whose_answers_get_lost_is_paid_for_once(bool verifies, bool callerRepeats)
+    public async Task A_store_is_charged_once_when_its_responses_are_lost(bool verifies, bool callerRepeats)
     {
         using WalrusAccount account = await Network.CreateAccountAsync();
         int losses = callerRepeats ? 4 : 3;
@@ -111,7 +111,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task A_request_is_repeated_when_its_new_connection_is_reset(bool verifies)
+    public async Task A_request_is_retried_when_its_new_connection_is_reset(bool verifies)
     {
         byte[] bytes = NewBytes();
         WalrusBlob blob = await Network.Walrus.StoreAsync(new MemoryStream(bytes));
@@ -123,7 +123,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public async Task Large_transfers_continue_where_they_broke_off()
+    public async Task Large_transfers_resume_after_an_interruption()
     {
         const int Cut = 5_000_000;
         await using WalrusNetwork large = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 31 });
@@ -158,7 +158,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public async Task A_read_is_paid_for_up_to_the_limit()
+    public async Task A_paid_read_succeeds_only_if_its_cost_is_within_MaxReadCost()
     {
         await using WalrusNetwork priced = await WalrusNetwork.StartAsync(new() { Nodes = 1 });
         byte[] bytes = NewBytes();
@@ -175,7 +175,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public async Task A_silent_gateway_times_out_and_cancellation_is_not_an_error_of_the_network()
+    public async Task An_unresponsive_gateway_times_out_and_cancellation_throws_OperationCanceledException()
     {
         using WalrusClient walrus = Intercept(Options(false) with { Timeout = TimeSpan.FromMilliseconds(10) }, (_, _) =>
             new TaskCompletionSource<HttpResponseMessage>().Task);
@@ -198,7 +198,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Theory, InlineData(404, null), InlineData(404, "text/plain"), InlineData(404, "text/html"), InlineData(403, "application/xml")]
-    public async Task Another_kind_of_server_is_not_taken_for_a_gateway_without_the_blob(int status, string? type)
+    public async Task A_response_from_another_kind_of_server_is_reported_as_not_a_gateway(int status, string? type)
     {
         using WalrusClient walrus = Intercept(Options(false), (_, _) => Task.FromResult(new HttpResponseMessage((HttpStatusCode)status)
         {
@@ -210,7 +210,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public async Task The_port_of_S3_is_not_taken_for_a_gateway()
+    public async Task An_S3_endpoint_is_reported_as_not_a_gateway()
     {
         using WalrusClient walrus = new((await Network.ListenAsync()).S3!);
 
@@ -220,7 +220,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public async Task Bad_input_is_refused_with_its_cause()
+    public async Task Invalid_input_is_rejected_with_a_reason()
     {
         WalrusClient walrus = Network.Walrus;
         using WalrusAccount poor = await Network.CreateAccountAsync(balance: 0);
@@ -249,7 +249,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public async Task Encryption_matches_the_vectors()
+    public async Task Encryption_matches_the_test_vectors()
     {
         JsonNode vectors = JsonNode.Parse(Repository.Read("tests/vectors/encryption.json"))!;
         using WalrusClient walrus = Network.CreateClient(new() { Encryption = new(Convert.FromHexString((string)vectors["key"]!)) });
@@ -265,7 +265,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public async Task Ciphertext_that_is_changed_cut_reordered_or_of_another_key_does_not_decrypt()
+    public async Task Decryption_fails_for_modified_truncated_or_reordered_ciphertext_or_a_wrong_key()
     {
         const int First = 36, Second = First + 65_552, Third = Second + 65_552;
         using WalrusClient walrus = Network.CreateClient(new() { Encryption = EncryptionKey.Generate() }),

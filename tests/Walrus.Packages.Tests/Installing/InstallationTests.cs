@@ -52,7 +52,7 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
 
     [Fact]
     [Suite(Suite.Packages)]
-    public async Task The_packages_of_a_fresh_clone_serve_every_kind_of_user()
+    public async Task Packages_built_from_a_fresh_clone_run_the_documented_examples()
     {
         await _user.CloneAsync();
         await _user.PackAsync(_user["clone"]);

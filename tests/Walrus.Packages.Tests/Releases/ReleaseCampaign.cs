@@ -26,7 +26,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
     public void Dispose() => _user.Dispose();
 
     [Fact]
-    public async Task The_checksums_cover_every_file_and_all_have_one_version()
+    public async Task Every_release_file_has_a_valid_checksum_and_the_same_version()
     {
         string checkedFiles = await _user.RunAsync("env", "-C", release.Path, "sha256sum", "--check", "--strict", "SHA256SUMS");
         string[] files = [.. Directory.GetFiles(release.Path).Select(file => Path.GetFileName(file)).Except(["SHA256SUMS", "version"])];
@@ -44,7 +44,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
     [InlineData("linux-arm64", "walrus", "librocksdb.so", "libcoreclr.so")]
     [InlineData("osx-arm64", "walrus", "librocksdb.dylib", "libcoreclr.dylib")]
     [InlineData("win-x64", "walrus.exe", "rocksdb.dll", "coreclr.dll")]
-    public async Task An_archive_is_precompiled_and_has_its_runtime_and_notices(string platform, params string[] files)
+    public async Task An_archive_is_precompiled_and_includes_the_runtime_and_license_notices(string platform, params string[] files)
     {
         string folder = await release.UnpackAsync(platform, _user);
         Assert.All([.. files, "LICENSE"], file => Assert.True(File.Exists(Path.Combine(folder, file)), file));
@@ -59,7 +59,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
     }
 
     [Fact]
-    public async Task The_archive_starts_on_its_own_runtime()
+    public async Task The_archive_starts_with_its_bundled_runtime()
     {
         string archive = await release.UnpackAsync("linux-x64", _user);
         string plain = Path.Combine(Repository.Root, "src", "Walrus.Cli", "bin", "Release", "net10.0");

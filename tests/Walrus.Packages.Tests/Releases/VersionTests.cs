@@ -8,14 +8,14 @@ public sealed class VersionTests
         ["CHANGELOG.md", "aspire-manifest.json", "deploy/helm/walrus/Chart.yaml", "deploy/kubernetes/kustomization.yaml"];
 
     [Fact]
-    public void The_changelog_the_chart_and_the_manifests_have_the_version_of_the_build()
+    public void The_changelog_chart_and_manifests_match_the_build_version()
     {
         Assert.Equal(ReleaseFolder.Version, Versions.Release);
         Assert.Empty(Versions.FindStaleCopies(new Checkout(Repository.Root)));
     }
 
     [Fact]
-    public void A_release_is_refused_while_files_have_another_version()
+    public void The_release_check_fails_when_files_have_a_different_version()
     {
         using DataFolder folder = new();
         Checkout checkout = new(folder.Path);
