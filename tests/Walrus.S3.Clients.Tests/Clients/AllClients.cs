@@ -14,10 +14,10 @@ public abstract class AllClients(Place place) : CommonClients(place, isCampaign:
     private readonly Place _place = place;
 
     [Fact]
-    public Task Each_checksum_of_a_multipart_upload_follows_from_its_parts() => Shell.RunAsync("boto multipart_checksums");
+    public Task Multipart_upload_checksums_are_computed_from_the_parts() => Shell.RunAsync("boto multipart_checksums");
 
     [Fact]
-    public Task Every_client_lists_awkward_keys_completely_with_its_own_paging() => Shell.RunAsync("""
+    public Task Every_client_lists_all_keys_with_special_characters_across_pages() => Shell.RunAsync("""
         awkward put | LC_ALL=C sort >keys
         [ "$(uniq keys | wc -l)" = 2500 ]
         lists() { echo "$*"; "$@" | LC_ALL=C sort | diff keys - | head -20; }
@@ -39,7 +39,7 @@ public abstract class AllClients(Place place) : CommonClients(place, isCampaign:
         """);
 
     [Fact]
-    public Task S5cmd_copies_a_tree_there_and_away() => RoundTripAsync("""
+    public Task S5cmd_uploads_downloads_and_deletes_a_tree() => RoundTripAsync("""
         s5cmd mb s3://$BUCKET
         s5cmd cp tree/ s3://$BUCKET/
         s5cmd cp "s3://$BUCKET/*" back/
@@ -48,7 +48,7 @@ public abstract class AllClients(Place place) : CommonClients(place, isCampaign:
         """);
 
     [Fact]
-    public Task Mc_mirrors_a_tree_there_and_away() => RoundTripAsync("""
+    public Task Mc_mirrors_a_tree_in_both_directions_and_deletes_it() => RoundTripAsync("""
         mc mb s3/$BUCKET
         mc mirror tree s3/$BUCKET >/dev/null
         mc diff tree s3/$BUCKET | diff - /dev/null
@@ -64,7 +64,7 @@ public abstract class AllClients(Place place) : CommonClients(place, isCampaign:
         """);
 
     [Fact]
-    public Task S3cmd_syncs_a_tree_there_and_away() => RoundTripAsync("""
+    public Task S3cmd_syncs_a_tree_in_both_directions_and_deletes_it() => RoundTripAsync("""
         s3cmd mb s3://$BUCKET
         s3cmd sync tree/ s3://$BUCKET/ >/dev/null
         s3cmd mv s3://$BUCKET/big s3://$BUCKET/moved
@@ -79,7 +79,7 @@ public abstract class AllClients(Place place) : CommonClients(place, isCampaign:
     [Theory]
     [InlineData("aws")]
     [InlineData("minio")]
-    public Task A_javascript_sdk_copies_a_tree_there_and_away(string sdk) => RoundTripAsync($"javascript {sdk}");
+    public Task JavaScript_SDKs_round_trip_a_tree(string sdk) => RoundTripAsync($"javascript {sdk}");
 
     [Theory]
     [InlineData(0)]

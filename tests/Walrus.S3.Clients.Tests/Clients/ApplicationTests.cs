@@ -16,13 +16,13 @@ public abstract class Applications(Place place) : IDisposable
     private readonly Terminal _shell = new(place, prefersCurrent: true);
 
     [Fact]
-    public Task Boto3_signs_links() => _shell.RunAsync("web links");
+    public Task Boto3_presigned_URLs_work() => _shell.RunAsync("web links");
 
     [Fact]
     public Task Django_stores_private_and_public_files() => _shell.RunAsync("web django");
 
     [Theory, InlineData(""), InlineData("page"), InlineData("other")]
-    public Task Chromium_uses_forms_links_and_public_files_from_another_origin(string allowed) =>
+    public Task Chromium_uses_forms_presigned_URLs_and_public_files_from_another_origin(string allowed) =>
         _shell.RunAsync($"web chromium {allowed}");
 
     [Fact]
@@ -55,7 +55,7 @@ public abstract class Applications(Place place) : IDisposable
         """);
 
     [Fact]
-    public Task Mc_opens_and_closes_a_bucket() => RunMcAsync("""
+    public Task Mc_grants_and_revokes_anonymous_access_to_a_bucket() => RunMcAsync("""
         [ $(status public/a) = 403 ]
         mc anonymous set download s3/$BUCKET/public
         [ $(status public/a) = 200 ]
@@ -81,7 +81,7 @@ public abstract class Applications(Place place) : IDisposable
         """);
 
     [Fact]
-    public Task Mc_keeps_versions_and_undoes_a_deletion() => RunMcAsync("""
+    public Task Mc_enables_versioning_and_undoes_a_deletion() => RunMcAsync("""
         mc version enable s3/$BUCKET
         mc version info s3/$BUCKET | grep enabled
         echo second | mc pipe s3/$BUCKET/a
@@ -108,7 +108,7 @@ public abstract class Applications(Place place) : IDisposable
         """);
 
     [Fact]
-    public Task Mc_sets_retention_and_holds() => RunMcAsync("""
+    public Task Mc_sets_retention_and_legal_holds() => RunMcAsync("""
         locked=s3/$BUCKET-locked
         mc mb --with-lock $locked
         mc retention set --default governance 1d $locked

@@ -20,7 +20,7 @@ public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
 
     [Fact]
     [Needs(Tool.S3Clients)]
-    public async Task Aws_cli_syncs_a_tree_there_and_back_and_sends_nothing_twice()
+    public async Task Aws_cli_syncs_a_tree_in_both_directions_and_skips_unchanged_files()
     {
         Shell.WriteTree(Files);
         Shell.WriteFile("tree/big", BigBytes);
@@ -43,23 +43,23 @@ public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
 
     [Fact]
     [Needs(Tool.S3Clients)]
-    public Task Boto3_handles_keys_that_no_file_can_have() => Shell.RunAsync("boto unusual_keys");
+    public Task Boto3_handles_keys_that_are_not_valid_file_names() => Shell.RunAsync("boto unusual_keys");
 
     [Fact]
     [Needs(Tool.S3Clients)]
-    public Task Boto3_stores_right_after_an_empty_file_and_after_a_refusal() => Shell.RunAsync("boto after_early_answers");
+    public Task Boto3_can_upload_right_after_an_empty_upload_or_a_rejected_request() => Shell.RunAsync("boto after_early_answers");
 
     [Fact]
     [Needs(Tool.S3Clients)]
-    public Task One_of_fifty_conditional_stores_wins() => Shell.RunAsync("boto race");
+    public Task Exactly_one_of_fifty_concurrent_conditional_puts_succeeds() => Shell.RunAsync("boto race");
 
     [Fact]
     [Needs(Tool.S3Clients)]
-    public Task Each_checksum_is_kept_when_right_and_refused_when_wrong() => Shell.RunAsync("boto checksums");
+    public Task Correct_checksums_are_stored_and_incorrect_checksums_are_rejected() => Shell.RunAsync("boto checksums");
 
     [Fact]
     [Needs(Tool.S3Clients)]
-    public Task Curl_uses_presigned_links_until_they_end()
+    public Task Curl_can_use_presigned_URLs_until_they_expire()
     {
         Shell.WriteFile("file", BigBytes / 2);
         return Shell.RunAsync("""

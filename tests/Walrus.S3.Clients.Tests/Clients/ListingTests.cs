@@ -17,7 +17,7 @@ public sealed class TwoGatewaysListingTests(TwoGateways place) : ListingTests(pl
 public abstract class ListingTests(Place place)
 {
     [Fact]
-    public async Task Random_listings_of_a_hundred_thousand_keys_equal_a_sorted_list()
+    public async Task Random_listings_of_a_hundred_thousand_keys_match_a_reference_model()
     {
         using HttpClient http = place.CreateHttpClient();
         S3Signer signer = new(new Uri(place.Endpoint), Place.AccessKey, place.SecretKey, TimeProvider.System);

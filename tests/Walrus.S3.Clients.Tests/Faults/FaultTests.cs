@@ -37,7 +37,7 @@ public abstract class FaultTests(Place place) : IAsyncLifetime
     protected abstract string[] GatewayDatabaseAndNodes { get; }
 
     [Fact]
-    public async Task Ten_thousand_changes_under_random_kills_lose_no_object_and_leave_no_blob_behind()
+    public async Task Random_crashes_during_ten_thousand_changes_lose_no_objects_and_leak_no_blobs()
     {
         Report($"{TestSeed.Variable}={TestSeed.Value}");
         Random dice = new(TestSeed.Value);
@@ -68,7 +68,7 @@ public abstract class FaultTests(Place place) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Every_file_that_rclone_copies_while_processes_die_reads_back()
+    public async Task Every_file_that_rclone_uploads_during_a_crash_is_readable()
     {
         int files = Terminal.CampaignFiles * 5 / 2, largerFiles = files / 20;
         _shell.WriteTree(files - largerFiles);

@@ -30,7 +30,7 @@ public sealed class FloodTests(ITestOutputHelper output) : IAsyncLifetime
     public ValueTask DisposeAsync() => _place.DisposeAsync();
 
     [Fact]
-    public async Task Strangers_slow_stores_by_at_most_a_factor_of_three()
+    public async Task An_anonymous_request_flood_slows_writes_by_at_most_a_factor_of_three()
     {
         using AmazonS3Client s3 = _place.CreateSdk();
         await CreateBucketsAsync(s3);

@@ -18,7 +18,7 @@ public abstract class LifetimeTests(Place place) : IAsyncLifetime
     private readonly Terminal _shell = new(place, prefersCurrent: true);
 
     [Fact]
-    public async Task After_sixty_epochs_and_a_restart_nothing_has_ended_and_every_frost_is_explained()
+    public async Task Objects_survive_sixty_epochs_and_a_restart_and_all_spending_is_accounted_for()
     {
         const long Funds = 1_000_000_000;
         Assert.InRange((await place.Ledger.GetInfoAsync()).MaxEpochsAhead, 1u, 59u);

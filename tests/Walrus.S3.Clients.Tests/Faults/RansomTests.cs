@@ -29,7 +29,7 @@ public sealed class RansomTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     [Fact]
-    public async Task Every_version_in_compliance_mode_comes_back_on_a_new_host_and_its_receipt_verifies_offline()
+    public async Task Compliance_mode_versions_are_restored_on_a_new_host_and_their_receipts_verify_offline()
     {
         S3Host victim = await StartFundedAsync("victim");
         await StoreAsync(victim);
