@@ -29,7 +29,7 @@ public sealed class OpenApiCommandTests
     }
 
     [Fact]
-    public async Task Every_reference_has_a_target()
+    public async Task Every_schema_reference_resolves()
     {
         using TemporaryFolder folder = new();
         await new ServerCommand().RunAsync(["openapi", folder.Path], static _ => Task.FromResult(1));
@@ -43,7 +43,7 @@ public sealed class OpenApiCommandTests
     }
 
     [Fact]
-    public async Task A_folder_that_cannot_be_made_is_a_failure()
+    public async Task The_command_fails_when_the_output_folder_cannot_be_created()
     {
         using TemporaryFolder folder = new();
         string file = folder.File("taken");

@@ -5,7 +5,7 @@ namespace Walrus.Hosting.Tests.Documents;
 public sealed class OptionsPageTests
 {
     [Fact]
-    public void The_manual_has_the_page_that_the_server_prints() =>
+    public void The_options_page_in_the_manual_matches_the_generated_page() =>
         Assert.Equal(
             OptionsPage.Text, File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "server-options.md")),
             ignoreLineEndingDifferences: true);

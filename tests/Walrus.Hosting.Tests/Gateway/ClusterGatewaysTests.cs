@@ -11,7 +11,7 @@ public sealed class ClusterGatewaysTests
     [InlineData("0.0.0.0", "http://10.0.0.7:22000/")]
     [InlineData("::", "http://10.0.0.7:22000/")]
     [InlineData("::1", "http://[::1]:22000/")]
-    public void A_gateway_is_found_where_it_listens(string bind, string expected)
+    public void The_URL_of_a_gateway_is_derived_from_its_bind_address(string bind, string expected)
     {
         string said = ClusterGateways.Describe("g0/spool", new IPEndPoint(IPAddress.Parse(bind), 22000));
         Assert.Equal(new Uri(expected), ClusterGateways.Find(GatewayName.Of("g0/spool"), said, IPAddress.Parse("10.0.0.7")));
@@ -22,5 +22,5 @@ public sealed class ClusterGatewaysTests
     [InlineData("")]
     [InlineData("a")]
     [InlineData("a nowhere")]
-    public void What_a_later_release_may_say_is_ignored(string said) => Assert.Null(ClusterGateways.Find("a", said, IPAddress.Loopback));
+    public void An_unknown_description_format_is_ignored(string said) => Assert.Null(ClusterGateways.Find("a", said, IPAddress.Loopback));
 }

@@ -12,7 +12,7 @@ namespace Walrus.Hosting.Tests.Gateway;
 public sealed class SocketGatewayListenerTests
 {
     [Fact]
-    public async Task The_web_server_sets_no_pace_for_uploads_and_one_for_readers()
+    public async Task Kestrel_has_a_minimum_data_rate_for_responses_but_not_for_uploads()
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         new SocketGatewayListener(new IPEndPoint(IPAddress.Loopback, 0)).Configure(builder.WebHost);
@@ -23,7 +23,7 @@ public sealed class SocketGatewayListenerTests
     }
 
     [Fact]
-    public async Task All_listeners_keep_an_idle_connection_longer_than_load_balancers()
+    public async Task Listeners_keep_idle_connections_open_longer_than_load_balancers_do()
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.ConfigureKestrel(static kestrel => kestrel.ListenOnSocket(new IPEndPoint(IPAddress.Loopback, 0)));

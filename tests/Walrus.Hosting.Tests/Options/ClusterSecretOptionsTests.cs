@@ -11,7 +11,7 @@ public sealed class ClusterSecretOptionsTests
     private const string Database = "--ConnectionStrings:walrusdb=Host=127.0.0.1";
 
     [Fact]
-    public void A_secret_and_a_database_imply_the_rest_but_override_nothing()
+    public void A_secret_and_a_database_imply_cluster_defaults_without_overriding_explicit_settings()
     {
         using ConfigurationManager configuration = Configure(Secret, Database, "--Orleans:Reminders:ProviderType=Memory");
         ServerOptions options = ServerOptions.From(configuration);
@@ -32,14 +32,14 @@ public sealed class ClusterSecretOptionsTests
     [InlineData("--Walrus:NodeName=../up", "--node-name ../up: ")]
     [InlineData("--Walrus:NodeName=treasury", "--node-name treasury: ")]
     [InlineData("--Walrus:Nodes=7 --Walrus:Shards=5", "--nodes 7: ")]
-    public void A_setting_that_cannot_work_is_named(string settings, string error)
+    public void An_invalid_setting_is_rejected_with_its_option_name(string settings, string error)
     {
         using ConfigurationManager configuration = Configure([Secret, Database, .. settings.Split(' ')]);
         Assert.StartsWith(error, Assert.Throws<OptionException>(() => ServerOptions.From(configuration)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_node_recalls_its_name_from_its_data_folder()
+    public void A_node_reads_its_name_from_its_data_folder()
     {
         using TemporaryFolder data = new();
         using ConfigurationManager configuration = Configure(Secret, Database, $"--Walrus:Data={data.Path}");
@@ -59,7 +59,7 @@ public sealed class ClusterSecretOptionsTests
     [InlineData("127.0.0.1:6432,127.0.0.2")]
     [InlineData("localhost:6432")]
     [InlineData("/run/postgresql")]
-    public async Task The_address_is_guessed_from_any_form_of_host(string hosts) =>
+    public async Task The_local_address_is_inferred_from_any_form_of_database_host(string hosts) =>
         Assert.Equal(IPAddress.Loopback, await HostAddress.GuessAsync(hosts, TestContext.Current.CancellationToken));
 
     private static ConfigurationManager Configure(params string[] settings)

@@ -6,7 +6,7 @@ namespace Walrus.Hosting.Tests;
 public sealed class OptionTableTests
 {
     [Fact]
-    public void Every_declared_option_is_read_and_an_invalid_value_gets_its_range()
+    public void An_invalid_value_for_any_option_is_rejected_with_the_expected_values()
     {
         foreach (ServerOption option in
             ServerOption.All.Where(static option => option.Values is not ("text" or "a path" or "a comma-separated list")))

@@ -8,7 +8,7 @@ public sealed class ServerCommandTests
     [Theory]
     [InlineData("@hunter2hunter2")]
     [InlineData("--hunter2hunter2")]
-    public async Task A_secret_may_begin_with_any_sign(string secret)
+    public async Task A_secret_can_start_with_an_at_sign_or_dashes(string secret)
     {
         string? given = null;
         await new ServerCommand().RunAsync(["--s3-secret-key", secret], values =>
@@ -27,7 +27,7 @@ public sealed class ServerCommandTests
     [InlineData("--nodes --s3-secret-key=hunter2", "Required argument missing for option: '--nodes'.")]
     [InlineData("Walrus__S3SecretKey=hunter2", "Unrecognized command or argument 'Walrus__S3SecretKey'.")]
     [InlineData("--s3-secret-key hunter2 --s3-secret-key hunter2", "Option '--s3-secret-key' expects a single argument")]
-    public void No_error_repeats_a_secret(string line, string expected)
+    public void Parse_errors_do_not_reveal_secrets(string line, string expected)
     {
         RootCommand root = [];
         _ = new ServerArguments(root, static _ => true);

@@ -8,7 +8,7 @@ public sealed class ServerOptionsTests
     private const string Member = "--Orleans:Clustering:ProviderType=AdoNet";
 
     [Fact]
-    public void The_processes_of_a_cluster_need_a_journal_that_they_share()
+    public void A_cluster_requires_a_shared_journal()
     {
         Assert.Contains("--ledger-folder", Refuse(Member), StringComparison.Ordinal);
         Assert.Contains("--journal", Refuse(Member, "--Walrus:Journal=memory"), StringComparison.Ordinal);
@@ -16,21 +16,21 @@ public sealed class ServerOptionsTests
     }
 
     [Fact]
-    public void Only_a_local_journal_has_a_folder()
+    public void The_ledger_folder_option_requires_a_local_journal()
     {
         Assert.StartsWith("--ledger-folder", Refuse("--Walrus:LedgerFolder=shared", "--Walrus:Journal=memory"), StringComparison.Ordinal);
         Assert.Null(Read().LedgerFolder);
     }
 
     [Fact]
-    public void Only_one_node_has_a_port_of_its_own()
+    public void The_node_port_option_requires_a_single_node()
     {
         Assert.StartsWith("--node-port", Refuse("--Walrus:NodePort=9185"), StringComparison.Ordinal);
         Assert.Equal(9185, Read("--Walrus:NodePort=9185", "--Walrus:NodeName=node-3").NodePort);
     }
 
     [Fact]
-    public void The_dashboard_is_there_unless_other_roles_are_named()
+    public void The_dashboard_is_enabled_unless_the_roles_option_omits_it()
     {
         Assert.True(Read().Roles.HasFlag(ServerRoles.Dashboard));
         ServerOptions named = Read("--Walrus:Roles=node,gateway");
@@ -40,7 +40,7 @@ public sealed class ServerOptionsTests
     }
 
     [Fact]
-    public void A_blocklist_is_read_before_the_start()
+    public void The_blocklist_file_is_validated_before_startup()
     {
         using TemporaryFolder folder = new();
         string file = folder.File("blocked.txt");
@@ -55,14 +55,14 @@ public sealed class ServerOptionsTests
     [InlineData("--Walrus:JwtDecodeSecret=key")]
     [InlineData("--Walrus:JwtExpiringSec=60")]
     [InlineData("--Walrus:JwtVerifyUpload=true")]
-    public void Each_of_three_options_lets_only_some_store(string setting)
+    public void Each_of_three_JWT_options_enables_token_checks_for_uploads(string setting)
     {
         Assert.NotNull(Read(setting).Tokens);
         Assert.Null(Read("--Walrus:JwtExpiringSec=0", "--Walrus:JwtAlgorithm=HS512").Tokens);
     }
 
     [Fact]
-    public void Uploads_without_a_registration_are_kept_when_the_operator_wants_it_and_for_a_day_at_most()
+    public void Pending_upload_retention_is_off_by_default_and_limited_to_one_day()
     {
         Assert.Equal(TimeSpan.Zero, Read().PendingRetention);
         Assert.Equal(TimeSpan.FromMinutes(5), Read("--Walrus:PendingRetention=5m").PendingRetention);
@@ -74,7 +74,7 @@ public sealed class ServerOptionsTests
     [InlineData("JWT_DECODE_SECRET", "JwtDecodeSecret")]
     [InlineData("gatewayprt", "GatewayPort")]
     [InlineData("Blocklist:File", "Blocklist")]
-    public void A_misspelt_option_is_refused_with_the_nearest_and_without_its_value(string misspelt, string nearest)
+    public void A_misspelled_option_is_rejected_with_a_suggestion_and_without_revealing_its_value(string misspelt, string nearest)
     {
         string refusal = Refuse($"--Walrus:{misspelt}=hidden");
         Assert.StartsWith($"Walrus:{misspelt}: ", refusal, StringComparison.Ordinal);
@@ -83,7 +83,7 @@ public sealed class ServerOptionsTests
     }
 
     [Fact]
-    public void Every_option_is_known_in_any_case_and_so_is_what_AppHost_hands_on()
+    public void All_options_and_AppHost_settings_are_recognized_case_insensitively()
     {
         IEnumerable<string> keys = ServerOption.All.Select(static option => option.Key).Concat(["Walrus:Topology", "Walrus:Image"]);
         foreach (string key in keys.SelectMany(static key => new[] { key, key.ToUpperInvariant() }))
@@ -96,7 +96,7 @@ public sealed class ServerOptionsTests
     [InlineData("JwtVerifyUpload", "--jwt-verify-upload")]
     [InlineData("Blocklist", "--blocklist")]
     [InlineData("Dev", "--dev")]
-    public void An_empty_value_opens_nothing(string key, string option)
+    public void An_empty_value_for_a_security_option_is_rejected(string key, string option)
     {
         Assert.StartsWith($"{option}: the value is empty", Refuse($"--Walrus:{key}="), StringComparison.Ordinal);
         Assert.Null(Read("--Walrus:MaxBodySize=").MaxBodySize);

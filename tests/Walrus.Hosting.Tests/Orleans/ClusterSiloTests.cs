@@ -12,7 +12,7 @@ namespace Walrus.Hosting.Tests;
 public sealed class ClusterSiloTests
 {
     [Fact]
-    public void A_silo_port_in_use_is_refused_by_its_name()
+    public void A_silo_port_that_is_in_use_is_rejected_with_the_setting_name()
     {
         using TcpListener taken = new(IPAddress.Loopback, 0);
         taken.Start();
@@ -24,14 +24,14 @@ public sealed class ClusterSiloTests
     [InlineData("0")]
     [InlineData("70000")]
     [InlineData("first")]
-    public void A_silo_port_that_is_none_is_refused(string text) =>
+    public void An_invalid_silo_port_is_rejected(string text) =>
         Assert.Equal($"Orleans:Endpoints:SiloPort {text}: expected a port from 1 to 65535.", Refusal(text));
 
     /// <summary>
     /// The ledger's lock is released 15 s after its holder stops responding, so the cluster must detect the failure by then.
     /// </summary>
     [Fact]
-    public void A_frozen_process_is_given_up_within_15_s()
+    public void An_unresponsive_process_is_declared_dead_within_15_seconds()
     {
         HostApplicationBuilder host = Host.CreateEmptyApplicationBuilder(settings: null);
         host.Configuration["Walrus:Data"] = "memory";

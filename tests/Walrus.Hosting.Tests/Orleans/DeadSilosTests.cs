@@ -14,7 +14,7 @@ public sealed class DeadSilosTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_process_at_whose_port_nobody_listens_is_given_up_and_one_that_does_not_answer_is_not()
+    public async Task A_silo_that_refuses_connections_is_declared_dead_but_a_slow_silo_is_not()
     {
         // This listener never accepts or responds, like a process that is starved of CPU.
         using TcpListener slow = new(IPAddress.Loopback, 0);
@@ -33,7 +33,7 @@ public sealed class DeadSilosTests
 
     /// <summary>Seen from a single machine, a firewall that rejects connections looks the same as a process that has exited.</summary>
     [Fact]
-    public async Task Two_machines_must_find_it_gone_where_there_are_two()
+    public async Task In_a_multi_machine_cluster_two_machines_must_agree_that_a_silo_is_dead()
     {
         SiloAddress refused = Silo(FreePorts.Take()), other = SiloAddress.New(IPAddress.Parse("127.0.0.2"), 1, 1), neighbour = Silo(2);
         MembersInMemory table = new(Silo(1), refused, other, neighbour);
@@ -52,7 +52,7 @@ public sealed class DeadSilosTests
     }
 
     [Fact]
-    public void Each_looks_at_those_that_follow_it_in_the_ring()
+    public void Each_silo_monitors_its_successors_in_the_ring()
     {
         SiloAddress[] silos = [.. Enumerable.Range(1, 5).Select(Silo).Order()];
         Assert.Equal([silos[3], silos[4], silos[0]], DeadSilos.Successors(silos[2], silos, 3));

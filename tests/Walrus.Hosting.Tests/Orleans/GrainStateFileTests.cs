@@ -14,7 +14,7 @@ public sealed class GrainStateFileTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void A_file_of_noise_is_put_aside_with_one_warning()
+    public void A_corrupt_file_is_renamed_and_one_warning_is_logged()
     {
         byte[] noise = new byte[4096];
         new Random(1).NextBytes(noise);
@@ -27,7 +27,7 @@ public sealed class GrainStateFileTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_cannot_be_made_is_done_without()
+    public void TryPrepare_returns_false_and_warns_when_the_file_cannot_be_created()
     {
         Directory.CreateDirectory(File);
         Assert.False(new GrainStateFile(File).TryPrepare(_warnings.Add));
@@ -35,7 +35,7 @@ public sealed class GrainStateFileTests : IDisposable
     }
 
     [Fact]
-    public void A_start_that_finds_everything_in_place_writes_nothing()
+    public void Preparing_an_up_to_date_file_does_not_modify_it()
     {
         GrainStateFile file = new(File);
         Assert.True(file.TryPrepare(_warnings.Add));
@@ -50,7 +50,7 @@ public sealed class GrainStateFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Actors_go_on_when_the_file_is_damaged_below_them()
+    public async Task Grains_keep_working_when_the_file_is_corrupted_at_run_time()
     {
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(_folder.Path);
         Assert.Equal(1, await cluster.Client.GetGrain<ICounterGrain>("a").AddAsync(1));

@@ -32,7 +32,7 @@ public sealed class JoinGateTests : IDisposable
     }
 
     [Fact]
-    public async Task A_process_serves_reads_and_names_the_member_until_it_reaches_it()
+    public async Task A_process_serves_reads_and_reports_an_unreachable_member_until_it_can_connect()
     {
         Task joining = JoinAsync("127.0.0.2", heartbeat: static () => DateTime.UtcNow);
         await _serving.Task;
@@ -47,14 +47,14 @@ public sealed class JoinGateTests : IDisposable
     }
 
     [Fact]
-    public async Task A_member_without_a_heartbeat_is_not_waited_for()
+    public async Task Joining_does_not_wait_for_a_member_with_a_stale_heartbeat()
     {
         await JoinAsync("127.0.0.2", heartbeat: static () => DateTime.UnixEpoch);
         Assert.False(_serving.Task.IsCompleted);
     }
 
     [Fact]
-    public async Task A_process_that_exited_on_this_machine_is_not_waited_for()
+    public async Task Joining_does_not_wait_for_a_process_that_exited_on_the_same_machine()
     {
         await JoinAsync("127.0.0.1", heartbeat: static () => DateTime.UtcNow);
         Assert.False(_serving.Task.IsCompleted);

@@ -11,7 +11,7 @@ public sealed class OneWriterGrainStorageTests
     private readonly HeldStorage _held = new();
 
     [Fact]
-    public async Task Writes_and_clearings_come_one_after_the_other_and_in_order()
+    public async Task Writes_and_clears_run_one_at_a_time_in_order()
     {
         using OneWriterGrainStorage storage = new(_held);
         Task[] writes =
@@ -34,7 +34,7 @@ public sealed class OneWriterGrainStorageTests
     }
 
     [Fact]
-    public async Task Reads_wait_for_no_write()
+    public async Task Reads_do_not_wait_for_writes()
     {
         using OneWriterGrainStorage storage = new(_held);
         Task write = storage.WriteStateAsync("a", Id(0), new GrainState<int>());
@@ -45,7 +45,7 @@ public sealed class OneWriterGrainStorageTests
     }
 
     [Fact]
-    public async Task A_write_that_fails_fails_alone()
+    public async Task A_failed_write_does_not_affect_later_writes()
     {
         using OneWriterGrainStorage storage = new(_held);
         Task first = storage.WriteStateAsync("a", Id(0), new GrainState<int>()),
@@ -58,7 +58,7 @@ public sealed class OneWriterGrainStorageTests
     }
 
     [Fact]
-    public async Task The_file_of_a_silo_is_written_in_turn_by_all_its_actors()
+    public async Task Concurrent_writes_from_many_grains_to_one_file_all_succeed()
     {
         using TemporaryFolder folder = new();
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(folder.Path);

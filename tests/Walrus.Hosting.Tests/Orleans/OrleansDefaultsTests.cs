@@ -28,7 +28,7 @@ public sealed class OrleansDefaultsTests
     }
 
     [Fact]
-    public async Task In_memory_nothing_survives_and_no_file_is_made()
+    public async Task In_memory_state_is_lost_on_restart_and_no_file_is_created()
     {
         using TemporaryFolder folder = new();
         await using (InProcessTestCluster first = await TestSilo.StartAsync(dataFolder: null))
@@ -44,7 +44,7 @@ public sealed class OrleansDefaultsTests
     }
 
     [Fact]
-    public async Task A_configured_provider_is_left_as_it_is()
+    public async Task A_configured_provider_is_not_overridden()
     {
         using TemporaryFolder folder = new();
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(
@@ -56,7 +56,7 @@ public sealed class OrleansDefaultsTests
     }
 
     [Fact]
-    public void Only_the_section_that_is_missing_is_filled()
+    public void Defaults_are_applied_only_to_missing_sections()
     {
         using TemporaryFolder folder = new();
         using ConfigurationManager configuration = new();
@@ -68,7 +68,7 @@ public sealed class OrleansDefaultsTests
     }
 
     [Fact]
-    public async Task A_stale_version_is_refused()
+    public async Task A_write_or_clear_with_a_stale_ETag_is_rejected()
     {
         using TemporaryFolder folder = new();
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(folder.Path);
@@ -89,7 +89,7 @@ public sealed class OrleansDefaultsTests
     }
 
     [Fact]
-    public async Task A_version_from_before_a_clearing_is_refused()
+    public async Task A_write_with_an_ETag_from_before_a_clear_is_rejected()
     {
         using TemporaryFolder folder = new();
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(folder.Path);

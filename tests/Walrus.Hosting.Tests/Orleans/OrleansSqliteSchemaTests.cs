@@ -11,7 +11,7 @@ public sealed class OrleansSqliteSchemaTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void A_second_start_keeps_the_rows_and_renews_the_queries()
+    public void Applying_the_schema_again_keeps_the_rows_and_replaces_the_queries()
     {
         OrleansSqliteSchema.Apply(ConnectionString);
         long queries = Read("SELECT count(*) FROM OrleansQuery");
@@ -27,7 +27,7 @@ public sealed class OrleansSqliteSchemaTests : IDisposable
     }
 
     [Fact]
-    public async Task Several_processes_may_start_on_a_new_file_at_once()
+    public async Task The_schema_can_be_applied_to_a_new_file_concurrently()
     {
         // The race depends on timing, so repeat it with many files.
         for (int round = 0; round < 25; round++)
@@ -38,7 +38,7 @@ public sealed class OrleansSqliteSchemaTests : IDisposable
     }
 
     [Fact]
-    public void A_newer_file_is_refused_in_one_line_that_names_it()
+    public void A_newer_schema_version_is_rejected_with_a_one_line_message_that_names_the_file()
     {
         OrleansSqliteSchema.Apply(ConnectionString);
         Read("PRAGMA user_version = 99; SELECT 1");
@@ -50,7 +50,7 @@ public sealed class OrleansSqliteSchemaTests : IDisposable
     }
 
     [Fact]
-    public void A_file_of_something_else_is_refused_and_left_alone()
+    public void An_unrelated_database_is_rejected_and_not_modified()
     {
         Read("CREATE TABLE recipes (name TEXT); SELECT 1");
         Assert.Throws<GrainStateFormatException>(() => OrleansSqliteSchema.Apply(ConnectionString));

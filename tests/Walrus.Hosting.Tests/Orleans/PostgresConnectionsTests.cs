@@ -10,7 +10,7 @@ namespace Walrus.Hosting.Tests;
 public sealed class PostgresConnectionsTests
 {
     [Fact]
-    public void The_providers_of_Orleans_use_the_pool_of_the_journal()
+    public void The_Orleans_providers_share_a_connection_pool_with_the_journal()
     {
         HostApplicationBuilder host = Host.CreateEmptyApplicationBuilder(settings: null);
         host.Configuration["Walrus:Journal"] = "postgres";

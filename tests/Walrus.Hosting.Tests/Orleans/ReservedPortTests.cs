@@ -7,7 +7,7 @@ namespace Walrus.Hosting.Tests;
 public sealed class ReservedPortTests
 {
     [Fact]
-    public async Task The_port_is_taken_from_when_it_is_chosen_until_the_silo_stops()
+    public async Task The_port_stays_reserved_from_its_selection_until_the_silo_stops()
     {
         int port = 0;
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);

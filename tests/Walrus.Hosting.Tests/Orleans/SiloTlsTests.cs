@@ -17,7 +17,7 @@ public sealed class SiloTlsTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_silo_talks_only_to_peers_with_its_secret()
+    public async Task A_silo_accepts_only_peers_that_have_the_same_secret()
     {
         int port = FreePorts.Take();
         using IHost first = await StartAsync(port, port);

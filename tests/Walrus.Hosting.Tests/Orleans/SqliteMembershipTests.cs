@@ -17,7 +17,7 @@ public sealed class SqliteMembershipTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_member_reads_as_it_was_written()
+    public async Task A_membership_entry_round_trips()
     {
         using IHost host = Process("cluster.db");
         IMembershipTable table = await OpenAsync(host);
@@ -40,7 +40,7 @@ public sealed class SqliteMembershipTests : IDisposable
     }
 
     [Fact]
-    public async Task A_change_is_refused_when_another_came_first()
+    public async Task A_change_based_on_a_stale_version_is_rejected()
     {
         using IHost host = Process("cluster.db");
         IMembershipTable table = await OpenAsync(host);
@@ -55,7 +55,7 @@ public sealed class SqliteMembershipTests : IDisposable
     }
 
     [Fact]
-    public async Task Members_that_come_at_once_all_join()
+    public async Task Members_that_join_concurrently_are_all_added()
     {
         const int members = 8;
         await Task.WhenAll(Enumerable.Range(1, members).Select(port => Task.Run(async () =>
@@ -74,7 +74,7 @@ public sealed class SqliteMembershipTests : IDisposable
     }
 
     [Fact]
-    public async Task Only_the_dead_are_forgotten()
+    public async Task Cleanup_removes_only_dead_members()
     {
         using IHost host = Process("cluster.db");
         IMembershipTable table = await OpenAsync(host);
@@ -85,7 +85,7 @@ public sealed class SqliteMembershipTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_of_grain_state_serves_as_well_and_keeps_what_it_has()
+    public async Task An_existing_grain_state_file_can_hold_the_membership_table_without_losing_data()
     {
         string file = _folder.File(OrleansDefaults.FileName);
         OrleansSqliteSchema.Apply($"Data Source={file}");
@@ -101,14 +101,14 @@ public sealed class SqliteMembershipTests : IDisposable
     [InlineData("Data Source=:memory:")]
     [InlineData("Mode=ReadWrite")]
     [InlineData("Colour=blue")]
-    public void A_connection_string_without_a_file_is_refused_by_the_name_of_its_section(string connection)
+    public void A_connection_string_without_a_file_is_rejected_with_the_section_name(string connection)
     {
         OptionException refused = Assert.Throws<OptionException>(() => Configure(new ConfigurationManager(), connection));
         Assert.StartsWith(Clustering, refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_file_that_cannot_be_made_is_named()
+    public void The_error_includes_the_path_when_the_file_cannot_be_created()
     {
         string nowhere = Path.Combine(_folder.File("file"), "cluster.db");
         File.WriteAllText(_folder.File("file"), "");

@@ -8,7 +8,7 @@ public sealed class SqliteRemindersTests
     private static readonly DateTime Start = new(2030, 1, 2, 3, 4, 5, 678, DateTimeKind.Utc);
 
     [Fact]
-    public async Task A_row_reads_as_it_was_written_and_only_its_version_removes_it()
+    public async Task A_reminder_round_trips_and_can_be_removed_only_with_its_current_ETag()
     {
         using TemporaryFolder folder = new();
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(folder.Path);
@@ -31,7 +31,7 @@ public sealed class SqliteRemindersTests
     }
 
     [Fact]
-    public async Task Every_range_of_the_ring_finds_the_reminders_whose_hash_lies_in_it()
+    public async Task A_range_query_returns_the_reminders_whose_hash_is_in_the_range()
     {
         using TemporaryFolder folder = new();
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(folder.Path);

@@ -29,7 +29,7 @@ public sealed class ConsoleLogTests
     [InlineData("Orleans.Runtime", LogLevel.Information, false, false)]
     [InlineData("Microsoft.AspNetCore.Antiforgery.DefaultAntiforgery", LogLevel.Error, false, false)]
     [InlineData("Microsoft.Extensions.Diagnostics.HealthChecks.DefaultHealthCheckService", LogLevel.Error, false, false)]
-    public void While_it_serves(string category, LogLevel level, bool isShown, bool isSent)
+    public void Logs_are_filtered_by_category_and_level_while_serving(string category, LogLevel level, bool isShown, bool isSent)
     {
         _log.IsServing = true;
         Assert.Equal(
@@ -40,7 +40,7 @@ public sealed class ConsoleLogTests
     [InlineData("Walrus.Grains", LogLevel.Warning, true, true)]
     [InlineData("Orleans.Runtime", LogLevel.Error, false, true)]
     [InlineData("Orleans.Runtime", LogLevel.Warning, false, false)]
-    public void While_it_starts(string category, LogLevel level, bool isShown, bool isSent) =>
+    public void Orleans_logs_are_filtered_more_strictly_during_startup(string category, LogLevel level, bool isShown, bool isSent) =>
         Assert.Equal(
             (isShown, isSent), (Passes<ConsoleLoggerProvider>(category, level), Passes<OpenTelemetryLoggerProvider>(category, level)));
 

@@ -6,7 +6,7 @@ namespace Walrus.Hosting.Tests;
 public sealed class FileDescriptorsTests
 {
     [Fact]
-    public void The_start_says_that_the_limit_is_too_low_or_low()
+    public void Startup_fails_on_a_very_low_descriptor_limit_and_warns_on_a_low_limit()
     {
         List<string> warnings = [];
         string refusal = Assert.Throws<OptionException>(() => FileDescriptors.Require(256, nodes: 10, warnings.Add)).Message;
@@ -19,7 +19,7 @@ public sealed class FileDescriptorsTests
     }
 
     [Fact]
-    public void The_system_says_how_many_there_may_be_and_are()
+    public void The_descriptor_count_grows_with_open_files_and_stays_within_the_limit()
     {
         int before = FileDescriptors.Count();
         using TemporaryFolder folder = new();

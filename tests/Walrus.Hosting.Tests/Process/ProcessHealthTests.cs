@@ -28,7 +28,7 @@ public sealed class ProcessHealthTests : IDisposable
     }
 
     [Fact]
-    public async Task A_problem_shows_everywhere_until_it_ends_and_is_logged_once()
+    public async Task A_problem_appears_in_health_and_metrics_until_it_is_resolved_and_is_logged_once()
     {
         _board.Report(Full, "9 bytes are left.");
         _board.Report(Full, "No bytes\nare left.");
@@ -44,7 +44,7 @@ public sealed class ProcessHealthTests : IDisposable
     }
 
     [Fact]
-    public async Task A_reason_keeps_its_cause_and_remedy_but_no_stack_trace()
+    public async Task Stack_traces_are_removed_from_the_reason_of_a_problem()
     {
         _board.Report(Full, """
             Cannot write:
@@ -60,7 +60,7 @@ public sealed class ProcessHealthTests : IDisposable
     }
 
     [Fact]
-    public async Task Only_the_listeners_of_a_stopped_role_are_unhealthy()
+    public async Task Only_the_listeners_of_the_affected_role_report_unhealthy()
     {
         _board.Report(new Problem("database", Stops: ListenerRoles.S3), "It is away.");
         Assert.Equal((503, "Unhealthy\ndatabase: It is away."), await AskAsync(ListenerRoles.S3));
@@ -69,14 +69,14 @@ public sealed class ProcessHealthTests : IDisposable
     }
 
     [Fact]
-    public async Task Others_than_the_owner_see_the_name_without_the_reason()
+    public async Task Non_local_callers_see_the_problem_name_but_not_the_reason()
     {
         _board.Report(Full, "/mnt/private is full.");
         Assert.Equal((200, "Degraded\ndisk_full"), await AskAsync(ListenerRoles.Gateway, host: "walrus.example"));
     }
 
     [Fact]
-    public void A_problem_that_ends_within_its_grace_never_shows()
+    public void A_problem_that_is_resolved_within_its_grace_period_is_not_reported()
     {
         string? reason = "Slow.";
         _board.Watch(new Problem("slow") { Grace = TimeSpan.FromSeconds(10) }, () => reason);
@@ -93,7 +93,7 @@ public sealed class ProcessHealthTests : IDisposable
     }
 
     [Fact]
-    public void A_check_that_throws_is_a_problem()
+    public void An_exception_in_a_health_check_is_reported_as_a_problem()
     {
         _board.Watch(Full, static () => throw new IOException("The disk is gone."));
         Assert.Equal("The health check failed: The disk is gone.", Assert.Single(_board.Check()).Reason);

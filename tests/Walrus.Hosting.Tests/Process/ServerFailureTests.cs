@@ -42,9 +42,9 @@ public sealed class ServerFailureTests
 
     [Theory]
     [MemberData(nameof(Passing), DisableDiscoveryEnumeration = true)]
-    public void What_a_server_says_may_be_different_at_the_next_start(Exception failure) => Assert.False(ServerFailure.IsLasting(failure));
+    public void External_service_failures_are_transient(Exception failure) => Assert.False(ServerFailure.IsLasting(failure));
 
     [Theory]
     [MemberData(nameof(Lasting), DisableDiscoveryEnumeration = true)]
-    public void An_option_or_a_file_that_is_wrong_stays_wrong(Exception failure) => Assert.True(ServerFailure.IsLasting(failure));
+    public void Invalid_options_and_files_are_permanent_failures(Exception failure) => Assert.True(ServerFailure.IsLasting(failure));
 }

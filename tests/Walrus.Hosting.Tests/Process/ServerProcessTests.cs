@@ -9,7 +9,7 @@ public sealed class ServerProcessTests
     private const ulong SmallBlobs = 100_000;
 
     [Fact]
-    public async Task A_development_network_has_room_for_many_small_blobs_at_any_shard_count()
+    public async Task A_development_network_with_1000_shards_has_capacity_for_many_small_blobs()
     {
         using TemporaryFolder folder = new();
         using ConfigurationManager configuration = new();
@@ -29,7 +29,7 @@ public sealed class ServerProcessTests
     [InlineData(1)]
     [InlineData(2)]
     [LinuxOnly]
-    public async Task A_disk_that_is_not_mounted_stops_its_own_node_alone(int lost)
+    public async Task An_unmounted_disk_stops_only_the_node_that_uses_it(int lost)
     {
         using TemporaryFolder folder = new();
         string slivers = Directory.CreateDirectory(Path.Combine(folder.Path, "slivers")).FullName;

@@ -18,7 +18,7 @@ public sealed class S3PartsTests : IDisposable
     [InlineData("S3Inline=1MiB", "256KiB")]
     [InlineData("S3Domain=https://example.com", "host name")]
     [InlineData("S3Url=https://example.com/s3", "signatures cover the path")]
-    public void A_wrong_option_is_explained_without_the_secret(string settings, string words)
+    public void An_invalid_option_is_explained_without_revealing_the_secret(string settings, string words)
     {
         string message = Assert.Throws<OptionException>(() => Parse(settings)).Message;
 
@@ -27,7 +27,7 @@ public sealed class S3PartsTests : IDisposable
     }
 
     [Fact]
-    public void A_cluster_without_PostgreSQL_has_no_S3()
+    public void S3_is_unavailable_in_a_cluster_without_PostgreSQL()
     {
         ServerOptions cluster = Parse("Roles=all") with { IsCluster = true };
 
@@ -37,7 +37,7 @@ public sealed class S3PartsTests : IDisposable
     }
 
     [Fact]
-    public void A_lost_key_is_not_replaced()
+    public void A_missing_key_file_is_not_regenerated_when_S3_data_exists()
     {
         ServerOptions options = Parse("Roles=all");
         Directory.CreateDirectory(Path.Combine(_data, "s3"));

@@ -27,7 +27,7 @@ public sealed class AccessOptionTests
     [InlineData($"OidcAuthority=http://ann:{Secret}@id.example {Client} OidcAllow=sub=*", "http://***@id.example")]
     [InlineData("DashboardSignIn=true DashboardUrl=https://w.example/admin GatewayUrl=https://w.example", "stored web page")]
     [InlineData("DashboardSignIn=true DashboardUrl=https://w.example/admin S3Url=https://w.example", "stored web page")]
-    public void It_is_refused_with_the_cause(string settings, string cause)
+    public void Invalid_TLS_or_sign_in_options_are_rejected_with_a_reason(string settings, string cause)
     {
         IConfiguration configuration =
             new ConfigurationBuilder().AddCommandLine([.. settings.Split(' ').Select(static one => $"--Walrus:{one}")]).Build();
@@ -41,6 +41,6 @@ public sealed class AccessOptionTests
     [InlineData("groups=CN=Ops, DC=example,groups=cn=a\\, b,o=x,sub=7", "groups: CN=Ops, DC=example", "groups: cn=a\\, b,o=x", "sub: 7")]
     [InlineData("groups=\"cn=ops,team=a\",uid=ann", "groups: cn=ops,team=a", "uid: ann")]
     [InlineData("https://id.example/roles=Site admins,ou=sales", "https://id.example/roles: Site admins", "ou: sales")]
-    public void A_distinguished_name_is_one_rule(string text, params string[] rules) =>
+    public void A_distinguished_name_is_parsed_as_a_single_rule(string text, params string[] rules) =>
         Assert.Equal(rules, ClaimRules.Format.Parse("oidc-allow", text)!.Select(static rule => $"{rule.Claim}: {rule.Value}"));
 }

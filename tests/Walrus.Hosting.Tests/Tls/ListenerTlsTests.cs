@@ -29,7 +29,7 @@ public sealed class ListenerTlsTests : IDisposable
     }
 
     [Fact]
-    public void Unusable_files_are_refused_with_the_cause()
+    public void Unusable_certificate_or_key_files_are_rejected_with_a_reason()
     {
         IssuedCertificate good = _authority.Issue(), rsa = _authority.Issue(isRsa: true);
         (IssuedCertificate Files, string Option, string Cause)[] mistakes =
@@ -77,7 +77,7 @@ public sealed class ListenerTlsTests : IDisposable
     }
 
     [Fact]
-    public void Certificates_beyond_the_shortest_path_are_sent_too()
+    public void Cross_signed_certificates_in_the_chain_file_are_sent_to_clients()
     {
         IssuedCertificate issued = _authority.Issue();
         string crossSigned = new TestAuthority().CrossSign(_authority);
@@ -94,11 +94,11 @@ public sealed class ListenerTlsTests : IDisposable
     [InlineData("localhost", "localhost")]
     [InlineData("walrus.example", "walrus.example")]
     [InlineData("*.walrus.example", "127.0.0.1")]
-    public void The_printed_host_is_one_that_the_certificate_covers(string name, string host) =>
+    public void The_printed_host_name_is_covered_by_the_certificate_if_possible(string name, string host) =>
         Assert.Equal(host, Open(_authority.Issue(name)).HostFor(IPAddress.Loopback));
 
     [Fact]
-    public async Task The_cluster_reaches_a_listener_by_address_and_only_with_its_fingerprint()
+    public async Task Cluster_connections_by_IP_address_succeed_only_with_the_pinned_fingerprint()
     {
         ListenerTls tls = Open(_authority.Issue("walrus.example"));
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());

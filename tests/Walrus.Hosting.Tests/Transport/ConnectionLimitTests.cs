@@ -15,7 +15,7 @@ public sealed class ConnectionLimitTests
     [Theory]
     [InlineData(1024)]
     [InlineData(4096)]
-    public void Connections_leave_each_a_file_for_its_upload_and_some_for_the_rest_of_the_process(int limit)
+    public void The_limit_reserves_descriptors_for_uploads_and_for_the_rest_of_the_process(int limit)
     {
         ConnectionLimit room = Create(limit);
         Fill(room);
@@ -24,7 +24,7 @@ public sealed class ConnectionLimitTests
     }
 
     [Fact]
-    public void The_oldest_makes_way_and_those_that_have_requests_to_finish_keep_others_out()
+    public void At_the_limit_old_connections_are_asked_to_close_and_new_ones_are_rejected_until_they_do()
     {
         ConnectionLimit room = Create(limit: 1024);
         List<LinkedListNode<Action>> places = Fill(room);
@@ -39,7 +39,7 @@ public sealed class ConnectionLimitTests
     }
 
     [Fact]
-    public void Who_leaves_makes_room_at_once_and_files_that_are_closed_a_second_later()
+    public void Closed_connections_free_a_slot_immediately_and_closed_files_after_one_second()
     {
         ConnectionLimit room = Create(limit: 1024);
         List<LinkedListNode<Action>> places = Fill(room);
@@ -53,7 +53,7 @@ public sealed class ConnectionLimitTests
     }
 
     [Fact]
-    public void Stores_that_grow_take_the_room_of_connections()
+    public void Connections_are_rejected_when_other_files_use_up_the_descriptors()
     {
         ConnectionLimit room = Create(limit: 1024);
         _others = 1000;

@@ -15,7 +15,7 @@ public sealed class ConnectionMemoryTests
     private const int BlockBytes = 64 << 10;
 
     [Fact]
-    public void No_block_has_two_users_at_a_time()
+    public void Rented_blocks_do_not_overlap()
     {
         MemoryPool<byte> pool = ConnectionMemory.OfProcess;
         IMemoryOwner<byte>[] blocks = [.. Enumerable.Range(0, 100).Select(_ => pool.Rent(4096))];
@@ -30,14 +30,14 @@ public sealed class ConnectionMemoryTests
     }
 
     [Fact]
-    public void A_block_is_the_most_there_is_at_a_time()
+    public void Renting_more_than_the_block_size_throws()
     {
         Assert.Equal(BlockBytes, ConnectionMemory.OfProcess.MaxBufferSize);
         Assert.Throws<ArgumentOutOfRangeException>(() => ConnectionMemory.OfProcess.Rent(BlockBytes + 1));
     }
 
     [Fact]
-    public void A_listener_that_stops_leaves_the_memory_to_the_others()
+    public void Disposing_the_pool_of_one_listener_does_not_affect_other_listeners()
     {
         MemoryPool<byte> stopped = ConnectionMemory.OfProcess.Create();
         stopped.Dispose();
@@ -46,7 +46,7 @@ public sealed class ConnectionMemoryTests
     }
 
     [Fact]
-    public async Task The_web_server_receives_into_these_blocks()
+    public async Task Kestrel_receives_request_bodies_into_the_larger_pooled_blocks()
     {
         const int webServersOwn = 4096;
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();

@@ -16,7 +16,7 @@ public sealed class LendingPipeTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_large_write_is_read_where_it_lies_and_ends_when_the_reader_lets_go()
+    public async Task A_large_write_is_not_copied_and_completes_when_the_reader_has_consumed_it()
     {
         byte[] bytes = RandomNumberGenerator.GetBytes(Large);
         Task write = _pipe.WriteAsync(bytes, Cancellation).AsTask();
@@ -41,7 +41,7 @@ public sealed class LendingPipeTests
     }
 
     [Fact]
-    public async Task Small_writes_end_at_once_until_there_are_many()
+    public async Task Small_writes_complete_synchronously_until_too_many_are_buffered()
     {
         byte[] bytes = [1, 2, 3];
         Task last = Task.CompletedTask;
@@ -59,7 +59,7 @@ public sealed class LendingPipeTests
     }
 
     [Fact]
-    public Task What_is_written_in_any_pieces_is_read_in_any_pieces() =>
+    public Task Data_round_trips_with_any_write_and_read_sizes() =>
         Gen.Select(Gen.Int[0, 3 * Large].Array[0, 12], Gen.Int[1, 2 * Large].Array[1, 20]).ForAllAsync(async drawn =>
         {
             var (writes, reads) = drawn;
@@ -92,7 +92,7 @@ public sealed class LendingPipeTests
         }, iter: 200);
 
     [Fact]
-    public async Task A_write_that_is_given_up_ends_only_when_nobody_reads_its_memory()
+    public async Task A_canceled_write_completes_only_after_the_reader_releases_its_buffer()
     {
         using CancellationTokenSource patience = new();
         Task write = _pipe.WriteAsync(new byte[Large], patience.Token).AsTask();
@@ -108,7 +108,7 @@ public sealed class LendingPipeTests
     }
 
     [Fact]
-    public async Task A_write_that_nobody_reads_can_be_given_up_at_once()
+    public async Task A_write_that_is_not_being_read_is_canceled_immediately()
     {
         using CancellationTokenSource patience = new();
         Task write = _pipe.WriteAsync(new byte[Large], patience.Token).AsTask();
@@ -119,7 +119,7 @@ public sealed class LendingPipeTests
     }
 
     [Fact]
-    public async Task The_end_comes_after_what_was_sent_and_a_reason_before_it()
+    public async Task A_normal_end_delivers_buffered_data_but_an_error_is_thrown_immediately()
     {
         await _pipe.WriteAsync("ab"u8.ToArray(), Cancellation);
         _pipe.End(reason: null);
@@ -134,7 +134,7 @@ public sealed class LendingPipeTests
     }
 
     [Fact]
-    public async Task Who_waits_to_read_hears_of_the_end_and_of_the_reason()
+    public async Task A_pending_read_completes_or_throws_when_the_pipe_ends()
     {
         Task<ReadResult> waiting = _pipe.ReadAsync(Cancellation).AsTask();
         _pipe.End(reason: null);
@@ -147,7 +147,7 @@ public sealed class LendingPipeTests
     }
 
     [Fact]
-    public async Task A_reader_that_is_done_ends_the_writer()
+    public async Task Writes_throw_after_the_reader_completes()
     {
         Task write = _pipe.WriteAsync(new byte[Large], Cancellation).AsTask();
         await _pipe.CompleteAsync();
@@ -156,7 +156,7 @@ public sealed class LendingPipeTests
     }
 
     [Fact]
-    public async Task What_comes_while_an_empty_read_is_under_way_is_not_lost()
+    public async Task Data_written_before_a_canceled_read_is_advanced_is_not_lost()
     {
         Task<ReadResult> waiting = _pipe.ReadAsync(Cancellation).AsTask();
         _pipe.CancelPendingRead();
@@ -170,7 +170,7 @@ public sealed class LendingPipeTests
     }
 
     [Fact]
-    public async Task A_read_that_is_given_up_takes_nothing()
+    public async Task A_canceled_read_consumes_no_data()
     {
         using CancellationTokenSource patience = new();
         Task<ReadResult> waiting = _pipe.ReadAsync(patience.Token).AsTask();

@@ -42,7 +42,7 @@ public sealed class MemoryListenersTests : IAsyncDisposable
     [InlineData(3)]
     [InlineData(70_000)]
     [InlineData(9_000_000)]
-    public async Task Bodies_arrive_as_they_were_sent_both_ways(int length)
+    public async Task Request_and_response_bodies_arrive_unchanged(int length)
     {
         await StartAsync(EchoAsync);
         byte[] bytes = RandomNumberGenerator.GetBytes(length);
@@ -53,7 +53,7 @@ public sealed class MemoryListenersTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_sliver_is_in_one_piece_where_it_is_received()
+    public async Task A_sliver_is_received_as_a_single_buffer_segment()
     {
         byte[] sliver = RandomNumberGenerator.GetBytes(900_000);
         TaskCompletionSource<(int Pieces, byte[] Bytes)> seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -79,7 +79,7 @@ public sealed class MemoryListenersTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Who_stopped_refuses_and_is_reached_again_when_it_has_started_anew()
+    public async Task A_stopped_server_refuses_connections_and_is_reachable_after_a_restart()
     {
         await StartAsync(EchoAsync);
         Assert.Equal([1], await PutAsync([1]));
@@ -94,7 +94,7 @@ public sealed class MemoryListenersTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_place_has_one_listener()
+    public async Task A_second_listener_on_the_same_endpoint_fails_to_start()
     {
         await StartAsync(EchoAsync);
         await using WebApplication second = Build();
@@ -116,7 +116,7 @@ public sealed class MemoryListenersTests : IAsyncDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(9_000_000)]
-    public async Task The_server_hears_of_a_client_that_gives_up(int length)
+    public async Task RequestAborted_fires_when_the_client_cancels(int length)
     {
         TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously),
             aborted = new(TaskCreationOptions.RunContinuationsAsynchronously);

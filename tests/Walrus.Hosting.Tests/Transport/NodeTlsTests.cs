@@ -47,7 +47,7 @@ public sealed class NodeTlsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_client_with_the_key_uses_TLS_whatever_the_URL_says()
+    public async Task A_client_with_a_pinned_key_uses_TLS_regardless_of_the_URL_scheme()
     {
         await StartAsync(Key);
 
@@ -57,7 +57,7 @@ public sealed class NodeTlsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_node_speaks_HTTP_2_with_the_certificate_that_the_official_client_expects()
+    public async Task A_node_supports_HTTP_2_with_the_certificate_that_the_official_client_expects()
     {
         await StartAsync(Key);
         X509Certificate2? shown = null;
@@ -76,7 +76,7 @@ public sealed class NodeTlsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_node_with_another_key_gets_no_request_and_is_reported_once()
+    public async Task A_node_with_the_wrong_key_receives_no_request_and_is_reported_once()
     {
         await StartAsync(OtherKey);
         // Open a pooled connection to the same address with the other key. It must not be reused for the pinned key.
@@ -105,7 +105,7 @@ public sealed class NodeTlsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_node_with_a_key_answers_no_cleartext()
+    public async Task A_node_with_a_key_rejects_cleartext_requests()
     {
         await StartAsync(Key);
 
@@ -114,7 +114,7 @@ public sealed class NodeTlsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_own_process_goes_through_memory_only_with_the_right_key()
+    public async Task In_process_clients_use_the_memory_transport_only_with_the_correct_key()
     {
         HttpMessageHandler early = _transport.HandlerFor(Https, Key.PublicKey);
         await StartAsync(Key);
@@ -124,7 +124,7 @@ public sealed class NodeTlsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_server_that_refuses_or_resets_is_only_unreachable()
+    public async Task A_refused_or_reset_connection_is_reported_as_unreachable_without_a_warning()
     {
         Assert.Equal(UnreachableKind.Refused, (await RefusalAsync()).Kind);
 
@@ -139,7 +139,7 @@ public sealed class NodeTlsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_silent_server_times_out()
+    public async Task A_request_to_an_unresponsive_server_times_out()
     {
         using TcpListener listener = new(_endpoint);
         listener.Start();

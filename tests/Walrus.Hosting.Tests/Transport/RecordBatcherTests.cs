@@ -12,7 +12,7 @@ public sealed class RecordBatcherTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Records_wait_for_the_flush_or_the_end_of_the_connection()
+    public async Task Records_are_buffered_until_a_flush_or_the_end_of_the_connection()
     {
         RecordBatcher batcher = new(_socket.Writer);
         await batcher.WriteAsync(new byte[Record], Cancel);
@@ -27,7 +27,7 @@ public sealed class RecordBatcherTests
     }
 
     [Fact]
-    public async Task A_full_batch_waits_for_a_slow_client()
+    public async Task A_full_batch_applies_backpressure_when_the_client_is_slow()
     {
         RecordBatcher batcher = new(_socket.Writer);
         for (int records = 0; records < 15; records++)
