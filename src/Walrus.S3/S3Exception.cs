@@ -7,10 +7,10 @@ internal sealed class S3Exception(int status, string code, string message) : Exc
 
     public string Code => code;
 
-    /// <summary>Headers of the answer.</summary>
+    /// <summary>Additional response headers.</summary>
     public (string Name, string Value)[] Headers { get; init; } = [];
 
-    /// <summary>Elements of the answer besides its code and message.</summary>
+    /// <summary>Elements of the error response in addition to its code and message.</summary>
     public (string Name, string? Value)[] Details { get; init; } = [];
 
     public static S3Exception InvalidArgument(string message) => new(400, nameof(InvalidArgument), message);
@@ -57,7 +57,7 @@ internal sealed class S3Exception(int status, string code, string message) : Exc
 
     public static S3Exception QuotaExceeded(string message) => new(403, nameof(QuotaExceeded), message);
 
-    /// <summary>Every SDK repeats the request.</summary>
+    /// <summary>Creates an error that every SDK retries.</summary>
     public static S3Exception SlowDown(string cause) => new(503, nameof(SlowDown), $"{cause} Please try again.");
 
     public static S3Exception ObjectChanged() => SlowDown("The object changed while this request was being authorized.");

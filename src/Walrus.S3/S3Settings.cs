@@ -4,19 +4,21 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3;
 
-/// <summary>The operator's choices for the S3 interface. They travel whole from the command line to the code that uses them.</summary>
+/// <summary>
+/// The operator's settings for the S3 interface. They are passed unchanged from the command line to the code that uses them.
+/// </summary>
 public sealed record S3Settings
 {
-    /// <summary>Follows a bucket's name in the host of its website.</summary>
+    /// <summary>The suffix after a bucket's name in the host name of its website.</summary>
     internal const string WebsiteLabel = ".s3-website";
 
     /// <summary>The largest value of <see cref="InlineBytes"/>. A file of this size fits into a blob of every network.</summary>
     public const int MaxInlineBytes = 256 << 10;
 
-    /// <summary>Domains below which a host names a bucket, as in <c>photos.localhost</c>.</summary>
+    /// <summary>The domains whose subdomains are treated as bucket names, as in <c>photos.localhost</c>.</summary>
     public IReadOnlyList<string> Domains { get; init; } = ["localhost"];
 
-    /// <summary>The region that buckets report. Signatures may name any.</summary>
+    /// <summary>The region that buckets report. Signatures may use any region.</summary>
     public string Region { get; init; } = "us-east-1";
 
     /// <summary>Files up to this size stay in the database until they are packed into quilts.</summary>
@@ -25,7 +27,7 @@ public sealed record S3Settings
     /// <summary>The length of a day in lifecycle rules. Tests shorten it.</summary>
     public TimeSpan Day { get; init; } = TimeSpan.FromDays(1);
 
-    /// <summary>The key that may do everything; null derives one from <c>buckets.key</c>.</summary>
+    /// <summary>The access key with all permissions. If null, it is derived from <c>buckets.key</c>.</summary>
     public S3Credentials? RootKey { get; init; }
 
     /// <summary>Buckets that are created at the start if they are missing, and given their declared settings.</summary>
@@ -37,7 +39,7 @@ public sealed record S3Settings
 /// <param name="SecretKey">The secret that signs requests.</param>
 public sealed record S3Credentials(string AccessKey, string SecretKey)
 {
-    /// <summary>The id alone, so that no log shows the secret.</summary>
+    /// <summary>Returns only the key's id, so that the secret never appears in logs.</summary>
     public override string ToString() => AccessKey;
 
     /// <summary>Turns 32 random bytes into a key with Amazon's lengths, and without characters that a shell or a URL must escape.</summary>
@@ -45,7 +47,7 @@ public sealed record S3Credentials(string AccessKey, string SecretKey)
         new($"WK{Convert.ToHexString(random, 0, 9)}", Convert.ToHexStringLower(random, 12, 20));
 }
 
-/// <summary>The settings, with the key and the places that the process opened for S3.</summary>
+/// <summary>The settings, together with the key and the storage locations that the process opened for S3.</summary>
 internal sealed class S3Setup
 {
     /// <summary>The user of the root key.</summary>
@@ -65,13 +67,15 @@ internal sealed class S3Setup
 
     public required string SpoolFolder { get; init; }
 
-    /// <summary>The development account, which funds that of S3; null if the operator does.</summary>
+    /// <summary>The development account that funds S3's account, or null if the operator funds it.</summary>
     public Ed25519Account? Sponsor { get; init; }
 
-    /// <summary>False if the catalog ends with the process anyway.</summary>
+    /// <summary>Whether to take a snapshot at shutdown. False if the catalog does not outlive the process anyway.</summary>
     public bool SavesAtStop { get; init; }
 
-    /// <summary>Once the database holds this much of small files, further ones go to the network before they are acknowledged.</summary>
+    /// <summary>
+    /// The maximum total size of small files in the database. Beyond it, files are stored on the network before they are acknowledged.
+    /// </summary>
     public long MaxPendingBytes { get; set; } = 1L << 30;
 
     public S3Credentials RootKey => field ??= Settings.RootKey ?? Key.DeriveRootKey();

@@ -40,7 +40,7 @@ internal static class Locks
         Reply part = await bucket.PutAsync($"parts?uploadId={upload}&partNumber=1", objects["parts"] = TestBucket.Bytes(80_000));
         (await bucket.CompleteAsync("parts", upload, [(1, part.Headers["ETag"])])).Is("200");
 
-        // A receipt would finish a lock that a request had left undone.
+        // Check this first, because requesting a receipt would complete any pending lock.
         Assert.Equal(0, await bucket.Service<CatalogDatabase>().QueryAsync(db => db.NumberAsync(
             "SELECT count(*) FROM version_lock v JOIN bucket b ON b.id = v.bucket WHERE pending IS NOT NULL AND b.name = $1",
             bucket.Name)));
@@ -50,7 +50,7 @@ internal static class Locks
     public static async Task<S3ReceiptBody> GetReceiptAsync(this TestBucket bucket, string key) =>
         (await bucket.GetAsync($"{key}?walrus-receipt")).Json(S3Json.Default.S3ReceiptBody);
 
-    /// <summary>The epochs for which nobody can delete a blob; null if it is not permanent.</summary>
+    /// <summary>The number of epochs for which a blob cannot be deleted, or null if it is not permanent.</summary>
     public static uint? PermanentEpochsOf(this TestBucket bucket, string blob) =>
         bucket.Network.Ledger.Read(machine => machine.FindBlob(BlobId.Parse(blob))?.PermanentCertified?.End.Value - machine.Epoch.Value);
 

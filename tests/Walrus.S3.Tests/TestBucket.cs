@@ -90,7 +90,7 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
         (await SendAsync("PUT ?policy", policy.ToUtf8())).Is("204");
     }
 
-    /// <summary>Sends a key with its query exactly as they are written, and no other signature.</summary>
+    /// <summary>Sends a key and query exactly as written, without adding a signature.</summary>
     public Task<Reply> SendLinkAsync(string target, HttpMethod? method = null) =>
         SendAsync(new HttpRequestMessage(method ?? HttpMethod.Get, $"{Network.S3.Url}/{Name}/{target}"));
 
@@ -151,7 +151,7 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
         [.. Service<HealthBoard>().Check().Select(static active => active.Problem.Name).Where(static name => name is ['s', '3', ..])
             .Order()];
 
-    /// <summary>The keys that <c>walrus s3 verify</c> names, each with "lost" or "at risk".</summary>
+    /// <summary>Returns the keys that <c>walrus s3 verify</c> reports, each followed by "lost" or "at risk".</summary>
     internal async Task<string[]> VerifyAsync()
     {
         string[] lines = (await GetAsync("/_walrus/verify")).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
@@ -161,7 +161,7 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
             static found => $"{found.Key} {(found.IsLost ? "lost" : "at risk")}")];
     }
 
-    /// <summary>Lets time pass in steps, as it does for a keeper that is woken often.</summary>
+    /// <summary>Advances the clock in small steps, so that maintenance runs often.</summary>
     public async Task WaitAsync(int minutes)
     {
         for (; minutes > 0; minutes -= 5)

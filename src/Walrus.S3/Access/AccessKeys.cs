@@ -6,8 +6,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Access;
 
 /// <summary>
-/// Creates access keys and opens their secrets. The root key is not in the catalog, so that it can restore one. Nothing is cached:
-/// a deleted key stops working at once.
+/// Creates access keys and decrypts their secrets. The root key is not stored in the catalog, so it can be used to restore the catalog.
+/// Nothing is cached, so a deleted key stops working immediately.
 /// </summary>
 internal sealed class AccessKeys(S3Setup setup)
 {

@@ -11,7 +11,10 @@ internal sealed record Caller(S3KeyBody? Key)
 {
     public static readonly Caller Anonymous = new(Key: null);
 
-    /// <summary>A key reaches the buckets of its user, or one of them. The root key reaches all.</summary>
+    /// <summary>
+    /// Whether the key has the owner's access to the bucket. A key covers one or all of its user's buckets, and the root key covers every
+    /// bucket.
+    /// </summary>
     public bool Reaches(Bucket bucket) => Key is { IsRoot: true } || UserIn(bucket) == bucket.Owner;
 
     /// <summary>Outside its bucket, a key for one bucket can do no more than an anonymous caller.</summary>
@@ -24,17 +27,19 @@ internal enum Purpose
     /// <summary>The request asks for the action itself.</summary>
     Direct,
 
-    /// <summary>A header of a store sets up the new object.</summary>
+    /// <summary>The action is implied by a header that configures the new object.</summary>
     SetsUpObject,
 
-    /// <summary>Only a denial refuses it: it adds nothing to the request's own action, as an ACL that names only the writer.</summary>
+    /// <summary>The action grants nothing extra, such as an ACL that names only the writer. Only an explicit denial rejects it.</summary>
     GrantsNothing,
 
-    /// <summary>It adds to a multipart upload, whose creation has met the conditions on the new object.</summary>
+    /// <summary>
+    /// The action continues a multipart upload. The conditions on the new object were checked when the upload was created.
+    /// </summary>
     ContinuesUpload,
 }
 
-/// <summary>A question for <see cref="AccessRules"/>. <c>Bucket</c> is the one that the request names, if it exists.</summary>
+/// <summary>An access check for <see cref="AccessRules"/>. <c>Bucket</c> is the requested bucket, if it exists.</summary>
 internal sealed record AccessRequest(Caller Caller, S3Action Action, Bucket? Bucket)
 {
     /// <summary>The object's key; empty for an action on the bucket.</summary>
@@ -47,11 +52,11 @@ internal sealed record AccessRequest(Caller Caller, S3Action Action, Bucket? Buc
 
     public AccessContext Context { get; init; } = new();
 
-    /// <summary>The same question about one version of a key, or about its current object.</summary>
+    /// <summary>Returns a copy of this check for a specific version of a key, or for its current version.</summary>
     public AccessRequest About(string key, string? versionId, ObjectAttributes? found) =>
         this with { Key = key, Object = found, Context = Context with { VersionId = versionId } };
 
-    /// <summary>The same question with another action. Without versioning, the version "null" is just the object.</summary>
+    /// <summary>Returns a copy of this check for another action. Without versioning, the version "null" means the object itself.</summary>
     public AccessRequest For(S3Action action)
     {
         bool isVersion = Context.VersionId is not null && Bucket?.Settings.Versioning is not (null or Versioning.Off);
@@ -59,7 +64,7 @@ internal sealed record AccessRequest(Caller Caller, S3Action Action, Bucket? Buc
     }
 }
 
-/// <summary>Where a request comes from. It is hidden if a proxy has passed it on, and its client is unknown.</summary>
+/// <summary>The origin of a request. <c>IsHidden</c> means that a proxy forwarded the request and the client is unknown.</summary>
 internal readonly record struct RequestSource(IPAddress? Address, bool IsSecure, bool IsHidden = false);
 
 /// <summary>The values that a policy's conditions can test.</summary>
@@ -67,7 +72,7 @@ internal sealed record AccessContext
 {
     public const string RequestTag = "s3:requestobjecttag/";
 
-    // The keys of ten tags; a tag's value or a user's name; an address, a date or a number.
+    // The maximum lengths of ten tag keys, of a tag value or user name, and of an address, date or number.
     private const int MaxTagKeysLength = 1280, MaxNameLength = 256, MaxOtherLength = 48;
 
     public DateTimeOffset Now { get; init; }
@@ -86,7 +91,7 @@ internal sealed record AccessContext
     /// <summary>Headers and parameters, by their condition keys in lower case.</summary>
     public ImmutableDictionary<string, string> Values { get; init; } = ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>The most letters that a condition on this key compares.</summary>
+    /// <summary>The maximum number of characters that a condition on this key compares.</summary>
     public int MaxLengthOf(string key) => key switch
     {
         "s3:requestobjecttagkeys" => MaxTagKeysLength,

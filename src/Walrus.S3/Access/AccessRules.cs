@@ -3,8 +3,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Access;
 
 /// <summary>
-/// Decides who may do what, from the question alone. First come the limits of the key, then a policy's denials. After that, it is enough
-/// to own the bucket, or to be allowed by its policy or by an ACL. Everything else is refused.
+/// Makes access decisions without any I/O. The access key's limits are checked first, and then the policy's denials. After that, the caller
+/// must own the bucket or be allowed by its policy or by an ACL. All other requests are denied.
 /// </summary>
 internal static class AccessRules
 {
@@ -12,7 +12,7 @@ internal static class AccessRules
 
     public static bool Allows(AccessRequest request) => FindRefusal(request) is null;
 
-    /// <summary>The reason why the caller may not do this; null if it may.</summary>
+    /// <summary>Returns the reason why the request is denied, or null if it is allowed.</summary>
     public static string? FindRefusal(AccessRequest request)
     {
         (Caller caller, S3Action action, Bucket? bucket) = request;
@@ -38,7 +38,7 @@ internal static class AccessRules
     public static bool IsReservedForOwner(AccessRequest request) =>
         ConcernsPolicy(request.Action) && !request.Caller.Reaches(request.Bucket!);
 
-    /// <summary>The reason why no document could make the request allowed, so that its body need not be read.</summary>
+    /// <summary>Returns a reason if the request is denied regardless of its body, so that the body need not be read.</summary>
     public static string? FindEarlyRefusal(AccessRequest request)
     {
         (Caller caller, S3Action action, Bucket bucket) = (request.Caller, request.Action, request.Bucket!);
@@ -50,13 +50,13 @@ internal static class AccessRules
         return caller.Reaches(bucket) || (!IsRestricted(bucket) && (isNamed || IsGranted(request))) ? null : DescribeRefusal(request);
     }
 
-    /// <summary>Whether a change of the object's owner, ACL, tags or legal hold could change the answer.</summary>
+    /// <summary>Whether a change to the object's owner, ACL, tags or legal hold could change the decision.</summary>
     public static bool DependsOnObject(AccessRequest request) => request.Bucket is { } bucket
         && (BucketPolicy.Of(bucket)?.TestsExistingTags == true
             || (request.Action == S3Action.PutObjectLegalHold && request.Caller.Key?.Bucket is not null)
             || (!request.Caller.Reaches(bucket) && request.Action is not (S3Action.DeleteObject or S3Action.DeleteObjectVersion)));
 
-    /// <summary>Whether the bucket's own settings let strangers in.</summary>
+    /// <summary>Whether the bucket's own settings allow public access.</summary>
     public static bool IsPublic(Bucket bucket) =>
         bucket.IsOpen || (bucket.Settings.Acl ?? []).Any(static grant => grant.IsPublic) || BucketPolicy.Of(bucket)?.IsPublic == true;
 
@@ -67,7 +67,7 @@ internal static class AccessRules
         ? $"The key {key.AccessKey} may not do s3:{request.Action} in the bucket '{request.Bucket!.Name}'."
         : Unsigned;
 
-    /// <summary>No ACL or policy lifts these.</summary>
+    /// <summary>Checks the limits of the access key, which no ACL or policy can override.</summary>
     private static string? FindKeyLimit(Caller caller, S3Action action, Bucket? bucket)
     {
         if (caller.Key is not { IsRoot: false } key)
@@ -86,12 +86,16 @@ internal static class AccessRules
             : null;
     }
 
-    /// <summary>A lock is meant to hold against the application that writes to the bucket, so its key needs a policy's consent.</summary>
+    /// <summary>
+    /// A lock must also bind the application that writes to the bucket, so a single-bucket key can lift it only if a policy allows that.
+    /// </summary>
     private static bool LiftsLock(AccessRequest request) => request.Caller.Key?.Bucket is not null && request
         is { Action: S3Action.BypassGovernanceRetention }
         or { Action: S3Action.PutObjectLegalHold, Object.LegalHold: true, Context.LegalHold: false };
 
-    /// <summary>As on Amazon, one public statement then shuts out every other user, even those whom the policy names.</summary>
+    /// <summary>
+    /// As on Amazon S3, <c>RestrictPublicBuckets</c> with a public statement blocks all other users, even if the policy names them.
+    /// </summary>
     private static bool IsRestricted(Bucket bucket) =>
         bucket.Settings.PublicAccess is { RestrictPublicBuckets: true } && BucketPolicy.Of(bucket)?.IsPublic == true;
 

@@ -8,8 +8,8 @@ namespace Walrus.S3.Access;
 internal enum Effect { Allow, Deny }
 
 /// <summary>
-/// A bucket policy in Amazon's language. Whatever it does not understand is refused when the policy is set, because a denial that is
-/// silently ignored protects nothing.
+/// A bucket policy in Amazon's policy language. Unsupported elements are rejected when the policy is set, because a denial that is silently
+/// ignored protects nothing.
 /// </summary>
 internal sealed class BucketPolicy
 {
@@ -31,7 +31,7 @@ internal sealed class BucketPolicy
     private readonly MatchCost _resourceCost;
     private readonly (string Key, MatchCost Cost)[] _conditionCosts;
 
-    /// <summary>A list of patterns. With <c>IsNegated</c>, it matches what none of them matches.</summary>
+    /// <summary>A list of patterns. With <c>IsNegated</c>, the selector matches only if none of the patterns match.</summary>
     private sealed record Selector<T>(T[] Values, bool IsNegated)
     {
         public bool Matches(Func<T, bool> matches) => Values.Any(matches) != IsNegated;
@@ -98,7 +98,9 @@ internal sealed class BucketPolicy
     /// <summary>The policy that clients see.</summary>
     public static string? TextOf(Bucket bucket) => bucket.Settings.Policy ?? (bucket.Settings.IsOpen ? OfOpenBucket(bucket.Name) : null);
 
-    /// <summary>The policy that says what a bucket that was created public allows, in the form that <c>mc anonymous</c> knows.</summary>
+    /// <summary>
+    /// Builds the policy that describes a bucket that was created public, in the form that <c>mc anonymous</c> recognizes.
+    /// </summary>
     private static string OfOpenBucket(string bucket) => $$"""
         {"Version":"2012-10-17","Statement":[
         {"Effect":"Allow","Principal":{"AWS":["*"]},"Action":["s3:GetBucketLocation","s3:ListBucket"],
@@ -106,7 +108,7 @@ internal sealed class BucketPolicy
         {"Effect":"Allow","Principal":{"AWS":["*"]},"Action":["s3:GetObject"],"Resource":["{{ArnPrefix}}{{bucket}}/*"]}]}
         """;
 
-    /// <summary>A denial wins. Null if no statement applies.</summary>
+    /// <summary>Returns the effect for a request, or null if no statement applies. A denial takes precedence.</summary>
     public Effect? Evaluate(AccessRequest request)
     {
         Bucket bucket = request.Bucket!;
@@ -128,11 +130,11 @@ internal sealed class BucketPolicy
         return effect;
     }
 
-    /// <summary>The most steps that <see cref="Evaluate"/> takes.</summary>
+    /// <summary>The maximum number of steps that <see cref="Evaluate"/> takes.</summary>
     public long StepsFor(AccessRequest request) => _resourceCost.For(_bucketArn.Length + request.Key.Length)
         + _conditionCosts.Sum(test => test.Cost.For(request.Context.MaxLengthOf(test.Key)));
 
-    /// <summary>Whether it allows this user the action on any object, under any condition.</summary>
+    /// <summary>Whether any statement allows this user the action, ignoring resources and conditions.</summary>
     public bool CanAllow(S3Action action, string? user) =>
         _statements.Any(statement => statement.Effect == Effect.Allow && statement.Covers(action, user));
 
@@ -144,7 +146,7 @@ internal sealed class BucketPolicy
 
     public static S3Exception Malformed(string message) => new(400, "MalformedPolicy", message);
 
-    /// <summary>A value, or a list of them, as text.</summary>
+    /// <summary>Reads a value or an array of values as strings.</summary>
     public static string[] Texts(JsonElement json, string name)
     {
         JsonElement[] values = [.. OneOrMany(json)];
@@ -154,7 +156,7 @@ internal sealed class BucketPolicy
             : throw Malformed($"{name} must be a string or a list of strings.");
     }
 
-    /// <summary>The members of an object. If names are given, it may have no others.</summary>
+    /// <summary>Reads the properties of a JSON object. If names are given, any other property is rejected.</summary>
     public static Dictionary<string, JsonElement> Fields(JsonElement json, string subject, params string[] known)
     {
         if (json.ValueKind != JsonValueKind.Object)

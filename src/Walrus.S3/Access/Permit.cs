@@ -2,7 +2,9 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Access;
 
-/// <summary>A question that <see cref="AccessRules"/> has allowed. <c>Extras</c> are the optional actions that come with it.</summary>
+/// <summary>
+/// An access check that <see cref="AccessRules"/> has allowed. <c>Extras</c> are the optional actions that are also allowed.
+/// </summary>
 internal sealed record Permit(AccessRequest Question, S3Action[] Extras)
 {
     private readonly bool _dependsOnObject = AccessRules.DependsOnObject(Question);
@@ -11,7 +13,7 @@ internal sealed record Permit(AccessRequest Question, S3Action[] Extras)
 
     public bool BypassesGovernance => Allows(S3Action.BypassGovernanceRetention);
 
-    /// <exception cref="S3Exception">The question, or one of those that it implies, is refused.</exception>
+    /// <exception cref="S3Exception">The request, or an action that it implies, is denied.</exception>
     public static Permit Require(AccessRequest question, IEnumerable<AccessRequest> implied, IEnumerable<S3Action> optional)
     {
         // A caller who may list the bucket may also learn that a key does not exist.
@@ -26,13 +28,15 @@ internal sealed record Permit(AccessRequest Question, S3Action[] Extras)
         return Of(question, optional);
     }
 
-    /// <summary>The permit for a question that is known to be allowed.</summary>
+    /// <summary>Creates the permit for a request that is already known to be allowed.</summary>
     public static Permit Of(AccessRequest question, IEnumerable<S3Action> optional) =>
         new(question, [.. optional.Where(action => AccessRules.Allows(question.For(action)))]);
 
     public bool Allows(S3Action optional) => Extras.Contains(optional);
 
-    /// <summary>A transaction calls this with the version that it finds. After a change, the client must repeat the request.</summary>
+    /// <summary>
+    /// Throws if the version has changed since access was checked, so that the client retries. Called inside the transaction.
+    /// </summary>
     public void RequireUnchanged(ObjectAttributes? now)
     {
         if (!_dependsOnObject || now is null)

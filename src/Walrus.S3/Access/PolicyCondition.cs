@@ -10,7 +10,7 @@ internal sealed class PolicyCondition
 {
     private const string ExistingTag = "s3:existingobjecttag/", SourceIp = "aws:sourceip";
 
-    // Parsing an address, a number or a date costs more than comparing its letters.
+    // Parsing an address, a number or a date costs more than comparing its characters.
     private const int StepsPerParse = 200, StepsPerParsedLetter = 8, StepsPerComparison = 10;
 
     /// <summary>The keys that stand for a header, with the header's name.</summary>
@@ -71,7 +71,7 @@ internal sealed class PolicyCondition
 
     public bool TestsExistingTag => _key.StartsWith(ExistingTag, StringComparison.Ordinal);
 
-    /// <summary>Whether only certain users or addresses can meet it, so that its statement is not public.</summary>
+    /// <summary>Whether only specific users or addresses can satisfy the condition, which makes its statement non-public.</summary>
     public bool LimitsCallers => !_isNegated && !_isOptional && _needsAll != true && (_key, _operator) switch
     {
         (SourceIp, "IpAddress") => _ranges.All(IsNarrow),
@@ -91,14 +91,14 @@ internal sealed class PolicyCondition
         from entry in BucketPolicy.Fields(test.Value, test.Key)
         select new PolicyCondition(test.Key, entry.Key, BucketPolicy.Texts(entry.Value, entry.Key));
 
-    /// <summary>Whether it lets a statement with this effect apply.</summary>
+    /// <summary>Whether the condition is satisfied for a statement with this effect.</summary>
     public bool Holds(AccessRequest request, string? user, Effect effect)
     {
         // Clients do not repeat these headers with the parts of an upload.
         if (request.Purpose == Purpose.ContinuesUpload && ConcernsNewObject)
             return effect == Effect.Allow;
 
-        // An unknown address satisfies no Allow and escapes no Deny.
+        // If the address is unknown, Allow statements never apply and Deny statements always do.
         if (_key == SourceIp && request.Context.Source.IsHidden)
             return effect == Effect.Deny;
 
@@ -116,7 +116,7 @@ internal sealed class PolicyCondition
     private static bool IsNarrow(IPNetwork range) =>
         range.PrefixLength >= (range.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? 8 : 32);
 
-    /// <summary>The name is not case-sensitive, but a tag's key behind it is.</summary>
+    /// <summary>Validates a condition key. Its name is case-insensitive, but the tag key that follows the name is case-sensitive.</summary>
     private static string RequireKey(string key)
     {
         string lower = key.ToLowerInvariant();
@@ -162,7 +162,7 @@ internal sealed class PolicyCondition
         ? _operator.EndsWith("Equals", StringComparison.Ordinal)
         : _operator.Contains(order < 0 ? "Less" : "Greater", StringComparison.Ordinal);
 
-    /// <summary>A date counts as its seconds since 1970.</summary>
+    /// <summary>Parses a number. A date is converted to Unix seconds.</summary>
     private decimal? ParseNumber(string text)
     {
         if (decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal number))

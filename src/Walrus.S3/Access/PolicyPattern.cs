@@ -11,7 +11,7 @@ internal sealed class PolicyPattern
     private readonly Run[]? _runs;
     private readonly string? _plain;
 
-    /// <exception cref="S3Exception">It has an unknown variable.</exception>
+    /// <exception cref="S3Exception">The pattern contains an unknown variable.</exception>
     public PolicyPattern(string text)
     {
         Text = text;
@@ -32,7 +32,9 @@ internal sealed class PolicyPattern
     /// <summary>The text with its variables replaced. Null if one has no value.</summary>
     public string? Expand(string? user) => _plain ?? (Tokenize(user) is { } tokens ? Join(tokens) : null);
 
-    /// <summary>The first and the last run have their places. Each of the others takes the first place that is left.</summary>
+    /// <summary>
+    /// The first and last runs are anchored to the ends of the string. Each other run matches at the earliest remaining position.
+    /// </summary>
     public bool Matches(ReadOnlySpan<char> text, string? user)
     {
         if ((_runs ?? (Tokenize(user) is { } tokens ? Split(tokens) : null)) is not { } runs)
@@ -68,7 +70,7 @@ internal sealed class PolicyPattern
         return [.. runs];
     }
 
-    /// <summary>A star in a user's name stays an ordinary character.</summary>
+    /// <summary>Splits the pattern into tokens. An asterisk in a user name is treated as a literal character.</summary>
     private List<int>? Tokenize(string? user)
     {
         List<int> tokens = new(Text.Length);
@@ -91,7 +93,7 @@ internal sealed class PolicyPattern
         return tokens;
     }
 
-    /// <summary>The letters between two stars.</summary>
+    /// <summary>The characters between two asterisks.</summary>
     private sealed class Run(int[] letters)
     {
         // For each prefix, the length of the longest shorter prefix that it ends with (Knuth, Morris and Pratt).
@@ -99,7 +101,7 @@ internal sealed class PolicyPattern
 
         public int Length => letters.Length;
 
-        /// <summary>A run with a question mark is tried at every place.</summary>
+        /// <summary>The cost per character. A run with a question mark has to be tried at every position.</summary>
         public int StepsPerLetter => _borders is null ? Length : 1;
 
         public bool Starts(ReadOnlySpan<char> text)
@@ -113,7 +115,7 @@ internal sealed class PolicyPattern
             return true;
         }
 
-        /// <summary>The end of its first occurrence, or -1.</summary>
+        /// <summary>Returns the end of the run's first occurrence, or -1.</summary>
         public int FindEnd(ReadOnlySpan<char> text)
         {
             if (_borders is null)
@@ -158,7 +160,7 @@ internal sealed class PolicyPattern
     }
 }
 
-/// <summary>The most steps that a match takes. A step compares one letter.</summary>
+/// <summary>The maximum number of steps that a match takes. Each step compares one character.</summary>
 internal readonly record struct MatchCost(long Steps, long StepsPerLetter)
 {
     public static MatchCost Sum(IEnumerable<MatchCost> costs) => costs.Aggregate(

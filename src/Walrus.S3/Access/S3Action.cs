@@ -3,7 +3,9 @@ using static Walrus.S3.Access.S3Action;
 
 namespace Walrus.S3.Access;
 
-/// <summary>Something that a caller may or may not do. Every route names one, and policies know it as <c>s3:</c> and its name.</summary>
+/// <summary>
+/// An action that requires permission. Each route specifies one, and policies refer to it by its name with the prefix <c>s3:</c>.
+/// </summary>
 internal enum S3Action
 {
     /// <summary>Manage keys, quotas, snapshots and backups. No policy can allow it.</summary>
@@ -89,7 +91,7 @@ internal static class S3Actions
 
     public static bool ConcernsObject(this S3Action action) => action >= GetObject;
 
-    /// <summary>Whether a read-only key may do it. Open uploads are the business of writers.</summary>
+    /// <summary>Whether a read-only key may perform the action. Only writers may list incomplete uploads.</summary>
     public static bool OnlyReads(this S3Action action) => Reads.Contains(action);
 
     /// <summary>The action of the same request with a <c>versionId</c>.</summary>
@@ -107,7 +109,7 @@ internal static class S3Actions
         _ => action,
     };
 
-    /// <summary>The permission in the bucket's ACL that allows it. No ACL lets a stranger delete a version.</summary>
+    /// <summary>The bucket ACL permission that allows the action. No ACL lets a non-owner delete a version.</summary>
     public static Permission? BucketPermission(this S3Action action) => action switch
     {
         ListBucket or ListBucketVersions or ListBucketMultipartUploads => Permission.Read,
@@ -117,7 +119,7 @@ internal static class S3Actions
         _ => null,
     };
 
-    /// <summary>The permission in the object's ACL that allows it.</summary>
+    /// <summary>The object ACL permission that allows the action.</summary>
     public static Permission? ObjectPermission(this S3Action action) => action switch
     {
         GetObject or GetObjectVersion => Permission.Read,

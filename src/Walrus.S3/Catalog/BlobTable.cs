@@ -6,28 +6,28 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>A blob that is gone but still has live bytes is lost.</summary>
+/// <summary>The state of a blob. A <c>Gone</c> blob that still has live bytes counts as lost.</summary>
 internal enum BlobState { Kept, Deleting, Gone }
 
 /// <summary>A blob object of the account.</summary>
 internal sealed record BlobRow(long Id, ObjectId Object, BlobId Blob, long EndEpoch, long Live, BlobState State)
 {
-    /// <summary>Whether it is renewed: for objects, an upload or a hold.</summary>
+    /// <summary>Whether the blob is renewed because objects, an upload or a hold need it.</summary>
     public bool IsNeeded { get; init; }
 
-    /// <summary>Whether its files are due to move out.</summary>
+    /// <summary>Whether the blob's files are scheduled to move to another blob.</summary>
     public bool IsScheduled { get; init; }
 
     public bool IsPermanent { get; init; }
 }
 
 /// <summary>
-/// The table <c>blob</c>: one row for each blob object of the account, with the bytes that extents still use. Stores and maintenance
-/// meet at the column <c>state</c>: a blob is marked before it is deleted, and a store cannot claim a marked one.
+/// The table <c>blob</c>, which has one row for each blob object of the account and counts the bytes that extents still use. Uploads and
+/// maintenance synchronize on the column <c>state</c>: a blob is marked before it is deleted, and an upload cannot claim a marked blob.
 /// </summary>
 internal static class BlobTable
 {
-    /// <summary>The bucket of snapshots, and of blobs that no store has claimed.</summary>
+    /// <summary>The bucket id for snapshots and for blobs that no upload has claimed.</summary>
     public const long NoBucket = 0;
 
     /// <summary>An empty blob that is not released belongs to an upload or a hold. A partial index has this condition.</summary>
@@ -43,7 +43,7 @@ internal static class BlobTable
 
     public const string IsDead = $"{IsSparse} AND live = 0 AND state <> {Gone}";
 
-    // The older index blob_dying means the same, but SQLite never matches a query with the way its condition is written.
+    // The older index blob_dying is equivalent, but its condition is written in a form that SQLite never matches to a query.
     private const string IsSparse = "size - 2 * live >= 0";
 
     private const string Kept = "0", Deleting = "1", Gone = "2";
@@ -87,7 +87,7 @@ internal static class BlobTable
     public static void ReleaseBlob(this SqlSession db, long blob, long bytes) =>
         db.Execute("UPDATE blob SET live = live - $2, touched = $3, released = 1 WHERE id = $1", blob, bytes, db.Now);
 
-    /// <summary>Makes exactly these blobs of snapshots alive.</summary>
+    /// <summary>Marks exactly these snapshot blobs as live.</summary>
     public static async Task KeepSnapshotsAsync(this SqlSession db, IReadOnlyCollection<Placement> needed)
     {
         List<(long Id, ObjectId Object, long Live)> alive = await db.QueryAsync(
@@ -103,7 +103,7 @@ internal static class BlobTable
         }
     }
 
-    /// <summary>The buckets that may have a task due. A deleted one is among them while copies still use its blobs.</summary>
+    /// <summary>Finds the buckets that may have a task due, including deleted buckets whose blobs are still used by copies.</summary>
     public static Task<List<long>> FindBusyBucketsAsync(this SqlSession db, TimeSpan settling, TimeSpan grace) => db.QueryAsync(
         $"""
         SELECT bucket FROM extent WHERE blob IS NULL AND created <= $1
@@ -113,7 +113,9 @@ internal static class BlobTable
         """,
         static row => row.GetInt64(0), db.Now - settling, db.Now - grace, db.Now);
 
-    /// <summary>Quilts that are mostly dead or due to be purged. The choice is random, so that unreadable ones block no others.</summary>
+    /// <summary>
+    /// Finds quilts that are mostly dead or due to be purged. They are chosen at random, so that unreadable quilts do not block the rest.
+    /// </summary>
     public static Task<List<long>> FindQuiltsToRewriteAsync(this SqlSession db, long bucket, TimeSpan settling, int limit) => db.QueryAsync(
         $"""
         SELECT id FROM (
@@ -123,16 +125,18 @@ internal static class BlobTable
         """,
         static row => row.GetInt64(0), bucket, db.Now - settling, db.Now, limit);
 
-    /// <summary>Blobs of a bucket that nothing has named for the grace period.</summary>
+    /// <summary>Finds the blobs of a bucket that have been unreferenced for the grace period.</summary>
     public static Task<List<long>> FindDeadBlobsAsync(this SqlSession db, long bucket, TimeSpan grace, int limit) =>
         db.FindDeletableAsync("bucket = $2 AND touched <= $3", limit, bucket, db.Now - grace);
 
-    /// <summary>Blobs of any bucket that have lost their last name, however lately. No upload is waiting to claim these.</summary>
+    /// <summary>
+    /// Finds blobs in any bucket that have lost their last reference, however recently. No upload is waiting to claim them.
+    /// </summary>
     public static Task<List<long>> FindReleasedBlobsAsync(this SqlSession db, bool evenInSnapshot, int limit) => evenInSnapshot
         ? db.QueryAsync($"SELECT id FROM blob WHERE {IsDead} AND released = 1 LIMIT $1", static row => row.GetInt64(0), limit)
         : db.FindDeletableAsync("released = 1", limit);
 
-    /// <summary>Marks those of the blobs that no store has claimed since, and returns their objects.</summary>
+    /// <summary>Marks the blobs for deletion unless an upload has claimed them in the meantime. Returns the marked blob objects.</summary>
     public static Task<List<ObjectId>> MarkDeletingAsync(this SqlSession db, List<long> ids, DateTimeOffset untouchedSince) =>
         db.QueryAsync(
             $"""
@@ -142,12 +146,15 @@ internal static class BlobTable
             ReadObjectId, ids.ToArray(), untouchedSince);
 
     /// <summary>
-    /// The row stays for a while, so that a stalled upload cannot claim the blob. Returns the bytes that objects still need.
+    /// Marks a blob as gone, and returns the number of bytes that objects still need. The row is kept for a while, so that a stalled upload
+    /// cannot claim the blob.
     /// </summary>
     public static Task<long> MarkGoneAsync(this SqlSession db, ObjectId id) =>
         db.NumberAsync($"UPDATE blob SET state = {Gone}, touched = $2 WHERE object_id = $1 RETURNING live", id, db.Now);
 
-    /// <summary>The ledger has a blob that was marked as gone. It is kept if objects or holds may need it, else deleted.</summary>
+    /// <summary>
+    /// Handles a blob that was marked as gone but exists on the ledger. It is kept if objects or holds may need it, and deleted otherwise.
+    /// </summary>
     public static void Revive(this SqlSession db, ObjectId id) => db.Execute(
         $"""
         UPDATE blob SET state = CASE WHEN live > 0 OR EXISTS (SELECT 1 FROM held_blob WHERE object_id = $1) THEN {Kept} ELSE {Deleting} END
@@ -166,11 +173,11 @@ internal static class BlobTable
     public static void SetEndEpoch(this SqlSession db, ObjectId id, Epoch end) =>
         db.Execute("UPDATE blob SET end_epoch = $2 WHERE object_id = $1", id, end);
 
-    /// <summary>The delay counts from the blob's last change.</summary>
+    /// <summary>Schedules a purge. The delay is measured from the blob's last change.</summary>
     public static void SchedulePurge(this SqlSession db, long id, TimeSpan delay) =>
         db.Execute("UPDATE blob SET purge_at = touched + $2 WHERE id = $1 AND purge_at IS NULL", id, (long)delay.TotalMilliseconds);
 
-    /// <summary>The files of a lost blob object move to a new one, for as long as the network has its bytes.</summary>
+    /// <summary>Schedules moving the files of a lost blob object to a new one, provided that the network still has the bytes.</summary>
     public static void ScheduleRescue(this SqlSession db, long id, bool isPossible) =>
         db.Execute("UPDATE blob SET purge_at = $2 WHERE id = $1", id, isPossible ? db.Now : null);
 
@@ -178,8 +185,8 @@ internal static class BlobTable
         db.Execute($"DELETE FROM blob WHERE {IsSparse} AND live = 0 AND state = {Gone} AND touched <= $1", db.Now - retention);
 
     /// <summary>
-    /// Quilts that may still show a deleted public file, and whose purge is not scheduled yet. No row says whether a deleted file was
-    /// encrypted, so its bucket does. One that is gone may have been public.
+    /// Finds quilts that may still expose a deleted public file and have no purge scheduled. No row records whether a deleted file was
+    /// encrypted, so this is inferred from the bucket. A deleted bucket is assumed to have been public.
     /// </summary>
     public static Task<List<long>> FindExposedQuiltsAsync(this SqlSession db, int limit) => db.QueryAsync(
         $"""
@@ -202,8 +209,8 @@ internal static class BlobTable
         db.QueryAsync("SELECT object_id FROM blob WHERE object_id BETWEEN $1 AND $2", ReadObjectId, first, last);
 
     /// <summary>
-    /// The last snapshot must not need the blob. One that is still in the table of changes was alive for all that snapshot knows,
-    /// unless it is younger than the snapshot. Only the oldest are examined, because there may be millions.
+    /// Finds dead blobs that the last snapshot does not need. A blob that is still in the change table may be live in that snapshot, unless
+    /// it was created later. Only the oldest blobs are examined, because there may be millions.
     /// </summary>
     private static Task<List<long>> FindDeletableAsync(this SqlSession db, string condition, params object?[] values) => db.QueryAsync(
         $"""

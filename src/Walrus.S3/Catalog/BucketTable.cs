@@ -4,7 +4,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>The tables <c>bucket</c> and <c>bucket_setting</c>. A bucket with its first settings has no row in the second.</summary>
+/// <summary>The tables <c>bucket</c> and <c>bucket_setting</c>. A bucket that still has its initial settings has no settings row.</summary>
 internal static class BucketTable
 {
     public const string Columns = "b.id, b.name, b.owner, b.is_public, b.created, s.document, s.used";
@@ -29,7 +29,7 @@ internal static class BucketTable
     public static async Task<Bucket> GetBucketAsync(this SqlSession db, string name) =>
         await db.FindBucketAsync(name) ?? throw S3Exception.NoSuchBucket(name);
 
-    /// <summary>The bucket as it is now. It may have been deleted, and its name used again, while a body for it arrived.</summary>
+    /// <summary>Reloads the bucket. It may have been deleted, and its name reused, while the request body was being received.</summary>
     public static async Task<Bucket> RequireBucketAsync(this SqlSession db, Bucket bucket) =>
         await db.FindBucketAsync(bucket.Name) is { } now && now.Id == bucket.Id ? now : throw S3Exception.NoSuchBucket(bucket.Name);
 
@@ -67,7 +67,7 @@ internal static class BucketTable
             """,
             await db.NewIdAsync(), bucket.Id, settings.Encode(), settings.HasExposedObjects || settings.Lifecycle is not null);
 
-        // Only a bucket with a quota pays for keeping its total.
+        // The total is maintained only for buckets with a quota, so that other buckets avoid the cost.
         if (settings.Quota.HasValue != bucket.Settings.Quota.HasValue)
             db.Execute(
                 "UPDATE bucket_setting SET used = $2 WHERE bucket = $1", bucket.Id,

@@ -6,7 +6,9 @@ using Walrus.Core.Files;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>The owner names the account and the network. A catalog is empty if it has neither buckets nor access keys.</summary>
+/// <summary>
+/// Describes a catalog. <c>Owner</c> identifies the account and the network. An empty catalog has no buckets and no access keys.
+/// </summary>
 internal sealed record CatalogSummary(string Owner, long Version, long Buckets, long Objects, bool IsEmpty)
 {
     /// <summary>All holds, including those that have ended.</summary>
@@ -19,7 +21,7 @@ internal sealed record CatalogSummary(string Owner, long Version, long Buckets, 
     public bool IsOwnedBy(string account) => Owner.Contains($" {account} ", StringComparison.Ordinal);
 }
 
-/// <summary>The catalog that a backup has saved. Of its files that may move, so many have to be copied, and so many are held.</summary>
+/// <summary>The result of exporting a catalog, with the number of movable files that must be copied and the number that are held.</summary>
 internal sealed record CatalogExport(CatalogSummary Summary, long PackedFiles, long HeldFiles);
 
 /// <summary>Where an export goes. <c>PackedList</c> gets the <see cref="PackedExtent"/>s that have to be copied.</summary>
@@ -29,7 +31,7 @@ internal sealed record ExportTarget(BackupEntry Rows, BackupEntry PendingFiles, 
     public (long Number, BackupEntry List)? Hold { get; init; }
 }
 
-/// <summary>Gives <paramref name="write"/> a stream in the backup.</summary>
+/// <summary>Calls <paramref name="write"/> with the stream of an entry in the backup.</summary>
 internal delegate Task<long> BackupEntry(Func<Stream, Task<long>> write);
 
 /// <summary>
@@ -47,10 +49,12 @@ internal abstract class CatalogBackup
 
     public static CatalogBackup ForPostgres(string connection) => new InPostgres(connection);
 
-    /// <summary>Returns null if there is no catalog. Creates none.</summary>
+    /// <summary>Describes the catalog without creating it. Returns null if it does not exist.</summary>
     public Task<CatalogSummary?> DescribeAsync() => ReadAsync(static (_, summary) => Task.FromResult(summary));
 
-    /// <summary>Saves one state of the catalog without migrating it, because a server of an earlier release may be using it.</summary>
+    /// <summary>
+    /// Exports a consistent state of the catalog without migrating it, because a server of an earlier release may be using it.
+    /// </summary>
     public Task<CatalogExport?> ExportAsync(ExportTarget target, Action<long> progress) => ReadAsync(async (db, summary) =>
     {
         if (summary.Version > CatalogSchema.Version)
@@ -71,7 +75,7 @@ internal abstract class CatalogBackup
         return summary;
     });
 
-    /// <summary>Renames the catalog, so that a new one can take its place. Returns where it is now.</summary>
+    /// <summary>Renames the catalog, so that a new one can replace it. Returns the new location.</summary>
     public abstract Task<string> MoveAsideAsync(string suffix);
 
     /// <inheritdoc cref="CatalogImport.ReplaceAsync"/>
@@ -83,7 +87,9 @@ internal abstract class CatalogBackup
 
     protected abstract ISqlEngine OpenEngine();
 
-    /// <summary>A file is left out only if the transaction that read its name also sees its quilt held.</summary>
+    /// <summary>
+    /// Lists the files to copy. A file is omitted only if its quilt is held in the same transaction that read the file's row.
+    /// </summary>
     private async Task<CatalogExport> ListPackedAsync(SqlSession db, CatalogSummary summary, ExportTarget target)
     {
         // Files never leave a permanent quilt.
@@ -151,7 +157,7 @@ internal abstract class CatalogBackup
             string aside = Path.Combine(folder, suffix);
             DurableFile.CreateFolder(aside);
 
-            // The log goes first: one that stayed behind would be applied to the new database.
+            // Move the write-ahead log first. If it were left behind, it would be applied to the new database.
             foreach (string file in Directory.GetFiles(folder).OrderDescending(StringComparer.Ordinal))
                 PortableFile.Move(file, Path.Combine(aside, Path.GetFileName(file)));
             DurableFile.SyncFolder(aside);

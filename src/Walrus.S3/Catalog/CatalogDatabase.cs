@@ -8,8 +8,8 @@ using Walrus.Ledger.Networks;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// Runs transactions on the catalog, which it opens at the first use. Writes run one after the other, so each decides its conditions
-/// on the final state. Writes that wait together share one commit, and none is answered before that commit is durable.
+/// Runs transactions on the catalog, which is opened on first use. Writes are serialized, so each evaluates its conditions against the
+/// latest state. Queued writes share one commit, and none completes before that commit is durable.
 /// </summary>
 internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFounding founding, NetworkClock clock, HealthBoard health)
 {
@@ -36,7 +36,7 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
         public bool IsAbandoned => Client.IsCancellationRequested || Done.Task.IsCompleted;
     }
 
-    /// <summary>Counts failures. The database that comes back after one may be a backup, or empty.</summary>
+    /// <summary>The number of failures so far. After a failure, the database may have been replaced by a backup or an empty one.</summary>
     public long Failures => Volatile.Read(ref _failures);
 
     /// <summary>Runs a function that sends one query.</summary>
@@ -62,7 +62,7 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
         },
         cancellationToken);
 
-    /// <summary>Applies all of a write, or nothing if it throws. It must not wait for anything but the database.</summary>
+    /// <summary>Runs a write atomically, rolling it back if it throws. The write must not wait for anything except the database.</summary>
     public async Task WriteAsync(Func<SqlSession, Task> write, CancellationToken cancellationToken)
     {
         PendingWrite pending = new(write, cancellationToken);
@@ -143,12 +143,12 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
             }
             catch (Exception failure)
             {
-                // The later batches fail too: each would wait for the same timeout.
+                // Fail the later batches too, because each would wait for the same timeout.
                 Exception answer = failure is DbException database ? NoteFailure(Unwritable, database) : failure;
                 Array.ForEach(writes, write => write.Done.TrySetException(answer));
             }
 
-            // SQLite never yields. The answers go out first, and the next batch grows during that time.
+            // SQLite never yields. Yield here so that responses are sent first, while the next batch grows.
             await Task.Yield();
         }
     }
@@ -180,18 +180,18 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
             await db.FlushAsync();
         RequireSameDatabase(identity!);
 
-        // Even a batch that changes nothing writes a row, and so waits for a standby: its answers may rest on an unconfirmed commit.
+        // Always write a row, so that the commit waits for a standby. Even unchanged results may depend on an unconfirmed commit.
         db.Execute("UPDATE state SET last_id = $1", db.LastId);
         await db.CommitAsync();
         health.Report(Unwritable, null);
 
-        // A refusal waits for the commit too: it may rest on an earlier write of the batch.
+        // Rejected writes also wait for the commit, because the rejection may depend on an earlier write in the batch.
         Array.ForEach(batch, static write => write.Done.TrySetFromTask(write.Outcome));
     }
 
     /// <summary>
-    /// A client that has given up may have sent a newer write since, which this one must not undo. Only a check that is made while the
-    /// write lock is held rules that out.
+    /// Runs a write unless it was canceled. The client may have sent a newer write since, which this one must not undo, so cancellation has
+    /// to be checked while the write lock is held.
     /// </summary>
     private static async Task ApplyAsync(SqlSession db, PendingWrite write)
     {

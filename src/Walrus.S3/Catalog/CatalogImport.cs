@@ -1,10 +1,10 @@
 namespace Walrus.S3.Catalog;
 
-/// <summary>What a restore takes from a backup. The rows and the files may be read several times.</summary>
+/// <summary>The contents of a backup that a restore needs. The rows and the files may be read several times.</summary>
 /// <param name="Owner">The account and the network.</param>
 /// <param name="Taken">The time of the backup.</param>
-/// <param name="OpenRows">Opens its snapshot.</param>
-/// <param name="Files">The files whose bytes it has.</param>
+/// <param name="OpenRows">Opens the backup's snapshot.</param>
+/// <param name="Files">The files whose bytes are in the backup.</param>
 internal sealed record SavedCatalog(string Owner, DateTimeOffset Taken, Func<Stream> OpenRows, IEnumerable<ExtentCopy> Files)
 {
     public IEnumerable<PackedExtent> HeldFiles { get; init; } = [];
@@ -15,14 +15,16 @@ internal sealed record SavedCatalog(string Owner, DateTimeOffset Taken, Func<Str
 /// <summary>Writes a backup into a catalog while no server runs. Each batch of files is a transaction of its own.</summary>
 internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
 {
-    /// <summary>Precedes the owner until the last batch is in. Every release refuses the database of another owner, and names it.</summary>
+    /// <summary>
+    /// A prefix on the owner until the last batch is imported. Every release rejects a database with another owner and prints that owner.
+    /// </summary>
     public const string Unfinished = "an unfinished restore (run 'walrus restore --replace' again) for ";
 
     private const int HeldFilesPerBatch = 10_000;
 
     /// <summary>Replaces all rows, and makes the packed files pending again. Returns their number.</summary>
     /// <param name="otherHolds">A snapshot of the holds of the catalog that this one replaces; may be empty.</param>
-    /// <param name="progress">Gets the number of rows so far.</param>
+    /// <param name="progress">Receives the number of rows loaded so far.</param>
     public async Task<long> ReplaceAsync(Stream otherHolds, Action<long> progress)
     {
         await WriteAsync(db => CatalogSchema.MigrateAsync(db, engine, saved.Owner));
@@ -56,8 +58,8 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
     }
 
     /// <summary>
-    /// Fits the present names to the backup's ledger, which lacks the blobs into which files have moved or were encrypted since.
-    /// Returns the number of files that are pending again. It can be repeated after an interruption.
+    /// Makes the current catalog consistent with the backup's ledger, which lacks the blobs that files were moved or encrypted into after
+    /// the backup. Returns the number of files that are pending again. It is safe to repeat after an interruption.
     /// </summary>
     public async Task<long> UndoMovesAsync()
     {
@@ -90,7 +92,7 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
         db.Execute("UPDATE state SET owner = $1", saved.Owner);
     }
 
-    /// <summary>A write that may give out ids.</summary>
+    /// <summary>Runs a write that may allocate ids.</summary>
     private Task ChangeAsync(Func<SqlSession, Task> change) => WriteAsync(async db =>
     {
         CatalogSchema.AnnounceRelease(db, engine);

@@ -3,14 +3,17 @@ namespace Walrus.S3.Catalog;
 /// <summary>The tables, which are the same in SQLite and PostgreSQL. docs/reference/s3.md explains them.</summary>
 internal static class CatalogSchema
 {
-    /// <summary>The tables that snapshots save, each with the column that is 0 in rows to leave out. Only a lock shares an id.</summary>
+    /// <summary>
+    /// The tables that snapshots save, each with a column that is 0 in rows to skip. Ids are unique across tables, except that a lock
+    /// shares its version's id.
+    /// </summary>
     public static readonly IReadOnlyList<(string Table, string Filter)> SavedTables =
     [
         ("access_key", "id"), ("bucket", "id"), ("object", "id"), ("upload", "id"), ("part", "id"), ("extent", "id"), ("blob", "bucket"),
         ("bucket_setting", "id"), ("object_version", "id"), ("version_lock", "id"), .. HoldTable.SavedTables,
     ];
 
-    // The first migration made so many of them, the third made two more, and the fourth one.
+    // The number of saved tables that the first migration created. The third added two more, and the fourth added one.
     private const int FirstSavedTables = 7;
 
     // Append a step for each change, and never edit a released one. A new column needs a default, so that older snapshots still load.
@@ -58,7 +61,7 @@ internal static class CatalogSchema
             db.Execute("SET LOCAL walrus.knows_settings = 'on'");
     }
 
-    /// <summary>Brings the tables up to date, and refuses those of another owner. The session holds the write lock.</summary>
+    /// <summary>Migrates the schema, and throws if the database has another owner. The session must hold the write lock.</summary>
     public static async Task MigrateAsync(SqlSession db, ISqlEngine engine, string owner)
     {
         AnnounceRelease(db, engine);
@@ -85,7 +88,8 @@ internal static class CatalogSchema
     }
 
     /// <summary>
-    /// Counters, indexes and holds get no version. Release 1.1 stops writing when that changes, and must serve during a rolling upgrade.
+    /// Adds counters, indexes and holds without changing the schema version. Release 1.1 stops writing when the version changes, and it
+    /// must keep serving during a rolling upgrade.
     /// </summary>
     private static async Task AddUnversionedAsync(SqlSession db, ISqlEngine engine)
     {

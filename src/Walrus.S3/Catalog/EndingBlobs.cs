@@ -3,10 +3,12 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>A blob is extended if it ends by the epoch for its kind. <c>Locked</c> is for one that would end before its locks.</summary>
+/// <summary>
+/// The end epochs at or below which each kind of blob is extended. <c>Locked</c> applies to blobs that would expire before their locks.
+/// </summary>
 internal sealed record Renewal(Epoch Deletable, Epoch Permanent, Epoch Locked);
 
-/// <summary>A blob that is due to be extended. A permanent one has the epoch in which its locks end.</summary>
+/// <summary>A blob that is due to be extended. For a permanent blob, <c>LockedEpoch</c> is the epoch in which its locks end.</summary>
 internal sealed record EndingBlob(long Id, ObjectId Object, long EndEpoch, long? LockedEpoch);
 
 /// <summary>Finds the blobs that are due to be extended. Each kind is a range of one index, so no other blob is visited.</summary>

@@ -6,8 +6,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// The stored bytes of an extent in a backup, still encrypted. <c>Blob</c> is empty if the extent was pending. A restored catalog gives
-/// ids out again, so an extent is recognized by its id, its time and its length together.
+/// The stored bytes of an extent in a backup, still encrypted. <c>Blob</c> is empty if the extent was pending. A restored catalog reuses
+/// ids, so an extent is identified by its id, creation time and length together.
 /// </summary>
 internal sealed record ExtentCopy(long Id, long Created, byte[] Blob, byte[] Bytes)
 {
@@ -38,9 +38,9 @@ internal sealed record ExtentCopy(long Id, long Created, byte[] Blob, byte[] Byt
 }
 
 /// <summary>
-/// Packing and compaction move small files to new blobs, encryption moves public ones, and the old blobs are deleted. A backup therefore
-/// has their bytes, and a restore puts these back into the table <c>extent</c>, from where maintenance stores them again.
-/// Of a file in a held quilt, it has only the place.
+/// Copies extents to and from backups. Packing and compaction move small files to new blobs, encryption moves public files, and the old
+/// blobs are deleted. A backup therefore contains these files' bytes, and a restore puts them back into the table <c>extent</c> for
+/// maintenance to store again. For a file in a held quilt, the backup contains only its location.
 /// </summary>
 internal static class ExtentCopies
 {
@@ -58,9 +58,9 @@ internal static class ExtentCopies
     }
 
     /// <summary>Makes extents pending again, and releases their quilts. Returns how many there were.</summary>
-    /// <param name="db">A write.</param>
+    /// <param name="db">A write session.</param>
     /// <param name="batch">Extents that have been deleted, or are pending, are skipped.</param>
-    /// <param name="onlyMoved">Also skips those that are still in the blob that the backup knows.</param>
+    /// <param name="onlyMoved">Whether to also skip extents that are still in the same blob as in the backup.</param>
     public static async Task<long> UnpackAsync(this SqlSession db, List<ExtentCopy> batch, bool onlyMoved)
     {
         string hasMoved = onlyMoved ? $"AND (l.object_id <> saved.object_id OR l.state <> {(int)BlobState.Kept})" : "";

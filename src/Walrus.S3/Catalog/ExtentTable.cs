@@ -11,7 +11,9 @@ internal sealed record ExtentSummary(long Id, long Length, DateTimeOffset Create
 /// <summary>The table <c>extent</c>. An extent lives as long as segments refer to it, and it keeps its blob alive.</summary>
 internal static class ExtentTable
 {
-    /// <summary>A restore makes files of any size pending. The bytes of those come with <see cref="FindExtentRangeAsync"/>.</summary>
+    /// <summary>
+    /// Omits the data of large pending extents, which a restore can create. Read that data with <see cref="FindExtentRangeAsync"/>.
+    /// </summary>
     public const string Columns = $"CASE WHEN e.length <= 1048576 THEN e.data END AS data, {OtherColumns}";
 
     public const string JoinBlob = "LEFT JOIN blob l ON l.id = e.blob";
@@ -20,7 +22,7 @@ internal static class ExtentTable
 
     private static readonly ExtentReader Reader = new(new SqlColumns(Columns));
 
-    /// <summary>Counts the references of a new part, and returns its segments.</summary>
+    /// <summary>Adds the extent references of a new part, and returns its segments.</summary>
     public static async Task<List<Segment>> AddContentAsync(this SqlSession db, long bucket, NewContent content)
     {
         await db.RetainAsync(content.Shared);
@@ -43,8 +45,8 @@ internal static class ExtentTable
     }
 
     /// <summary>
-    /// Points an extent to a new copy of its bytes, unless it has been deleted or locked in the meantime. It leaves a permanent blob only
-    /// for another one, and only if the caller has seen it there.
+    /// Points an extent to a new copy of its bytes, unless it was deleted or locked in the meantime. An extent in a permanent blob moves
+    /// only to another permanent blob, and only if it is still where the caller saw it.
     /// </summary>
     public static async Task MoveExtentAsync(this SqlSession db, long bucket, Extent extent, Placement placement)
     {
@@ -90,7 +92,7 @@ internal static class ExtentTable
     public static Task<List<ExtentSummary>> ListExtentsInAsync(this SqlSession db, IEnumerable<long> blobs) =>
         db.QueryAsync($"SELECT id, length, created FROM extent WHERE blob IS NOT NULL AND blob {db.InList}", ReadSummary, blobs.ToArray());
 
-    /// <summary>Counts the references of a copy.</summary>
+    /// <summary>Increments the reference counts of the extents that a copy shares.</summary>
     public static async Task RetainAsync(this SqlSession db, IEnumerable<Segment> segments)
     {
         foreach ((long[] ids, int references) in GroupByReferences(segments))
@@ -101,7 +103,7 @@ internal static class ExtentTable
         }
     }
 
-    /// <summary>Drops references, and the extents that have none left.</summary>
+    /// <summary>Decrements reference counts, and deletes the extents that are no longer referenced.</summary>
     public static void Release(this SqlSession db, IEnumerable<Segment> segments)
     {
         foreach ((long[] ids, int references) in GroupByReferences(segments))
@@ -127,7 +129,7 @@ internal static class ExtentTable
 
     private static ExtentSummary ReadSummary(DbDataReader row) => new(row.GetInt64("id"), row.GetInt64("length"), row.GetTime("created"));
 
-    // Nearly always there is one group: every extent once.
+    // There is almost always a single group, in which each extent is referenced once.
     private static IEnumerable<(long[] Ids, int References)> GroupByReferences(IEnumerable<Segment> segments) => segments
         .CountBy(static segment => segment.Extent)
         .GroupBy(static count => count.Value, static count => count.Key, static (references, ids) => (ids.ToArray(), references));

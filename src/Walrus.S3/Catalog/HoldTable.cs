@@ -31,7 +31,7 @@ internal static class HoldTable
         WHERE q.object_id = NEW.object_id AND h.number <= coalesce(q.last_hold, h.number))
         """;
 
-    // A stray has the size 0, with which it would not be renewed.
+    // A stray blob has size 0, which would exclude it from renewal.
     private const string Retain = $"""
         UPDATE blob SET touched = {EndOfNew}, released = 0, size = CASE WHEN size = 0 THEN 1 ELSE size END
         WHERE id = NEW.id AND live = 0 AND state = 0 AND touched < {EndOfNew};
@@ -47,7 +47,7 @@ internal static class HoldTable
         WHERE {BlobTable.IsDead} AND EXISTS (SELECT 1 FROM held_blob q WHERE q.object_id = blob.object_id)
         """;
 
-    // No row says whether a deleted file was encrypted, so a quilt with dead bytes must be of a bucket that encrypts everything.
+    // No row records whether a deleted file was encrypted, so a quilt with dead bytes must belong to a fully encrypted bucket.
     private const string CanBeHeld = """
         l.live > 0 AND l.state = 0 AND l.locked_epoch IS NULL
         AND (l.live = l.size OR (SELECT is_public FROM bucket WHERE id = l.bucket) = 0)
@@ -71,7 +71,9 @@ internal static class HoldTable
         {engine.CreateTrigger("hold_deleted", "DELETE ON blob", "OLD.live = 0", "DELETE FROM held_blob WHERE object_id = OLD.object_id;")}
         """;
 
-    /// <summary>0 if there has never been one. An ended hold keeps its row, so that a restore knows that it has ended.</summary>
+    /// <summary>
+    /// Returns the number of the last hold, or 0 if there is none. An ended hold keeps its row, so that a restore knows that it has ended.
+    /// </summary>
     public static Task<long> FindLastHoldAsync(this SqlSession db) => db.NumberAsync($"SELECT {LastHold}");
 
     public static Task<long> FindLastBlobAsync(this SqlSession db) => db.NumberAsync("SELECT max(id) FROM blob");
@@ -88,7 +90,9 @@ internal static class HoldTable
             row.GetInt64("number"), row.GetString("name"), row.GetTime("ends"), row.GetInt64("quilts"),
             row.GetInt64("units") * UnitBytes, row.GetNumber("retained") * UnitBytes));
 
-    /// <summary>Returns its number, which follows the clock so that a restored database does not give it out again.</summary>
+    /// <summary>
+    /// Adds a hold and returns its number. The number is based on the clock, so that a restored database does not reuse it.
+    /// </summary>
     public static async Task<long> AddHoldAsync(this SqlSession db, string name, TimeSpan duration)
     {
         long number = Math.Max(db.Now.ToUnixTimeSeconds(), await db.FindLastHoldAsync() + 1);
@@ -119,7 +123,9 @@ internal static class HoldTable
         return last;
     }
 
-    /// <summary>Releases the hold's quilts; the trigger retains those that another hold needs. False if it was not active.</summary>
+    /// <summary>
+    /// Ends a hold and releases its quilts. The trigger retains quilts that another hold needs. Returns false if the hold was not active.
+    /// </summary>
     public static async Task<bool> EndHoldAsync(this SqlSession db, long hold)
     {
         long ends = await db.NumberAsync("UPDATE backup_hold SET ended = 1 WHERE number = $1 AND ended = 0 RETURNING ends", hold);
@@ -151,7 +157,7 @@ internal static class HoldTable
         }
     }
 
-    /// <summary>Does what the triggers have missed during a restore.</summary>
+    /// <summary>Applies the hold updates that were skipped while a restore had the triggers suspended.</summary>
     public static void ApplyHolds(this SqlSession db)
     {
         const string IsAlive = "EXISTS (SELECT 1 FROM blob l WHERE l.object_id = held_blob.object_id AND l.live > 0)";

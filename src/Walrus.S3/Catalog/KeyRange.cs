@@ -3,7 +3,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>A place in the list of all versions: at this key, behind the version with this row id.</summary>
+/// <summary>A position in the list of all versions: at this key, after the version with this row id.</summary>
 internal sealed record VersionPosition(byte[] Key, long Behind = long.MaxValue)
 {
     public static readonly VersionPosition Start = new([]);
@@ -17,13 +17,13 @@ internal sealed record VersionPosition(byte[] Key, long Behind = long.MaxValue)
 /// </summary>
 internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
 {
-    // UTF-8 never has this byte, so a prefix followed by it sorts behind every key with that prefix.
+    // This byte never occurs in UTF-8, so a prefix followed by it sorts after every key with that prefix.
     private const byte Ceiling = 0xFF;
 
     private const string Columns = $"{ObjectTable.SummaryColumns}, {ObjectTable.IsLatest}";
     private const string Scan = $"SELECT {Columns} FROM object o WHERE bucket = $1 AND key >= $2 AND key < $3 ORDER BY key LIMIT $4";
 
-    // The database makes the seeks, because a round trip for each would cost more than the seek.
+    // The seeks run inside the database, because a round trip would cost more than the seek itself.
     private const string SkipScan = $"""
         WITH RECURSIVE walk AS (
             SELECT {Columns} FROM object o
@@ -56,14 +56,14 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
 
     private byte[] End => [.. _prefix, Ceiling];
 
-    /// <summary>The lowest bytes behind a key, or behind its common prefix if it has one.</summary>
+    /// <summary>Returns the smallest byte string that sorts after a key, or after all keys with its common prefix if it has one.</summary>
     public static byte[] NextKey(byte[] key, int prefixLength, byte[] delimiter)
     {
         int index = key.AsSpan(prefixLength).IndexOf(delimiter);
         return index < 0 ? [.. key, 0] : [.. key.AsSpan(0, prefixLength + index + delimiter.Length), Ceiling];
     }
 
-    /// <summary>The key up to and including the first delimiter behind the prefix; null if there is none.</summary>
+    /// <summary>Returns the key up to and including the first delimiter after the prefix, or null if there is none.</summary>
     public string? CommonPrefixOf(string key)
     {
         if (delimiter.Length == 0 || !key.StartsWith(prefix, StringComparison.Ordinal))
@@ -72,7 +72,9 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
         return index < 0 ? null : key[..(index + delimiter.Length)];
     }
 
-    /// <summary>The lowest bytes behind a marker. As on Amazon, a common prefix is listed only if it sorts behind it.</summary>
+    /// <summary>
+    /// Returns the smallest byte string after a marker. As on Amazon S3, a common prefix is listed only if it sorts after the marker.
+    /// </summary>
     public byte[] After(string marker) =>
         CommonPrefixOf(marker) is { } common ? After(common, isPrefix: true) : After(marker, isPrefix: false);
 
@@ -92,7 +94,8 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
     }
 
     /// <summary>
-    /// The same, with one row for each common prefix. Behind one of these it reads little, since the next may follow soon.
+    /// Lists versions, with one row for each common prefix. Only a few rows are read after a common prefix, because another may follow
+    /// soon.
     /// </summary>
     public async Task<List<ObjectSummary>> ListVersionsAsync(SqlSession db, VersionPosition start, int limit)
     {
@@ -116,7 +119,9 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
             CommonPrefixOf(left.Key) is { } shared && shared == CommonPrefixOf(right.Key);
     }
 
-    /// <summary>Uploads by key and age, behind the given one; without a token, behind all uploads of the key.</summary>
+    /// <summary>
+    /// Lists uploads by key and age, starting after the given upload. Without a token, it starts after all uploads of the key.
+    /// </summary>
     public async Task<List<MultipartUpload>> ListUploadsAsync(SqlSession db, string key, string token, int limit)
     {
         List<MultipartUpload> uploads = [];

@@ -5,15 +5,16 @@ namespace Walrus.S3.Catalog;
 
 /// <summary>The state of one version's lock on the network.</summary>
 /// <param name="Id">The version's id.</param>
-/// <param name="Bucket">Its bucket's id.</param>
-/// <param name="Pending">The network's time since which the lock has lacked a record; null if it has one.</param>
+/// <param name="Bucket">The bucket's id.</param>
+/// <param name="Pending">The network time at which the lock started waiting for a record, or null if it has one.</param>
 /// <param name="Until">The date in its latest record.</param>
 /// <param name="Records">The extents with its first and its latest record, or none.</param>
 internal sealed record LockRow(long Id, long Bucket, DateTimeOffset? Pending, DateTimeOffset Until, long[] Records);
 
 /// <summary>
-/// The table <c>version_lock</c>: one row for each version in compliance mode, with that version's id. The transaction that locks a version
-/// marks its row as pending, so a crash cannot leave a lock without a record unnoticed. The row goes when the date has passed.
+/// The table <c>version_lock</c>, which has one row for each version in compliance mode, under that version's id. The transaction that
+/// locks a version marks the row as pending, so a record that is missing after a crash is always detected. The row is deleted when the lock
+/// expires.
 /// </summary>
 internal static class LockTable
 {
@@ -30,7 +31,7 @@ internal static class LockTable
         UNION ALL SELECT id, bucket FROM version_lock WHERE pending IS NULL AND locked_until <= $2
         """;
 
-    /// <summary>Until then, the request that locked a version is still working on it.</summary>
+    /// <summary>The time for which the request that locked a version is assumed to still be working on it.</summary>
     public static readonly TimeSpan RequestTime = TimeSpan.FromMinutes(1);
 
     /// <summary>Marks a version as pending if it is in compliance mode and no record has its date.</summary>
@@ -49,7 +50,9 @@ internal static class LockTable
     public static void MarkPending(this SqlSession db, long id) =>
         db.Execute("UPDATE version_lock SET pending = $2 WHERE id = $1", id, db.Now);
 
-    /// <summary>A record is gone if the ledger was restored, or if someone has burned its blob object or given it away.</summary>
+    /// <summary>
+    /// Marks locks as pending if their record is gone, because the ledger was restored or the blob object was burned or transferred.
+    /// </summary>
     public static void MarkLostRecordsPending(this SqlSession db) => db.Execute(
         $"""
         UPDATE version_lock SET pending = 0 WHERE pending IS NULL AND last_record IN (
@@ -61,7 +64,7 @@ internal static class LockTable
     public static Task<List<long>> FindBucketsWithDueLocksAsync(this SqlSession db, DateTimeOffset now) =>
         db.QueryAsync($"SELECT DISTINCT bucket FROM ({Due}) due", static row => row.GetInt64(0), db.Now - RequestTime, now);
 
-    /// <summary>The choice is random, so that locks that keep failing block no others.</summary>
+    /// <summary>Finds due locks. They are chosen at random, so that locks that keep failing do not block the rest.</summary>
     public static Task<List<long>> FindDueLocksAsync(this SqlSession db, long bucket, DateTimeOffset now, int limit) => db.QueryAsync(
         $"SELECT id FROM ({Due}) due WHERE bucket = $3 ORDER BY random() LIMIT $4",
         static row => row.GetInt64(0), db.Now - RequestTime, now, bucket, limit);

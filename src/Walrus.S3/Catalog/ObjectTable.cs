@@ -5,17 +5,19 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>The rows that a request names, as far as they exist.</summary>
+/// <summary>The rows that a request refers to. Each is null if it does not exist.</summary>
 /// <param name="Key">The caller's access key.</param>
 /// <param name="Bucket">The bucket.</param>
 /// <param name="Object">The latest version of the object, which may be a delete marker.</param>
-/// <param name="FirstExtent">All the content of a small object. Only reads ask for it.</param>
+/// <param name="FirstExtent">The first extent, which is the whole content of a small object. It is loaded only for reads.</param>
 internal sealed record Lookup(StoredKey? Key, Bucket? Bucket, StoredObject? Object, Extent? FirstExtent)
 {
     public static readonly Lookup Nothing = new(null, null, null, null);
 }
 
-/// <summary>A key inside a write, with the settings that its bucket has now. <c>Current</c> is never a delete marker.</summary>
+/// <summary>
+/// The state of a key inside a write transaction, with its bucket's current settings. <c>Current</c> is never a delete marker.
+/// </summary>
 internal sealed record KeyState(Bucket Bucket, string Key, StoredObject? Current);
 
 /// <summary>
@@ -72,7 +74,7 @@ internal static class ObjectTable
         row => KeyStates.Read(row, key), bucket.Id, key.ToUtf8())
         ?? throw S3Exception.NoSuchBucket(bucket.Name);
 
-    /// <summary>A version by its name; without one, the current object.</summary>
+    /// <summary>Finds a version by name, or the current version if no name is given.</summary>
     public static async Task<StoredObject?> FindVersionAsync(this SqlSession db, Bucket bucket, string key, string? version)
     {
         if (version is null)
@@ -94,14 +96,16 @@ internal static class ObjectTable
         "SELECT id FROM object_version WHERE bucket = $1 AND key = $2 AND age > $3 LIMIT 1", bucket.Id, version.Key.ToUtf8(),
         -version.Id) != 0;
 
-    /// <summary>The old versions of the position's key that a scan has passed.</summary>
+    /// <summary>Counts the noncurrent versions of the position's key that precede the position.</summary>
     public static Task<long> CountNoncurrentBeforeAsync(this SqlSession db, Bucket bucket, VersionPosition position) => db.NumberAsync(
         "SELECT count(*) FROM object_version WHERE bucket = $1 AND key = $2 AND age <= $3 AND superseded IS NOT NULL",
         bucket.Id, position.Key, -position.Behind);
 
     public static Task<long> CountObjectsAsync(this SqlSession db) => db.NumberAsync("SELECT sum(items) FROM object_usage");
 
-    /// <summary>A version's name starts with its row's id, so a listing can continue behind one that has been deleted.</summary>
+    /// <summary>
+    /// Extracts the row id with which a version's name starts. This lets a listing continue after a version that has been deleted.
+    /// </summary>
     public static long? RowOf(string version) =>
         version.Length == 24
             && long.TryParse(version.AsSpan(0, 16), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out long id)
@@ -114,7 +118,7 @@ internal static class ObjectTable
         (Bucket bucket, ObjectSummary summary) = (state.Bucket, stored.Summary);
         await db.MakeWayAsync(state, summary.Modified);
 
-        // Ids are used again after a restore, but the random part keeps an old name from finding a new version.
+        // Ids are reused after a restore, but the random suffix prevents an old name from matching a new version.
         long id = await db.NewIdAsync();
         string? version = bucket.Settings.Versioning == Versioning.Enabled
             ? $"{id:x16}{RandomNumberGenerator.GetHexString(8, true)}"
@@ -127,8 +131,8 @@ internal static class ObjectTable
     }
 
     /// <summary>
-    /// Puts a locked version back from its record, at its old place among the versions of its key. If the database still has it, it keeps
-    /// its tags, ACL and hold. If another version has taken its id, it gets a new name.
+    /// Restores a locked version from its record, at its original position among the key's versions. If the database still has the version,
+    /// its tags, ACL and legal hold are kept. If another version has taken its id, it gets a new name.
     /// </summary>
     public static async Task<ObjectSummary> RestoreVersionAsync(
         this SqlSession db, Bucket bucket, StoredObject recorded, DateTimeOffset now)
@@ -173,7 +177,9 @@ internal static class ObjectTable
         return null;
     }
 
-    /// <summary>Deletes one version for good, unless it is locked. If it was the latest, the one before it takes its place.</summary>
+    /// <summary>
+    /// Permanently deletes a version, unless it is locked. If it was the latest version, the previous one becomes current.
+    /// </summary>
     public static async Task DeleteVersionAsync(
         this SqlSession db, Bucket bucket, StoredObject version, DateTimeOffset now, bool bypassesGovernance)
     {
@@ -274,7 +280,10 @@ internal static class ObjectTable
         db.CountBytes(bucket, -version.Summary.Size);
     }
 
-    /// <summary>An upload may outlast its bucket's being public, and an ACL or a newer version can make a plain one private.</summary>
+    /// <summary>
+    /// Flags the bucket if an unencrypted version is no longer public. The bucket may have become private during the upload, or an ACL or a
+    /// newer version may have made this version private.
+    /// </summary>
     private static async Task NoteIfExposedAsync(this SqlSession db, Bucket bucket, ObjectSummary version)
     {
         if (bucket.Exposes(version))

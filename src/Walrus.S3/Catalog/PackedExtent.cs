@@ -8,7 +8,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>A file that may leave its blob, and its place at the time of a backup. Lists of these are streamed.</summary>
+/// <summary>A file that may be moved out of its blob, with its location at the time of a backup. Lists of these are streamed.</summary>
 internal sealed record PackedExtent(long Id, long Length, long Created, bool IsEncrypted, Placement Placement)
 {
     private const int Marker = 1, IdBytes = 32;
@@ -16,7 +16,7 @@ internal sealed record PackedExtent(long Id, long Length, long Created, bool IsE
     /// <summary>The id of the blob object.</summary>
     public byte[] Blob => BcsFormat.ToBytes(Placement.Location.Object);
 
-    /// <summary>The place of an unencrypted file. It is still there for a while after its extent has been replaced.</summary>
+    /// <summary>The location of an unencrypted file, which stays readable for a while after its extent is replaced.</summary>
     public S3BlobPlace? PlainPlace => IsEncrypted ? null : new(Placement.Location.Blob, Length, Columns?.Start.Value, Columns?.End.Value);
 
     public QuiltColumns? Columns => Placement.Location.Columns;
@@ -24,9 +24,9 @@ internal sealed record PackedExtent(long Id, long Length, long Created, bool IsE
     /// <summary>
     /// Writes the files of each blob together, and returns their number. An encrypted extent that fills a blob by itself never moves.
     /// </summary>
-    /// <param name="db">A read.</param>
+    /// <param name="db">A read session.</param>
     /// <param name="condition">A condition on the blob <c>l</c>.</param>
-    /// <param name="destination">Gets the list.</param>
+    /// <param name="destination">The stream that receives the list.</param>
     public static async Task<long> ListAsync(SqlSession db, string condition, Stream destination)
     {
         await using DbDataReader row = await db.OpenAsync(

@@ -3,8 +3,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// The versions that a backup has unencrypted, and that have been stored again since. A ledger from that backup lacks their new blobs, so
-/// they get their old bytes back. Maintenance then encrypts them once more.
+/// Restores versions that are unencrypted in a backup and have been encrypted since. The backup's ledger lacks their new blobs, so they get
+/// their old bytes back. Maintenance then encrypts them again.
 /// </summary>
 internal sealed class PlainVersions
 {
@@ -12,7 +12,7 @@ internal sealed class PlainVersions
 
     private readonly List<(StoredObject Now, List<Part> Saved)> _versions = [];
 
-    // The new extent for each one of the backup; null until its bytes have come.
+    // Maps each extent in the backup to its replacement, which is null until its bytes have been read.
     private readonly Dictionary<long, Segment?> _extents = [];
 
     /// <summary>Returns the number of new extents. To bound its memory, it may read the copies several times.</summary>
@@ -36,7 +36,7 @@ internal sealed class PlainVersions
         return restored + await found.RestoreAsync(db, copies);
     }
 
-    /// <summary>Gives each version whose bytes are all among the copies those bytes back.</summary>
+    /// <summary>Restores each version for which the copies contain all bytes.</summary>
     private async Task<long> RestoreAsync(SqlSession db, IEnumerable<ExtentCopy> copies)
     {
         if (_versions.Count == 0)
@@ -74,7 +74,9 @@ internal sealed class PlainVersions
         await db.UpdateVersionAsync(bucket, plain);
     }
 
-    /// <summary>A restored catalog gives ids out again.</summary>
+    /// <summary>
+    /// Adds the version if it has been encrypted since the backup. A restored catalog reuses ids, so the time and ETag must match too.
+    /// </summary>
     private void AddIfEncrypted(StoredObject now, SavedRow saved)
     {
         bool isSame = Equals(saved["modified"], now.Summary.Modified.ToUnixTimeMilliseconds()) && Equals(saved["etag"], now.Summary.ETag);

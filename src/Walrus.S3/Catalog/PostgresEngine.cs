@@ -27,7 +27,7 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
 
     public string Bytes => "bytea";
 
-    // IF NOT EXISTS would need the right to create schemas even where an administrator has made this one.
+    // IF NOT EXISTS would require permission to create schemas, even if an administrator has already created this one.
     public string CreateSchema => "DO 'BEGIN IF to_regnamespace(''walrus_s3'') IS NULL THEN CREATE SCHEMA walrus_s3; END IF; END';";
 
     /// <summary><c>next_key</c> equals <see cref="KeyRange.NextKey"/>.</summary>

@@ -7,8 +7,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// Maps the names in a select list to positions. The readers below look theirs up once and live in static fields, so requests pay
-/// nothing for the names. Unlike the driver's lookup, this tells <c>b.id</c> from <c>o.id</c>.
+/// Maps the names in a select list to ordinals. The readers below are static and resolve their ordinals once, so requests need no name
+/// lookups. Unlike the driver's lookup, this distinguishes <c>b.id</c> from <c>o.id</c>.
 /// </summary>
 /// <param name="selectList">Columns, or expressions that have an alias and contain no comma.</param>
 internal sealed class SqlColumns(string selectList)

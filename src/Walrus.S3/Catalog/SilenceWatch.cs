@@ -5,8 +5,9 @@ namespace Walrus.S3.Catalog;
 internal sealed class SilentDatabaseException() : DbException("It is not responding.");
 
 /// <summary>
-/// Tells a silent database from a busy one. A transaction may wait long for the write lock or a standby, so it has no short timeout.
-/// Instead, a trivial query checks on the database while transactions wait, and they fail within five seconds if it gets no answer.
+/// Distinguishes an unresponsive database from a busy one. Transactions have no short timeout, because they may wait a long time for the
+/// write lock or a standby. Instead, a trivial query probes the database while they wait, and they fail within five seconds if it gets no
+/// response.
 /// </summary>
 internal sealed class SilenceWatch(ISqlEngine engine, TimeProvider time)
 {
@@ -16,14 +17,16 @@ internal sealed class SilenceWatch(ISqlEngine engine, TimeProvider time)
     private Task<bool> _probe = Task.FromResult(true);
     private volatile bool _isSilent;
 
-    /// <summary>Keeps new work from taking connections while the database is silent.</summary>
+    /// <summary>Throws while the database is unresponsive, so that new work does not use up connections.</summary>
     public async ValueTask RequireAnswerAsync()
     {
         if (_isSilent && !await ProbeAsync())
             throw new SilentDatabaseException();
     }
 
-    /// <summary>Waits for the work and passes on its failure. If the database is silent, the work is left to its own timeouts.</summary>
+    /// <summary>
+    /// Waits for the work and propagates its exception. If the database is unresponsive, the work is abandoned to its own timeouts.
+    /// </summary>
     public async Task WaitAsync(Task work)
     {
         while (engine.IsRemote && !work.IsCompleted)
@@ -46,7 +49,9 @@ internal sealed class SilenceWatch(ISqlEngine engine, TimeProvider time)
             return _probe.IsCompleted ? _probe = Task.Run(PingAsync) : _probe;
     }
 
-    /// <summary>An error is an answer too: the transactions will get their own.</summary>
+    /// <summary>
+    /// Returns whether the database responds. An error counts as a response, because the transactions will get their own errors.
+    /// </summary>
     private async Task<bool> PingAsync()
     {
         Task ping = SelectOneAsync();

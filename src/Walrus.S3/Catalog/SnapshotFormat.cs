@@ -57,7 +57,7 @@ internal static class SnapshotFormat
         foreach ((string table, _) in CatalogSchema.SavedTables)
             await db.TruncateAsync(table);
 
-        // TRUNCATE would block the requests that look here and are then refused.
+        // TRUNCATE would block requests that read this table, instead of letting them be rejected.
         db.Execute("DELETE FROM change");
         bool lacksLocks = await LoadChainAsync(db, source, new RowCounter(progress));
         await db.RunScriptAsync(resume);

@@ -4,12 +4,12 @@ using Walrus.Core.Identifiers;
 namespace Walrus.S3.Catalog;
 
 /// <summary>The catalog's record of its snapshots.</summary>
-/// <param name="Number">The last number that it gave to an attempt.</param>
+/// <param name="Number">The last number that was assigned to a snapshot attempt.</param>
 /// <param name="Head">The last blob of the last snapshot that succeeded.</param>
 /// <param name="Taken">The time of that snapshot.</param>
-/// <param name="Token">A random name for the attempts since then. It tells them from those of a copy of this database.</param>
+/// <param name="Token">A random id for the attempts since then, which distinguishes them from attempts by a copy of this database.</param>
 /// <param name="FirstChange">The first change since that snapshot.</param>
-/// <param name="LastChange">The last one.</param>
+/// <param name="LastChange">The last change since that snapshot.</param>
 internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset? Taken, string? Token, long FirstChange, long LastChange)
 {
     private const int ChangesPerStatement = 50_000;
@@ -22,7 +22,7 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
 
     public bool HasChanges => Changes > 0;
 
-    /// <summary>Whether an operator has put this catalog back on purpose, so that it replaces any snapshot on the network.</summary>
+    /// <summary>Whether an operator restored this catalog deliberately, in which case it supersedes any snapshot on the network.</summary>
     public bool IsRestored => Token == RestoredToken;
 
     public static async Task<SnapshotState> ReadAsync(SqlSession db) => (await db.FindAsync(
@@ -68,11 +68,13 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
     public static void RecordRestored(SqlSession db) =>
         db.Execute("UPDATE state SET snapshot_head = NULL, snapshot_time = NULL, snapshot_token = $1", RestoredToken);
 
-    /// <summary>Only the attempt with the highest number forgets changes, so one that crashes or is overtaken loses none.</summary>
+    /// <summary>
+    /// Deletes saved changes. Only the attempt with the highest number may do so, so a crashed or superseded attempt loses no changes.
+    /// </summary>
     public static void ForgetChanges(SqlSession db, (long First, long Last) range, long number) => db.Execute(
         "DELETE FROM change WHERE id BETWEEN $1 AND $2 AND $3 = (SELECT snapshot_number FROM state)", range.First, range.Last, number);
 
-    /// <summary>The changes in portions that keep no store waiting for long.</summary>
+    /// <summary>Splits the changes into ranges that are small enough not to block uploads for long.</summary>
     public IEnumerable<(long First, long Last)> ChangeRanges()
     {
         for (long first = FirstChange; first <= LastChange; first += ChangesPerStatement)

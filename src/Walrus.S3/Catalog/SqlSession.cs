@@ -13,7 +13,7 @@ internal enum SessionKind
     /// <summary>A transaction that sees one state of the database.</summary>
     Read,
 
-    /// <summary>Only one of these runs at a time, across all processes.</summary>
+    /// <summary>A write transaction. Only one runs at a time, across all processes.</summary>
     Write,
 }
 
@@ -23,10 +23,10 @@ internal interface ISqlEngine : IDisposable
     /// <summary>False if the database is known to have never been opened.</summary>
     bool MayExist { get; }
 
-    /// <summary>Whether the database is behind a network, and so can fall silent.</summary>
+    /// <summary>Whether the database is accessed over a network, and can therefore become unresponsive.</summary>
     bool IsRemote { get; }
 
-    /// <summary>The declaration of a primary key that counts up by itself when no value is given.</summary>
+    /// <summary>The declaration of an auto-incrementing primary key.</summary>
     string Id { get; }
 
     /// <summary>The type of byte strings, which compare byte by byte.</summary>
@@ -45,22 +45,24 @@ internal interface ISqlEngine : IDisposable
     /// <summary>A trigger that runs statements after each row of a change, such as <c>INSERT ON blob</c>.</summary>
     string CreateTrigger(string name, string change, string condition, string statements);
 
-    /// <summary>Triggers that note each changed row in the table <c>change</c>, unless its <paramref name="filter"/> column is 0.</summary>
+    /// <summary>
+    /// Returns triggers that record each changed row in the table <c>change</c>, unless its <paramref name="filter"/> column is 0.
+    /// </summary>
     string TrackChanges(string table, string filter);
 
     ValueTask<SqlSession> BeginAsync(SessionKind kind);
 }
 
 /// <summary>
-/// One transaction; disposing it without a commit rolls it back. Statements number their parameters from <c>$1</c>. A statement whose
-/// result is not awaited travels with the next query or with the commit, so only those cost a round trip.
+/// A transaction, which is rolled back if it is disposed without a commit. Parameters are numbered from <c>$1</c>. A statement whose result
+/// is not awaited is sent with the next query or the commit, so it costs no round trip.
 /// </summary>
 internal abstract class SqlSession : IAsyncDisposable
 {
     /// <summary>The network's time at the start of the transaction.</summary>
     public DateTimeOffset Now { get; set; }
 
-    /// <summary>The highest id in use. A write learns it with its first round trip.</summary>
+    /// <summary>The highest id in use. A write loads it with its first round trip.</summary>
     public long? LastId { get; set; }
 
     /// <summary>The test whether a column is one of the <c>long[]</c> in <c>$1</c>.</summary>
@@ -92,7 +94,7 @@ internal abstract class SqlSession : IAsyncDisposable
     public async Task<T?> FindAsync<T>(string sql, Func<DbDataReader, T> read, params object?[] values) =>
         (await QueryAsync(sql, read, values)).SingleOrDefault();
 
-    /// <summary>One number; 0 if there is no row or no value.</summary>
+    /// <summary>Queries a single number. Returns 0 if there is no row or the value is null.</summary>
     public Task<long> NumberAsync(string sql, params object?[] values) => FindAsync(sql, static row => row.GetNumber(0), values);
 
     /// <summary>Runs the statements that are queued.</summary>

@@ -11,14 +11,14 @@ namespace Walrus.S3.Catalog;
 /// <summary>The catalog of a single process, in one file. Connections are pooled here, because each keeps its statements.</summary>
 internal sealed class SqliteEngine(string folder) : ISqlEngine
 {
-    // auto_vacuum gives the room of small files back to the disk once they are packed.
+    // auto_vacuum returns the space of small files to the file system once they are packed.
     private const string FileSettings = "PRAGMA auto_vacuum = FULL; PRAGMA journal_mode = WAL;";
     private const string Settings =
         "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA journal_size_limit = 8388608; PRAGMA temp_store = MEMORY";
 
     private readonly string _file = Path.Combine(folder, "names.db");
 
-    // The writer has its own connection: the page cache of any other is void after each commit.
+    // The writer has its own connection, because each commit invalidates the page cache of all other connections.
     private readonly ConcurrentStack<Session> _readers = [], _writers = [];
     private volatile bool _isDisposed;
 

@@ -49,11 +49,11 @@ internal sealed partial class BlobAccount(
 
     public ulong CostPerEpoch(long units) => ulong.CreateSaturating((UInt128)units * Prices.Storage);
 
-    /// <summary>The cost of writing so many units, and of keeping them, by default for the longest lifetime.</summary>
+    /// <summary>The cost of writing this many units and keeping them, by default for the maximum lifetime.</summary>
     public ulong CostOfStoring(long units, uint? epochs = null) =>
         ulong.CreateSaturating((UInt128)CostPerEpoch(units) * (epochs ?? MaxEpochs) + (UInt128)units * Prices.Write);
 
-    /// <summary>The epochs for which the balance pays for so many units; null if they cost nothing.</summary>
+    /// <summary>The number of epochs for which the balance covers this many units, or null if they cost nothing.</summary>
     public ulong? EpochsCovered(long units) => CostPerEpoch(units) is > 0 and var cost ? Balance / cost : null;
 
     /// <summary>A blob object of this account.</summary>
@@ -68,7 +68,7 @@ internal sealed partial class BlobAccount(
     /// <summary>Whether the blob can be read, whichever account pays for it.</summary>
     public bool IsCertified(BlobId blob) => replica.Read(machine => machine.IsCertified(blob));
 
-    /// <summary>The certified objects of a blob that have not ended, of any account. Burned ones are among them.</summary>
+    /// <summary>Lists the unexpired certified objects of a blob, from any account and including burned objects.</summary>
     public IEnumerable<BlobObjectInfo> ListCertifiedObjects(BlobId blob) =>
         replica.Read(machine => machine.FindBlob(blob))?.Objects.Values.Where(static known => known.CertifiedEpoch is not null) ?? [];
 
@@ -99,7 +99,7 @@ internal sealed partial class BlobAccount(
     public List<StorageReservation> ListFirstReservations() =>
         replica.Read(machine => machine.OwnedReservations(Address).Take(2 * PageSize).ToList());
 
-    /// <summary>Whether the account's spare space and the network's free capacity add up to so many encoded bytes.</summary>
+    /// <summary>Whether the account's spare space and the network's free capacity together can hold this many encoded bytes.</summary>
     public bool HasSpaceFor(long bytes)
     {
         double free = replica.Read(static machine => Math.Max((double)machine.CapacityForSale - machine.UsedCapacity, 0));
@@ -108,13 +108,13 @@ internal sealed partial class BlobAccount(
     }
 
     /// <summary>
-    /// For how many epochs to reserve so many encoded bytes. If a later epoch is sold out, and the ledger would extend a stored blob
-    /// through it, the reservation ends there.
+    /// Returns the number of epochs for which to reserve this many encoded bytes. If a later epoch is sold out, and the ledger would extend
+    /// a stored blob through it, the reservation ends there.
     /// </summary>
     public uint EpochsToReserve(ulong bytes) =>
         replica.Read(machine => machine.IsActive(Feature.AssuredRenewals) ? Math.Max(machine.EpochsForSale(bytes), 1) : MaxEpochs);
 
-    /// <summary>Extends blobs for a request that is waiting, and refuses that request unless all of them get their ends.</summary>
+    /// <summary>Extends blobs for a waiting request, and throws unless every blob reaches its requested end epoch.</summary>
     public async Task ExtendNowAsync(IReadOnlyCollection<DueBlob> blobs, CancellationToken cancellationToken)
     {
         RenewalResult result = await renewals.RenewAsync(Payer with { CannotWait = true }, blobs, cancellationToken);
@@ -122,10 +122,12 @@ internal sealed partial class BlobAccount(
             throw S3Exception.SlowDown($"The network did not extend a blob as far as this request needs. {result.Failure}".TrimEnd());
     }
 
-    /// <summary>Call it before concluding that the ledger lacks something.</summary>
+    /// <summary>Brings the replica up to date. Call this before concluding that something is missing from the ledger.</summary>
     public Task CatchUpAsync(CancellationToken cancellationToken) => replica.RequireCaughtUpAsync(cancellationToken);
 
-    /// <summary>The same without asking the committee, once this process has been current. It works during a halt.</summary>
+    /// <summary>
+    /// Catches up without querying the committee, once this process has been up to date. This works while the ledger is halted.
+    /// </summary>
     public Task RequireKnownBlocksAsync(CancellationToken cancellationToken) => replica.RequireKnownBlocksAsync(cancellationToken);
 
     /// <summary>Submits the commands as one transaction, if there are any.</summary>
@@ -136,7 +138,7 @@ internal sealed partial class BlobAccount(
     public Task SubmitAsync(TransactionBuilder commands, CancellationToken cancellationToken) =>
         submitters.For(setup.Key.Account).SubmitAsync(commands, cancellationToken);
 
-    /// <summary>Refuses a store unless the account has this balance, for the given reason.</summary>
+    /// <summary>Throws, with the given reason, unless the account has at least this balance.</summary>
     public async ValueTask RequireFundsAsync(ulong balance, string reason)
     {
         if (!await TopUpAsync(balance))

@@ -29,7 +29,7 @@ internal interface ISpaceReclaimer
 /// <summary>Stores and reads the blobs of S3.</summary>
 internal sealed class BlobNetwork
 {
-    /// <summary>A blob that nothing names stays this long, for the reads and uploads that are under way.</summary>
+    /// <summary>How long an unreferenced blob is kept for reads and uploads that are in progress.</summary>
     public static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(30);
 
     // Other stores may take the space that was freed for this one.
@@ -76,18 +76,18 @@ internal sealed class BlobNetwork
         ExtentBytes = Math.Min(frames, _parameters.MaxBlobSize / FrameCipher.SealedFrameBytes) * FrameCipher.FrameBytes;
     }
 
-    /// <summary>The most plain bytes in one blob.</summary>
+    /// <summary>The maximum number of plaintext bytes in one blob.</summary>
     public long ExtentBytes { get; }
 
     public long MaxBlobBytes => _parameters.MaxBlobSize;
 
-    /// <summary>One column of a quilt holds its index.</summary>
+    /// <summary>The maximum number of files in a quilt. One column is reserved for the index.</summary>
     public int FilesPerQuilt => _parameters.SecondarySymbols - 1;
 
     /// <summary>Whether a store was refused for lack of space, and would be again.</summary>
     public bool LacksSpace => Volatile.Read(ref _refusedBytes) is > 0 and var bytes && !_account.HasSpaceFor(bytes);
 
-    // A blob's metadata cost as much as this many bytes of content, which the code expands 4.5 times.
+    // The number of content bytes that cost as much as a blob's metadata. Encoding expands content 4.5 times.
     private long MetadataCost => _parameters.EncodedLength(0) * 2 / 9;
 
     /// <summary>The storage units that a body of this length needs.</summary>
@@ -112,7 +112,10 @@ internal sealed class BlobNetwork
             yield return group;
     }
 
-    /// <summary>Columns are equally long and no two files share one, so a large file among small ones would blow the quilt up.</summary>
+    /// <summary>
+    /// Whether the files fit in one quilt. Columns have equal length and are not shared, so a large file among small ones would inflate the
+    /// quilt.
+    /// </summary>
     public bool FitsOneQuilt(IReadOnlyCollection<long> lengths)
     {
         long bytes = lengths.Sum() + lengths.Count * FileOverhead;
@@ -121,8 +124,8 @@ internal sealed class BlobNetwork
     }
 
     /// <summary>
-    /// Stores one file as a blob, or several as a quilt, and returns when it is certified. With the epoch of a lock it is permanent.
-    /// Without one it is deletable, and has the longest lifetime.
+    /// Stores one file as a blob, or several as a quilt, and returns when it is certified. If a lock epoch is given, the blob is permanent.
+    /// Otherwise it is deletable and has the maximum lifetime.
     /// </summary>
     public async Task<Placement[]> StoreAsync(IReadOnlyList<IBlobSource> files, long? lockedEpoch, CancellationToken cancellationToken)
     {
@@ -143,14 +146,14 @@ internal sealed class BlobNetwork
         request => _publisher.StoreAgainAsync(metadata, source, request, cancellationToken), source.Length, RequestFor(lockedEpoch),
         isSnapshot: false, cancellationToken);
 
-    /// <summary>Stores a blob that another will follow, and frees its slivers first.</summary>
+    /// <summary>Stores one of a series of blobs, and frees its slivers before the next blob starts.</summary>
     public Task<Placement> StoreInSeriesAsync(IBlobSource blob, long? lockedEpoch, CancellationToken cancellationToken) =>
         StoreBlobAsync(_serialPublisher, blob, lockedEpoch, cancellationToken);
 
     public async Task<Placement> StoreSnapshotAsync(IBlobSource blob, CancellationToken cancellationToken) =>
         Place(await PublishAsync(_publisher, blob, _request, isSnapshot: true, cancellationToken), blob.Length);
 
-    /// <summary>Describes a blob whose files have so many bytes in all.</summary>
+    /// <summary>Describes a blob whose files total the given number of bytes.</summary>
     public static Placement Place(BlobObject blob, long bytes) => new(
         new BlobLocation(blob.BlobId, blob.Id, Columns: null, blob.End.Value),
         RedStuffParameters.StorageUnits((long)blob.Storage.Size), bytes);
@@ -159,8 +162,8 @@ internal sealed class BlobNetwork
     public Task ReadAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken) =>
         ReadAsync(_aggregator, extent, range, sink, cancellationToken);
 
-    /// <summary>The same without Merkle roots. The bytes may be wrong, so the sink must authenticate them.</summary>
-    /// <exception cref="Core.ProtocolException">A node may have lied.</exception>
+    /// <summary>Copies a range without verifying Merkle roots. The bytes may be wrong, so the sink must authenticate them.</summary>
+    /// <exception cref="Core.ProtocolException">A node may have sent incorrect data.</exception>
     public Task ReadUnverifiedAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken) =>
         ReadAsync(_aggregator.WithoutVerification(), extent, range, sink, cancellationToken);
 
@@ -206,7 +209,7 @@ internal sealed class BlobNetwork
         await file.CopyToAsync(destination, cancellationToken);
     }
 
-    /// <summary>Spare space lasts for the longest lifetime, which a permanent blob would waste.</summary>
+    /// <summary>Builds the store request. Permanent blobs do not use spare space, because they would waste its maximum lifetime.</summary>
     private StoreRequest RequestFor(long? lockedEpoch) =>
         lockedEpoch is { } epoch ? _request with { Permanent = true, Epochs = _terms.LifetimeFor(epoch), Space = null } : _request;
 

@@ -8,14 +8,14 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
-/// <summary>The trouble with a blob. One that is not lost can still be read.</summary>
+/// <summary>A problem with a blob. Unless the blob is lost, it can still be read.</summary>
 internal sealed record BlobTrouble(bool IsLost, string Reason);
 
-/// <summary>One run of checks whether the ledger and the nodes still have blobs.</summary>
+/// <summary>A single audit that checks whether the ledger and the nodes still have the blobs.</summary>
 internal sealed class ContentAudit(
     BlobAccount account, BlobNetwork network, LockTerms terms, ReadingCommittees committees, StorageNodeClients nodes)
 {
-    // A node that has failed once is not asked again: each question would wait for the same timeout.
+    // A node that has failed once is not queried again, because each request would wait for the same timeout.
     private readonly ConcurrentDictionary<ObjectId, bool> _unreachable = [];
 
     /// <summary>Returns null if the blob is safe.</summary>
@@ -54,7 +54,7 @@ internal sealed class ContentAudit(
     }
 
     /// <summary>
-    /// A node stores and drops its slivers of a blob together, so one of them stands for all. Null if it does not answer.
+    /// Checks one sliver, because a node stores and deletes its slivers of a blob together. Returns null if the node does not respond.
     /// </summary>
     private async Task<bool?> HoldsAsync(
         CommitteeSnapshot committee, CommitteeMember member, BlobId blob, CancellationToken cancellationToken)

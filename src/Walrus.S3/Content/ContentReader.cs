@@ -20,8 +20,8 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
     private bool TrustsTags { get; init; }
 
     /// <summary>
-    /// A reader for downloads. It decrypts whole frames into the answer's own memory. The tags authenticate an encrypted object, unless
-    /// it is locked: a lock must hold even against an intruder who has its key and runs a node.
+    /// Creates a reader for downloads, which decrypts whole frames directly into the response buffer. GCM tags are enough to authenticate
+    /// an encrypted object unless it is locked, because a lock must hold even against an intruder who has the key and runs a node.
     /// </summary>
     public ContentReader ForDownload(bool isLocked, Func<int, Memory<byte>> borrow) =>
         new(setup, catalog, network, relay, clock) { TrustsTags = !isLocked, Borrow = borrow };
@@ -39,8 +39,8 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
     }
 
     /// <summary>
-    /// Copies a range of an extent's plain bytes. A reader that trusts tags verifies slivers only after a tag has
-    /// failed. That read finds the node that lied, and does without it.
+    /// Copies a range of an extent's plaintext. A reader that trusts tags verifies slivers only after a tag check fails. The verified read
+    /// then identifies the dishonest node and avoids it.
     /// </summary>
     public async Task CopyToAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)
     {
@@ -94,7 +94,7 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
             await network.ReadAsync(found, range, sink, cancellationToken);
     }
 
-    /// <summary>The answer's memory belongs to the segment whose turn it is.</summary>
+    /// <summary>Creates a reader that borrows the response buffer only after all earlier segments have been written.</summary>
     private ContentReader BorrowingAfter(Task turn) => new(setup, catalog, network, relay, clock)
     {
         TrustsTags = TrustsTags,
@@ -111,7 +111,7 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
         await CopyToAsync(current, new ByteRange(segment.Offset, segment.Length), sink, cancellationToken);
     }
 
-    /// <summary>Returns how many bytes were copied before the first sign of a lie.</summary>
+    /// <summary>Returns the number of bytes copied before the first sign of corrupt data.</summary>
     private async Task<long> CopyWhileAuthenticAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)
     {
         long offered = 0, copied = 0;

@@ -9,8 +9,8 @@ using Walrus.Storage.Spooling;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// Takes in a body of any size. A small one goes into the database with its name. A medium one shares a quilt with others that arrive
-/// at the same time. A large one is cut into blobs, each stored while the next arrives.
+/// Stores a request body of any size. A small body is stored in the database with its metadata. A medium body shares a quilt with
+/// concurrent uploads. A large body is split into blobs, each of which is stored while the next is received.
 /// </summary>
 internal sealed class ContentStore(
     S3Setup setup, CatalogDatabase catalog, StoreBudget budget, BlobAccount account, BlobNetwork network, QuiltBatcher quilts,
@@ -18,10 +18,10 @@ internal sealed class ContentStore(
 {
     private const long MaxQuiltFileBytes = 16 << 20, MaxBodyBytes = 1L << 40;
 
-    // One blob of a body is encoded while the one before it is written.
+    // One blob of a body is encoded while the previous blob is written.
     private const int ConcurrentStores = 2;
 
-    // Later buffers wait for the store before them, which they can do on disk.
+    // Only the first buffer gets this much memory. Later buffers must wait for the previous store, so they can spill to disk.
     private const int FirstBufferMemory = 32 << 20;
 
     private readonly ConcurrencyLimiter _uploads = Limiters.Create(setup.Gateway.Limits.Uploads);
@@ -50,7 +50,7 @@ internal sealed class ContentStore(
         return new Upload(this, target, blobBytes: Math.Max((length + blobs - 1) / blobs, 1), admission, slot, cancellationToken);
     }
 
-    /// <summary>Tells maintenance that an upload still needs these blobs, which no object names yet.</summary>
+    /// <summary>Tells maintenance that an upload still needs these blobs, although no object references them yet.</summary>
     public Task ProtectAsync(Bucket bucket, IEnumerable<NewExtent> extents, CancellationToken cancellationToken) => catalog.WriteAsync(
         async db =>
         {
@@ -95,8 +95,8 @@ internal sealed class ContentStore(
     }
 
     /// <summary>
-    /// One body that is being stored. A full buffer is stored only when more bytes follow, so the last one, usually
-    /// the only one, has been verified by then.
+    /// A body that is being stored. A full buffer is stored only when more bytes arrive, so the last buffer, which is usually the only one,
+    /// is stored after the body has been verified.
     /// </summary>
     internal sealed class Upload(
         ContentStore store, Target target, long blobBytes, StoreBudget.Admission admission, IDisposable slot,

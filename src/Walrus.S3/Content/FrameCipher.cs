@@ -25,7 +25,7 @@ internal sealed class FrameCipher : IDisposable
     private FrameCipher(byte[] key, bool encrypts, long firstFrame, ByteSink sink) =>
         (_cipher, _encrypts, _number, _sink) = (new AesGcm(key, TagBytes), encrypts, firstFrame, sink);
 
-    /// <summary>Gives room for the next result, where the sink needs it. If it is too short, the cipher uses its own buffer.</summary>
+    /// <summary>Provides the sink's own buffer for the next result. If that buffer is too short, the cipher uses its own.</summary>
     public Func<int, Memory<byte>>? Borrow { get; set; }
 
     private int InputBytes => _encrypts ? FrameBytes : SealedFrameBytes;

@@ -5,8 +5,8 @@ using Walrus.S3.Catalog;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// How long permanent blobs are paid for. Their space cannot be used again, so they are paid up to their locks' date, not for the longest
-/// lifetime. A version outlives its lock until someone deletes it, so they also keep a margin ahead of the present.
+/// Determines how long permanent blobs are paid for. Their space cannot be reused, so they are paid only until their locks expire. A
+/// version outlives its lock until it is deleted, so the blobs also always keep a margin of epochs.
 /// </summary>
 internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
 {
@@ -23,10 +23,12 @@ internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
     /// <summary>The epochs to buy now for a blob whose locks end in this epoch.</summary>
     public uint LifetimeFor(long lockedEpoch) => (uint)Math.Min(Math.Max(lockedEpoch - account.Epoch.Value, 2 * Margin), account.MaxEpochs);
 
-    /// <summary>The end that such a blob should have now.</summary>
+    /// <summary>The end epoch that a blob should have now if its locks end in the given epoch.</summary>
     public Epoch EndFor(long lockedEpoch) => account.Epoch.Plus(LifetimeFor(lockedEpoch));
 
-    /// <summary>A lock beyond the longest lifetime is extended whenever an eighth of that has passed.</summary>
+    /// <summary>
+    /// Returns the renewal thresholds. A blob that is locked beyond the maximum lifetime is extended after each eighth of that lifetime.
+    /// </summary>
     public Renewal FindRenewal()
     {
         (Epoch now, uint max) = (account.Epoch, account.MaxEpochs);

@@ -24,7 +24,9 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, L
     /// <summary>Whether the bytes are in a permanent blob that the account can extend.</summary>
     public bool Holds(BlobLocation? location) => location is not null && account.FindHeld(location.Object) is { Deletable: false };
 
-    /// <summary>The permanent object of a blob that serves best: the account's own, or else any, even a burned one.</summary>
+    /// <summary>
+    /// Finds the best permanent object of a blob. The account's own is preferred, but any other is accepted, even if it was burned.
+    /// </summary>
     public BlobObjectInfo? Find(BlobId blob) => account.ListCertifiedObjects(blob).Where(static known => !known.Deletable)
         .MaxBy(known => (account.Holds(known.Id), known.End.Value));
 
@@ -36,7 +38,7 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, L
         }
         : null;
 
-    /// <summary>Gives the account a permanent object of a certified blob. The bytes travel only if nodes lack them.</summary>
+    /// <summary>Gives the account a permanent object of a certified blob. The bytes are uploaded only if nodes lack them.</summary>
     public async Task<Placement> AdoptAsync(BlobId blob, long lockedEpoch, CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await _registering[(uint)blob.GetHashCode() % _registering.Length].AcquireAsync(1, cancellationToken);

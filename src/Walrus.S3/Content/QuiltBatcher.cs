@@ -23,8 +23,8 @@ internal sealed class QuiltBatcher(BlobNetwork network, IHostApplicationLifetime
 }
 
 /// <summary>
-/// No item waits for a timer: the next batch gathers while earlier ones are stored. A small batch waits for a small one of its kind,
-/// because a second store would slow both down.
+/// Batches items without a timer: the next batch fills while earlier batches are stored. A small batch waits for a running small batch of
+/// the same kind, because storing both at once would slow both down.
 /// </summary>
 internal abstract class Batcher<TItem, TResult>
 {
@@ -59,7 +59,7 @@ internal abstract class Batcher<TItem, TResult>
 
     protected abstract bool BelongTogether(TItem first, TItem other);
 
-    /// <summary>How many of these items, from the first on, make one batch. At least one does.</summary>
+    /// <summary>Returns the number of leading items that fit in one batch, which is at least one.</summary>
     protected abstract int CountFitting(IEnumerable<TItem> items);
 
     protected virtual bool IsSmall(IEnumerable<TItem> items) => false;

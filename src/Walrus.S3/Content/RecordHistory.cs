@@ -47,7 +47,9 @@ internal sealed class RecordHistory
         return history;
     }
 
-    /// <summary>The transaction may have aborted. That does no harm: only blobs that are certified now are read.</summary>
+    /// <summary>
+    /// Records a transaction. It may have aborted, which is harmless because only blobs that are currently certified are read.
+    /// </summary>
     private void Note(Transaction transaction, DateTimeOffset time)
     {
         foreach (RegisterBlob registered in transaction.Commands.OfType<RegisterBlob>().Where(static command => !command.Deletable))

@@ -4,18 +4,20 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// Copies an object's segments in order. Each starts while the end of the one before it is sent, so the client does not wait for the
-/// disk at every blob.
+/// Copies an object's segments in order. Each segment starts loading while the end of the previous one is sent, so the client does not wait
+/// for the disk at every blob.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore needs no disposal unless its wait handle is used.")]
 internal sealed class Relay
 {
-    /// <summary>A segment starts when this much of the one before it is left. Those bytes are usually fetched by then.</summary>
+    /// <summary>
+    /// A segment starts when this many bytes of the previous segment remain. Those bytes have usually been fetched by then.
+    /// </summary>
     public const int LeadBytes = 8 << 20;
 
     /// <summary>
-    /// An early segment holds memory that the one before it may still need, so many of them could block all reads. More downloads than
-    /// this keep the server busy anyway.
+    /// The maximum number of segments that start early. Each holds memory that the previous segment may still need, so too many could block
+    /// all reads. With more downloads than this, the server is busy anyway.
     /// </summary>
     public const int MaxEarlyStarts = 2;
 
@@ -72,7 +74,7 @@ internal sealed class Relay
 
         public Task Done { get; }
 
-        /// <summary>Returns false if the segment has ended instead.</summary>
+        /// <summary>Waits until the segment is near its end. Returns false if it has already completed.</summary>
         public async Task<bool> NearsEndAsync()
         {
             await Task.WhenAny(_nearsEnd.Task, Done);
@@ -87,7 +89,7 @@ internal sealed class Relay
             }
             catch (Exception) when (!_turn.IsCompleted)
             {
-                // Nothing was written yet, and the cause may be gone when a slow client gets here. If not, it fails again.
+                // Nothing has been written yet, so retry when this segment is due. With a slow client, the cause may be gone by then.
                 await _turn;
                 await copy(WriteAsync, _turn, cancellationToken);
             }

@@ -51,7 +51,7 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
         return await register(new TransactionBuilder().Add(purchase, out ObjectArgument fresh), fresh);
     }
 
-    /// <summary>The smallest piece that is large enough, or else the largest ones until they are.</summary>
+    /// <summary>Chooses the smallest piece that is large enough, or else the largest pieces until their total is large enough.</summary>
     private static List<StorageReservation> Choose(List<StorageReservation> spare, ulong size)
     {
         if (spare.Where(piece => piece.Size >= size).MinBy(static piece => piece.Size) is { } fitting)
@@ -112,7 +112,7 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
         return new Epoch(end);
     }
 
-    /// <summary>The ledger joins only reservations that start in the same epoch.</summary>
+    /// <summary>Trims a reservation to start now, because the ledger joins only reservations that start in the same epoch.</summary>
     private static ObjectArgument DropPast(TransactionBuilder commands, StorageReservation piece, Epoch now)
     {
         if (piece.Start == now)

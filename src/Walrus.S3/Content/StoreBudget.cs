@@ -3,8 +3,9 @@ using Walrus.S3.Catalog;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// Keeps new stores from starving what exists. They must leave enough WAL to pack the waiting files and to keep everything for
-/// 14 more days, and they must not fill the database. Usage is measured every few seconds; this process's stores are added at once.
+/// Prevents new uploads from using resources that existing data needs. Uploads must leave enough WAL to pack the pending files and keep all
+/// data for 14 more days, and must not fill the database. Usage is measured every few seconds, and this process's uploads are counted
+/// immediately.
 /// </summary>
 internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobNetwork network)
 {
@@ -64,7 +65,7 @@ internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAc
             bool hasRoom = _usage!.PendingBytes + _usage.PendingFiles * RowBytes < setup.MaxPendingBytes;
             bool isInline = hasRoom && length <= setup.Settings.InlineBytes;
 
-            // A lock cannot be taken back, so the funds for its record are checked first.
+            // A lock cannot be undone, so the funds for its record are checked first.
             long units = (isInline ? 0 : network.UnitsFor(length)) + (isLocked ? network.UnitsFor(0) : 0);
             Admission admission = new(this, length, isInline, units);
             _unitsInFlight += admission.Units;

@@ -7,7 +7,9 @@ using Walrus.S3.Content;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>The position of the next event. The hash of the one before it reveals a restored ledger; it is null if unknown.</summary>
+/// <summary>
+/// The position of the next event. <c>LastHash</c> is the previous event's hash, if known, and is used to detect a restored ledger.
+/// </summary>
 internal sealed record EventCursor(ulong Next, string? LastHash);
 
 /// <summary>Reads from the ledger's events which objects the account may have gained or lost.</summary>
@@ -42,7 +44,10 @@ internal sealed class AccountEvents(BlobAccount account, LedgerReplica replica, 
 
     private static string Hash(LedgerEvent item) => Convert.ToHexString(SHA256.HashData(BcsFormat.ToBytes(item)));
 
-    /// <summary>Extensions and expiry need no event: such a row becomes due, and renewals then correct it.</summary>
+    /// <summary>
+    /// Returns the object that an event affects. Extensions and expiry are ignored, because renewals correct such rows when they become
+    /// due.
+    /// </summary>
     private ObjectId? FindSubject(EventBody body) => body switch
     {
         BlobRegistered registered when account.Find(registered.ObjectId) is not null => registered.ObjectId,

@@ -67,7 +67,7 @@ internal sealed class AccountSurvey(Address account, LedgerReplica replica, Netw
             if (replica.Read(machine => ReadPage(machine, pass)))
                 continue;
 
-            // A blob that is stored after the pass has started cannot be overdue within this margin.
+            // A blob that is stored after the pass has started cannot become overdue within this margin.
             _validUntil = pass.Started.Value + (long)replica.Read(PermanentMargin);
             (Result, _pass) = (pass.Found, null);
         }
@@ -79,7 +79,10 @@ internal sealed class AccountSurvey(Address account, LedgerReplica replica, Netw
     /// <summary>Makes the next step start a new pass.</summary>
     public void Invalidate() => (_pass, _validUntil) = (null, 0);
 
-    /// <summary>S3 buys twice the margin at which it renews a blob, so one that has had less than that margin is hardly its own.</summary>
+    /// <summary>
+    /// Whether another account probably sent this blob. S3 buys twice its renewal margin, so a blob whose whole lifetime is below the
+    /// margin is unlikely to be its own.
+    /// </summary>
     public static bool IsLikelyGift(LedgerMachine machine, BlobObject blob) =>
         blob.End.Value - blob.RegisteredEpoch.Value < MarginOf(machine, blob);
 
@@ -113,7 +116,10 @@ internal sealed class AccountSurvey(Address account, LedgerReplica replica, Netw
         };
     }
 
-    /// <summary>Renewals only postpone ends, so a change matters only to a blob that would be overdue without it.</summary>
+    /// <summary>
+    /// Whether the last result is still valid. Renewals only postpone expiry, so a change matters only for a blob that would otherwise be
+    /// overdue.
+    /// </summary>
     private bool IsResultValid(LedgerMachine machine)
     {
         if (Result is null || machine.Epoch.Value >= _validUntil || Result.FirstEnd <= machine.Epoch)

@@ -7,7 +7,7 @@ namespace Walrus.S3.Maintenance;
 /// <summary>Starts and ends the holds of <c>walrus backup --hold</c>. <see cref="HoldTable"/> explains how they keep quilts.</summary>
 internal sealed class BackupHolds(CatalogDatabase catalog, CatalogSnapshots snapshots, NetworkClock clock)
 {
-    // Stores wait for one page at most.
+    // Holds are written in pages, so that uploads wait for at most one page.
     private const int BlobsPerPage = 500;
 
     /// <summary>Holds every quilt that has only encrypted files. It returns when that is durable.</summary>
@@ -33,7 +33,7 @@ internal sealed class BackupHolds(CatalogDatabase catalog, CatalogSnapshots snap
     public Task<bool> ReleaseAsync(long number, CancellationToken cancellationToken) =>
         catalog.WriteAsync(db => db.EndHoldAsync(number), cancellationToken);
 
-    /// <summary>Returns the number of holds whose time was up.</summary>
+    /// <summary>Ends the holds that have expired, and returns their number.</summary>
     public async Task<int> EndDueAsync(CancellationToken cancellationToken)
     {
         List<S3HoldBody> due = (await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync)).FindAll(hold => hold.Ends <= clock.GetUtcNow());
@@ -54,7 +54,9 @@ internal sealed class BackupHolds(CatalogDatabase catalog, CatalogSnapshots snap
         while (after > 0 && after < newest);
     }
 
-    /// <summary>Returns the reason if it fails. A network that is full or has no quorum must not prevent a backup.</summary>
+    /// <summary>
+    /// Takes a snapshot, and returns the reason if that fails. A network that is full or has no quorum must not prevent a backup.
+    /// </summary>
     private async Task<string?> TrySnapshotAsync(CancellationToken cancellationToken)
     {
         try

@@ -8,7 +8,7 @@ namespace Walrus.S3.Maintenance;
 /// <summary>Compares some blobs in the catalog and on the ledger, and corrects the catalog. Returns the number of corrections.</summary>
 internal sealed class BlobComparison(CatalogDatabase catalog, BlobAccount account, BlobMaintenance maintenance)
 {
-    /// <summary>In both directions, for objects that either side may lack.</summary>
+    /// <summary>Compares objects in both directions, because either side may lack them.</summary>
     public async Task<int> CompareAsync(ObjectId[] objects, CancellationToken cancellationToken)
     {
         List<BlobRow> rows = [];
@@ -25,7 +25,9 @@ internal sealed class BlobComparison(CatalogDatabase catalog, BlobAccount accoun
         return await CorrectRowsAsync(rows, cancellationToken);
     }
 
-    /// <summary>From the catalog to the ledger: finds wrong end epochs, blobs that the ledger lacks, and those that it has again.</summary>
+    /// <summary>
+    /// Checks catalog rows against the ledger. Finds wrong end epochs, blobs that are missing, and blobs that have reappeared.
+    /// </summary>
     public async Task<int> CorrectRowsAsync(List<BlobRow> rows, CancellationToken cancellationToken)
     {
         rows = rows.FindAll(row => !IsRight(row));
@@ -54,7 +56,7 @@ internal sealed class BlobComparison(CatalogDatabase catalog, BlobAccount accoun
         return stale.Length + revived.Count + orphans.Count;
     }
 
-    /// <summary>From the ledger to the catalog: finds the blobs of failed stores in a page of the account's objects.</summary>
+    /// <summary>Checks a page of the account's objects against the catalog, to find blobs that failed uploads left behind.</summary>
     public async Task FindStraysAsync(LedgerObject[] page, CancellationToken cancellationToken)
     {
         if (page.Length == 0)
@@ -66,7 +68,7 @@ internal sealed class BlobComparison(CatalogDatabase catalog, BlobAccount accoun
     private bool IsRight(BlobRow row) => row.State == BlobState.Kept && account.FindHeld(row.Object)?.End.Value == row.EndEpoch;
 
     /// <summary>
-    /// After a restore, the names may refer to another object of a blob than the ledger has. Locks look after their own blobs.
+    /// After a restore, the catalog may refer to a different object of a blob than the ledger has. Locked blobs are handled separately.
     /// </summary>
     private bool NeedsRescuePlan(BlobRow row) => row is { Live: > 0, IsPermanent: false }
         && !account.Holds(row.Object) && row.IsScheduled != account.IsCertified(row.Blob);

@@ -7,7 +7,7 @@ using Walrus.Grains.Outlook;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Says when the first of S3's blobs ends. That is the deadline for bringing S3 back if it stops.</summary>
+/// <summary>Reports when the first of S3's blobs expires. If S3 stops, it must be running again by then.</summary>
 internal sealed class BlobExpiryOutlook(LedgerReplica replica, HealthBoard health) : IOutlookSource
 {
     private static readonly OutlookEntry Blank = new(OutlookKind.Renewals, "s3_blobs", "Renewals of S3's blobs", "") { LosesData = true };
@@ -18,7 +18,7 @@ internal sealed class BlobExpiryOutlook(LedgerReplica replica, HealthBoard healt
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) =>
         ValueTask.FromResult<IReadOnlyList<OutlookEntry>>(_entry is { } entry ? [entry] : []);
 
-    /// <summary>Reports the first end while the database works. The entry of its backlog shows whether renewals keep up.</summary>
+    /// <summary>Reports the earliest expiry while the database is available. The backlog entry shows whether renewals keep up.</summary>
     public void ReportFirstEnd(Epoch? end) => Publish(end is null ? null : Blank with { State = DescribeEnd(end.Value) });
 
     /// <summary>Reports the state of an account that this process renews without a database.</summary>

@@ -39,7 +39,7 @@ internal sealed partial class BlobMaintenance(
         .. await db.FindBucketsWithDueLocksAsync(clock.Underlying.GetUtcNow()),
     ]);
 
-    /// <summary>Makes the rows of these blobs say what the ledger says. The caller has let the replica catch up.</summary>
+    /// <summary>Updates the rows of these blobs to match the ledger. The replica must be up to date.</summary>
     public Task CopyFromLedgerAsync(IReadOnlyList<ObjectId> blobs, CancellationToken cancellationToken) => catalog.WriteAsync(
         async db =>
         {
@@ -89,7 +89,7 @@ internal sealed partial class BlobMaintenance(
         return await MoveAsync(bucket, files, lockedEpoch: null, cancellationToken);
     }
 
-    /// <summary>Deletes blobs that nothing has named for the grace period, and that the last snapshot does not name either.</summary>
+    /// <summary>Deletes blobs that have been unreferenced for the grace period and are not referenced by the last snapshot.</summary>
     public async Task<int> DeleteAsync(long bucket, CancellationToken cancellationToken)
     {
         int deleted = 0;
@@ -152,13 +152,13 @@ internal sealed partial class BlobMaintenance(
             moved += copies.Count;
         }
 
-        // A quilt that cannot be read holds up no other, but it is still a failure.
+        // An unreadable quilt does not block the others, but it still counts as a failure.
         if (moved == 0 && unreadable.Count > 0)
             ExceptionDispatchInfo.Throw(unreadable.Values.First());
         return moved;
     }
 
-    /// <summary>The bytes move as they are, still encrypted.</summary>
+    /// <summary>Stores copies of the extents without decrypting them.</summary>
     private async Task<List<(Extent, Placement)>> StoreCopiesAsync(
         List<Extent> extents, long? lockedEpoch, Dictionary<BlobId, Exception> unreadable, CancellationToken cancellationToken)
     {

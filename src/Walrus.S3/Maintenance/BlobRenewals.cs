@@ -20,7 +20,7 @@ internal sealed class BlobRenewals(
     // The backlog is reported between rounds.
     private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(30);
 
-    // Where the pass has got to, so that blobs that cannot be renewed hold up no others.
+    // The position of the current pass, so that blobs that cannot be renewed do not block the rest.
     private EndingBlob? _cursor;
 
     /// <summary>Renews for a limited time, earliest end first. Returns why a blob could not be renewed, or null.</summary>

@@ -13,23 +13,23 @@ namespace Walrus.S3.Maintenance;
 [Alias("walrus.bucket"), GrainInterfaceType("Walrus.S3.Keeping.IBucketGrain")]
 internal interface IBucketGrain : IGrainWithIntegerKey
 {
-    /// <summary>Does a bounded amount of each task that is due. Returns whether it got anything done; then more may be left.</summary>
+    /// <summary>Runs a bounded amount of each due task. Returns true if it made progress, in which case more work may remain.</summary>
     [Alias("keep"), ResponseTimeout("00:10:00")]
     Task<bool> KeepAsync();
 }
 
 /// <summary>
-/// Runs a bucket's tasks one at a time in the whole cluster, so that no quilt is paid for twice. All state is in the
-/// catalog and on the ledger: a task may be cut short anywhere, and a second activation wastes money but loses nothing.
+/// Runs a bucket's tasks one at a time across the cluster, so that no quilt is paid for twice. All state is in the catalog and on the
+/// ledger, so a task can be interrupted at any point, and a duplicate activation wastes money but loses no data.
 /// </summary>
-/// <remarks>It activates at its caller, because only processes with the role s3 have the database and the key.</remarks>
+/// <remarks>The grain activates on the caller's silo, because only processes with the role s3 have the database and the key.</remarks>
 [PreferLocalPlacement]
 internal sealed class BucketGrain(
     BlobMaintenance blobs, ObjectMaintenance objects, VersionLocker locks, Reconciler reconciler, CatalogSnapshots snapshots,
     BackupHolds holds, DiskRelief relief, S3Health health, S3Metrics metrics, LedgerReplica replica, NetworkClock clock,
     IHostApplicationLifetime lifetime) : Grain, IBucketGrain
 {
-    // A store that finds no quorum has paid for its registration all the same. The pause doubles up to three times.
+    // A store that fails to reach a quorum still pays for its registration. The pause doubles up to three times.
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(2);
 
     private readonly Dictionary<string, (int Count, DateTimeOffset RetryAt, string Cause)> _failures = [];

@@ -16,14 +16,16 @@ using Walrus.Storage.Spooling;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Saves the catalog on the network, and brings it back. A snapshot has all rows, or the changes since the one before it. The newest
-/// snapshot also says which database speaks for the account: any other is refused.
+/// Saves the catalog to the network and restores it. A snapshot contains either all rows or the changes since the previous snapshot. The
+/// newest snapshot also identifies the account's authoritative database, and any other database is rejected.
 /// </summary>
 internal sealed partial class CatalogSnapshots(
     S3Setup setup, CatalogDatabase catalog, SnapshotIndex index, BlobAccount account, BlobNetwork network, ContentReader reader,
     SpoolSpace space, NetworkClock clock, HealthBoard health, ILogger<CatalogSnapshots> logger)
 {
-    /// <summary>A ledger from a backup knows only the snapshots of its time, so superseded ones stay this long.</summary>
+    /// <summary>
+    /// How long superseded snapshots are kept. A ledger that is restored from a backup knows only the snapshots from that time.
+    /// </summary>
     public static readonly TimeSpan Retention = TimeSpan.FromDays(14);
 
     // Versions that were locked after a snapshot can come back under their old ids, so new rows skip this many.
@@ -33,7 +35,7 @@ internal sealed partial class CatalogSnapshots(
         + "back. Otherwise run 'walrus s3 restore --locked' to recover the versions in compliance mode. If there are none, run "
         + "'walrus s3 restore --discard-snapshot' to give up the objects and start with empty buckets.";
 
-    // Half the grace period, so that the death of a blob is saved by the time it is due to be deleted.
+    // Half the grace period, so that a snapshot records a blob's release before the blob is due to be deleted.
     private static readonly TimeSpan Period = BlobNetwork.GracePeriod / 2;
     private static readonly Problem Outdated = new("s3_database_outdated", Stops: ListenerRoles.S3);
 
@@ -45,15 +47,15 @@ internal sealed partial class CatalogSnapshots(
 
     private sealed record Approval(long Failures, ObjectId? Newest);
 
-    /// <summary>Each increment is a blob to pay for, so this many are merged into one.</summary>
+    /// <summary>The number of increments at which they are merged into one, because each is a blob that must be paid for.</summary>
     public int MaxIncrements { get; set; } = 96;
 
     /// <summary>The rows that the current or last restore has loaded; 0 while it downloads.</summary>
     public long RestoredRows => Volatile.Read(ref _restoredRows);
 
     /// <summary>
-    /// Refuses a database that did not take the newest snapshot, such as the empty one on a new disk, or a second one with the same
-    /// key. Clients would take their objects for deleted, and maintenance would delete the blobs.
+    /// Throws if this database did not take the newest snapshot, such as an empty database on a new disk or a second one with the same key.
+    /// Otherwise clients would see their objects as deleted, and maintenance would delete the blobs.
     /// </summary>
     public async ValueTask RequireCurrentAsync(CancellationToken cancellationToken)
     {
@@ -168,7 +170,10 @@ internal sealed partial class CatalogSnapshots(
     private bool IsMissing(SnapshotState state) =>
         state.IsRestored || (state.Head is { } head && !account.Holds(head)) || LacksHolds(state);
 
-    /// <summary>The caller has read the ledger first: the database counts a snapshot before it is stored.</summary>
+    /// <summary>
+    /// Checks that the database is current. The caller must read the ledger first, because the database counts a snapshot before it is
+    /// stored.
+    /// </summary>
     private async Task<SnapshotState> CheckAsync(SnapshotLink? newest)
     {
         long failures = catalog.Failures;
@@ -231,8 +236,8 @@ internal sealed partial class CatalogSnapshots(
     }
 
     /// <summary>
-    /// Names from a backup lack the holds of later backups. If the database was lost, only snapshots have them. Call this before a blob
-    /// is deleted or a snapshot is superseded.
+    /// Recovers holds from snapshots. A catalog from a backup lacks the holds of later backups, and if the database was lost, only
+    /// snapshots have them. Call this before a blob is deleted or a snapshot is superseded.
     /// </summary>
     public async Task RecoverHoldsAsync(CancellationToken cancellationToken)
     {
@@ -248,7 +253,7 @@ internal sealed partial class CatalogSnapshots(
         await using FileStream file = CreateTemporaryFile();
         if (!await TryAppendAsync(index.ChainOf(newest.Blob.Id), file, cancellationToken))
         {
-            // A snapshot that is lost for good must not prevent all further ones.
+            // A permanently lost snapshot must not prevent all later snapshots.
             if (clock.GetUtcNow() - newest.Label.Taken < Retention)
                 throw S3Exception.ServiceUnavailable("A snapshot has the holds of later backups, but the nodes cannot deliver it.");
             LogHoldsLost(newest.Label.Taken);
@@ -281,7 +286,7 @@ internal sealed partial class CatalogSnapshots(
 
     private static int FindBase(List<SnapshotLink> chain) => chain.FindLastIndex(static link => link.Label.Increments == 0);
 
-    /// <summary>Empty unless the last snapshot is whole and has budget left for the changes.</summary>
+    /// <summary>Returns the chain to extend. It is empty unless the last snapshot is intact and has budget left for the changes.</summary>
     private List<SnapshotLink> FindChainToExtend(SnapshotState state) =>
         index.Find(state.Head)?.Label.Budget > state.Changes && !LacksHolds(state) ? index.ChainOf(state.Head) : [];
 

@@ -19,8 +19,9 @@ internal interface ISliverDisks
 }
 
 /// <summary>
-/// Frees the space of deleted objects at once while full disks stop stores. A blob is normally deleted only after a snapshot that no
-/// longer names it. If that snapshot does not fit, the blobs go first, and <see cref="RestoreCheck"/> tells a later restore.
+/// Frees the space of deleted objects immediately while full disks block uploads. A blob is normally deleted only after a snapshot that no
+/// longer references it. If that snapshot does not fit, the blobs are deleted first, and <see cref="RestoreCheck"/> reports them in a later
+/// restore.
 /// </summary>
 /// <remarks>Disks that are broken and nodes that are down do not count: deleting would only make the last snapshot less complete.</remarks>
 internal sealed class DiskRelief(
@@ -35,7 +36,7 @@ internal sealed class DiskRelief(
     private DateTimeOffset _nextAttempt, _nextCatchUp;
     private TimeSpan _catchUpPause = Pause;
 
-    // Whether the last snapshot names blobs that were deleted.
+    // Whether the last snapshot references blobs that were deleted.
     private bool _owesSnapshot;
 
     /// <summary>Returns the number of blobs that it deleted.</summary>
@@ -64,7 +65,7 @@ internal sealed class DiskRelief(
         return _owesSnapshot ? await MakeRoomForSnapshotAsync(cancellationToken) : await DeleteUnnamedAsync(cancellationToken);
     }
 
-    /// <summary>Ends the problem in this process, because another one takes the work over.</summary>
+    /// <summary>Clears the health problem in this process, because another process takes over the work.</summary>
     public void HandOver() => health.Report(Full, null);
 
     private static bool IsDiskFull(NodeUploadResult node) =>
@@ -98,7 +99,7 @@ internal sealed class DiskRelief(
     private bool MayLackSpace() =>
         IsSharedSpoolFull() || health.FindReason(NodeHandicaps.Disk) is not null || health.FindReason("nodes_impaired") is not null;
 
-    /// <summary>Whether too few nodes take uploads, and the disk of at least one is the reason.</summary>
+    /// <summary>Whether too few nodes accept uploads, and at least one of them because of its disk.</summary>
     private async Task<bool> AreNodesBlockedAsync(CancellationToken cancellationToken)
     {
         (Committee committee, int shards) = replica.Read(static machine => (machine.CurrentCommittee, (int)machine.Genesis.Shards));
@@ -109,7 +110,7 @@ internal sealed class DiskRelief(
         return writable.Length < responding.Length && !ShardWeights.IsQuorum(weight, shards);
     }
 
-    /// <summary>Returns false if there is no room for it.</summary>
+    /// <summary>Takes a snapshot. Returns false if there is no space for it.</summary>
     private async Task<bool> TrySnapshotAsync(CancellationToken cancellationToken)
     {
         try
@@ -124,8 +125,8 @@ internal sealed class DiskRelief(
     }
 
     /// <summary>
-    /// Deletes superseded snapshots and other blobs that the last snapshot does not name. Those that it names go last, one batch for
-    /// each attempt: after a rewrite, a restore needs them for objects that nobody has deleted.
+    /// Deletes superseded snapshots and other blobs that the last snapshot does not reference. Referenced blobs are deleted last, one batch
+    /// per attempt, because after a rewrite a restore needs them for objects that still exist.
     /// </summary>
     private async Task<int> MakeRoomForSnapshotAsync(CancellationToken cancellationToken)
     {
@@ -134,7 +135,7 @@ internal sealed class DiskRelief(
         return deleted > 0 ? deleted : await maintenance.DeleteReleasedAsync(evenInSnapshot: true, cancellationToken);
     }
 
-    /// <summary>Deletes the released blobs that the last snapshot does not name.</summary>
+    /// <summary>Deletes the released blobs that the last snapshot does not reference.</summary>
     private async Task<int> DeleteUnnamedAsync(CancellationToken cancellationToken)
     {
         int deleted = 0;

@@ -147,7 +147,7 @@ internal sealed class LockedRestore(
             long before = Secured;
             await Task.WhenAll(page.Select(SecureAsync));
 
-            // The cause, such as an empty account, would stop the others too. Maintenance takes them up later.
+            // The cause, such as an empty account, would also affect the remaining versions. Maintenance retries them later.
             if (Secured == before)
                 break;
         }

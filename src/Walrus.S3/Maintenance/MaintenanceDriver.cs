@@ -23,10 +23,10 @@ internal sealed partial class MaintenanceDriver(
     private static readonly TimeSpan MaxPeriod = TimeSpan.FromSeconds(10), StopTimeout = TimeSpan.FromSeconds(7);
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5);
 
-    // The latest call of the periodic rounds to each bucket that was too slow to wait for.
+    // The last call to each bucket that a periodic round stopped waiting for.
     private readonly Dictionary<long, Task<bool>> _slow = [];
 
-    // A round starts behind this bucket, so that slow ones cannot keep all places.
+    // A round starts after this bucket, so that the same slow buckets cannot occupy all slots.
     private long _lastSlow = long.MaxValue;
 
     public JobOptions Options { get; } =
@@ -54,8 +54,8 @@ internal sealed partial class MaintenanceDriver(
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>
-    /// A lost database shows in /health before the process says that it is ready. The check reports its own failures, and a silent
-    /// database or ledger delays the start only briefly.
+    /// Checks the database, so that /health reports a lost database before the process is ready. The check reports its own failures, and an
+    /// unresponsive database or ledger delays startup only briefly.
     /// </summary>
     public async Task StartedAsync(CancellationToken cancellationToken) => await CheckDatabaseAsync(cancellationToken)
         .WaitAsync(CheckTimeout, clock.Underlying, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -66,7 +66,7 @@ internal sealed partial class MaintenanceDriver(
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>S3's listener has closed by now, and the nodes of this process are still up.</summary>
+    /// <summary>Takes a final snapshot. By now, S3's listener has closed, but the nodes of this process are still running.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         if (!setup.SavesAtStop || !engine.MayExist || replica.Position == 0)
@@ -115,7 +115,7 @@ internal sealed partial class MaintenanceDriver(
         }
     }
 
-    /// <summary>The snapshot comes last, so that it has the work of the others.</summary>
+    /// <summary>Runs one round. The snapshot is taken last, so that it includes the results of the other tasks.</summary>
     private async Task<bool> RunRoundAsync(Func<long, Task<bool>> keep, CancellationToken cancellationToken)
     {
         await Snapshots.RequireCurrentAsync(cancellationToken);

@@ -15,10 +15,10 @@ internal sealed class ObjectMaintenance(
 {
     private const int VersionsPerPage = 500;
 
-    // The other tasks of the bucket wait for a step.
+    // Steps are short, because they block the bucket's other tasks.
     private static readonly TimeSpan StepTime = TimeSpan.FromSeconds(3);
 
-    // Every overwrite in a public bucket with versions asks for a walk, and a large bucket must not be walked all the time.
+    // Every overwrite in a public versioned bucket requests a walk, and a large bucket must not be walked continuously.
     private static readonly TimeSpan RestPerPage = TimeSpan.FromMilliseconds(200);
 
     /// <summary>A walk that started under this revision of the settings. Without a position it has ended.</summary>
@@ -122,7 +122,7 @@ internal sealed class ObjectMaintenance(
         return deletions.Count;
     }
 
-    /// <summary>The rules, the version's tags and its age may all have changed since the page was read.</summary>
+    /// <summary>Deletes a version if it is still due. The rules, its tags and its age may have changed since the page was read.</summary>
     private async Task DeleteIfDueAsync(SqlSession db, Bucket bucket, ObjectSummary seen, long newerNoncurrent)
     {
         KeyState state = await db.FindKeyAsync(bucket, seen.Key);
@@ -141,7 +141,9 @@ internal sealed class ObjectMaintenance(
             await db.DeleteVersionAsync(state.Bucket, version, Now, bypassesGovernance: false);
     }
 
-    /// <summary>Returns the reason if it fails, so that one object that cannot be read holds up no other.</summary>
+    /// <summary>
+    /// Encrypts a version. Failures are returned rather than thrown, so that an unreadable object does not block the rest.
+    /// </summary>
     private async Task<string?> TryEncryptAsync(Bucket bucket, ObjectSummary exposed, CancellationToken cancellationToken)
     {
         try

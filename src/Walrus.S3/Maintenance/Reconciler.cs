@@ -10,7 +10,7 @@ using Walrus.S3.Content;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Where the sweep stands. An audit reads the catalog's rows first, and then the account's objects.</summary>
+/// <summary>The progress of the sweep. An audit reads the catalog's rows first, and then the account's objects.</summary>
 internal sealed class SweepProgress
 {
     public EventCursor? Events { get; set; }
@@ -55,7 +55,7 @@ internal sealed partial class Reconciler(
         if (clock.GetUtcNow() < _due.Time && account.Epoch < _due.Epoch && failures == _due.Failures)
             return 0;
 
-        // This throws if the catalog is outdated: the blobs of the names that it lacks would all look unclaimed.
+        // This throws if the catalog is outdated, because the blobs of objects that it lacks would all appear unclaimed.
         await snapshots.KeepAsync(CatalogSnapshots.Retention, cancellationToken);
         (SweepProgress? progress, long stamp) = await saved.ReadAsync<SweepProgress>(BlobTable.NoBucket);
         progress ??= new SweepProgress();
@@ -96,7 +96,10 @@ internal sealed partial class Reconciler(
         return corrected;
     }
 
-    /// <summary>An audit that is under way is finished first, so that repeated gaps cannot keep it from its last pages.</summary>
+    /// <summary>
+    /// Skips missing events and schedules an urgent audit. A running audit finishes first, so that repeated gaps cannot starve its last
+    /// pages.
+    /// </summary>
     private async Task SkipEventsAsync(SweepProgress progress, CancellationToken cancellationToken)
     {
         if (progress.Events is { } lost)
@@ -151,7 +154,9 @@ internal sealed partial class Reconciler(
         return exposed.Count;
     }
 
-    /// <summary>Later reservations move up as the first ones are used or expire.</summary>
+    /// <summary>
+    /// Destroys expired reservations on the first page. Later reservations reach that page as earlier ones are used or expire.
+    /// </summary>
     private async Task<int> DestroyExpiredSpaceAsync(CancellationToken cancellationToken)
     {
         Epoch now = account.Epoch;

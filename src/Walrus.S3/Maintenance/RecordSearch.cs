@@ -14,8 +14,8 @@ namespace Walrus.S3.Maintenance;
 internal sealed record FoundVersion(LockRecord Record, Placement[] Placements);
 
 /// <summary>
-/// One search of the network for the versions that a key has locked. A thief of that key can seal records too, but only after the theft.
-/// So the earliest record of a version wins, and a later one can only extend its date.
+/// Searches the network for the versions that a key has locked. An attacker who steals the key can also seal records, but only after the
+/// theft. The earliest record of a version therefore wins, and a later record can only extend its date.
 /// </summary>
 internal sealed class RecordSearch(
     BlobNetwork network, PermanentBlobs permanent, LockTerms terms, RecordHistory history, MasterKey key, DateTimeOffset now)
@@ -37,7 +37,7 @@ internal sealed class RecordSearch(
     /// <summary>The earliest record of a version, with the latest date. Without placements, some of its bytes are gone.</summary>
     private sealed record Candidate(LockRecord Record, Placement[]? Placements);
 
-    /// <summary>The times at which records were certified that are not valid, or that contradict an earlier one.</summary>
+    /// <summary>The certification times of records that are invalid or contradict an earlier record.</summary>
     public List<DateTimeOffset> Forgeries { get; } = [];
 
     /// <summary>The quilts and versions that cannot be read.</summary>

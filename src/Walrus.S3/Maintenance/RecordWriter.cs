@@ -8,7 +8,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>A lock whose bytes are in permanent blobs, except for one small file that travels with the record.</summary>
+/// <summary>A lock whose bytes are in permanent blobs, except for one small file that is stored with the record.</summary>
 /// <param name="Bucket">The bucket's id.</param>
 /// <param name="Record">The record to store.</param>
 /// <param name="Blobs">The permanent blob objects that have to last as long as the lock.</param>
@@ -20,8 +20,8 @@ internal sealed record NewRecord(long Bucket, LockRecord Record, ObjectId[] Blob
 }
 
 /// <summary>
-/// Stores the records of locks that arrive together in one permanent quilt: one sealed file with all records, beside their small files.
-/// The result says whether a record counts. It does not if the version's bytes were replaced in the meantime.
+/// Stores the records of concurrent locks in one permanent quilt, as one sealed file next to their small files. The result is false for a
+/// record whose version's bytes were replaced in the meantime.
 /// </summary>
 internal sealed class RecordWriter(
     S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobNetwork network, PermanentBlobs permanent, LockTerms terms,
@@ -48,7 +48,7 @@ internal sealed class RecordWriter(
 
     protected override async Task<bool[]> StoreBatchAsync(NewRecord[] batch)
     {
-        // The bytes are paid for before a record promises them.
+        // Pay for the blobs before storing a record that refers to them.
         Dictionary<ObjectId, long> lockedEpochs = batch
             .SelectMany(item => item.Blobs.Select(blob => (Blob: blob, Epoch: terms.EpochAfter(item.Record.Until))))
             .GroupBy(static need => need.Blob, static need => need.Epoch).ToDictionary(static blob => blob.Key, Enumerable.Max);

@@ -22,7 +22,7 @@ internal sealed class RescueRenewals(
     private Pass? _pass;
     private DateTimeOffset _nextPass;
 
-    /// <summary>Forgets what it has found, because the database renews the blobs again.</summary>
+    /// <summary>Discards the rescue state, because the database is renewing the blobs again.</summary>
     public void Stop() => (_survey, _pass, _nextPass) = (null, null, default);
 
     /// <summary>Does a bounded amount of work.</summary>
@@ -89,7 +89,7 @@ internal sealed class RescueRenewals(
         return false;
     }
 
-    /// <summary>The dates of locks are in the database, so a permanent blob gets only its margins.</summary>
+    /// <summary>Finds the due blobs. Lock dates are only in the database, so a permanent blob is extended only by its margins.</summary>
     private IEnumerable<DueBlob> FindDue(IEnumerable<BlobObject> blobs, uint affordable)
     {
         (Renewal renewal, Epoch now) = (terms.FindRenewal(), account.Epoch);
@@ -100,7 +100,7 @@ internal sealed class RescueRenewals(
             select new DueBlob(blob.Id, new Epoch(Math.Min(wanted.Value, blob.End.Value + affordable)));
     }
 
-    /// <summary>A likely gift could still be S3's own, so it is kept just alive, with money that the other blobs do not need.</summary>
+    /// <summary>A likely gift could still belong to S3, so it gets a minimal extension if the other blobs do not need the funds.</summary>
     private DueBlob[] FindDueGifts(IEnumerable<BlobObject> gifts, ulong reserve)
     {
         Epoch until = account.Epoch.Plus(AccountSurvey.GiftMargin + 1);

@@ -5,8 +5,8 @@ using Walrus.S3.Content;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Finds the blobs that a restored snapshot names but the network no longer has. They have expired, or they were deleted to make room
-/// when no newer snapshot could be stored.
+/// Finds the blobs that a restored snapshot references but the network no longer has. They have expired, or were deleted to free space when
+/// no newer snapshot could be stored.
 /// </summary>
 internal sealed class RestoreCheck(CatalogDatabase catalog, BlobAccount account, BlobMaintenance maintenance, S3Health health)
 {

@@ -21,7 +21,7 @@ internal sealed partial class S3Health(
 
     private readonly ConcurrentDictionary<(string Task, long Bucket), string> _failures = [];
 
-    /// <summary>Notes the result of a task; <paramref name="failure"/> is null if it succeeded.</summary>
+    /// <summary>Records the result of a task. <paramref name="failure"/> is null if it succeeded.</summary>
     public void NoteTask(string task, long bucket, string? failure)
     {
         if (failure is null)
@@ -38,7 +38,7 @@ internal sealed partial class S3Health(
             LogFailed(task, failure);
     }
 
-    /// <summary>A bucket without work has no failing task.</summary>
+    /// <summary>Clears the task failures of buckets that no longer have any work.</summary>
     public void ForgetTasksExcept(IReadOnlyCollection<long> busyBuckets)
     {
         foreach ((string Task, long Bucket) stale in _failures.Keys.Where(key => !busyBuckets.Contains(key.Bucket)))
@@ -85,7 +85,7 @@ internal sealed partial class S3Health(
         return (state, (await db.ListBucketsAsync()).Select(bucket => now - bucket.Created).DefaultIfEmpty().Max());
     }
 
-    // The health board warns of it in one line.
+    // The level is Information, because the health board already logs a one-line warning.
     [LoggerMessage(1, LogLevel.Information, "The S3 task '{Task}' failed.")]
     private partial void LogFailed(string task, Exception failure);
 }

@@ -16,7 +16,7 @@ namespace Walrus.S3.Maintenance;
 /// <param name="Budget">The number of further changes after which a snapshot has all rows again.</param>
 /// <param name="Previous">The blob object before this one in the chain.</param>
 /// <param name="SealedKey">The key of this blob's bytes.</param>
-/// <param name="Length">Their plain length.</param>
+/// <param name="Length">The plaintext length of this blob.</param>
 /// <param name="IsLast">Whether the snapshot ends with this blob.</param>
 /// <param name="Token">The token of the database that took it; null from releases that had none.</param>
 /// <param name="LastHold">The number of its last hold, or 0; null from releases that save no holds.</param>
@@ -26,7 +26,10 @@ internal sealed record SnapshotLabel(
 
 internal sealed record SnapshotLink(BlobObject Blob, SnapshotLabel Label)
 {
-    /// <summary>Two databases can give out the same number. Every process must then pick the same winner.</summary>
+    /// <summary>
+    /// The sort order of snapshots. Two databases can assign the same number, so the object id breaks ties in the same way for every
+    /// process.
+    /// </summary>
     public (long, ObjectId) Rank => (Label.Number, Blob.Id);
 
     public ObjectId? Previous => Label.Previous is { } previous ? BcsFormat.FromBytes<ObjectId>(previous) : null;
@@ -75,7 +78,7 @@ internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
                 return link;
             }
 
-            // A thief of the key can make this attribute say anything.
+            // An attacker with the key can set this attribute to any value.
             SnapshotLink? next = ObjectId.TryParse(successor, out ObjectId id) ? Find(id) : null;
             link = next?.Rank.CompareTo(link.Rank) > 0 ? next : null;
         }

@@ -14,7 +14,7 @@ internal sealed class SpaceReclaimer(CatalogDatabase catalog, CatalogSnapshots s
 
         if (forSnapshot)
         {
-            // Blobs are deleted only after a snapshot, so a snapshot that waited for space would wait for ever.
+            // Blobs are normally deleted only after a snapshot, so a snapshot that waited for space would wait forever.
             await snapshots.KeepAsync(retention: TimeSpan.Zero, cancellationToken);
             return await DeleteAsync(evenInSnapshot: false) || await DeleteAsync(evenInSnapshot: true);
         }

@@ -62,7 +62,7 @@ internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalo
             .Select(part => $"A part of the policy of '{bucket.Name}' can never match. {part.Reason}"),
     ];
 
-    /// <summary>The worst trouble of any extent. A file that still waits in the database is safe.</summary>
+    /// <summary>Returns the worst problem of any extent. A file that is still pending in the database is safe.</summary>
     private static S3FindingBody? Judge(Bucket bucket, Entry entry, ConcurrentDictionary<ObjectId, BlobTrouble?> verdicts)
     {
         S3FindingBody?[] findings =

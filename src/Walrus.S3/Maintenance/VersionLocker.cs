@@ -9,8 +9,9 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Takes a lock in compliance mode from the database to the network: the version's bytes move into permanent blobs, these are paid up to
-/// its date, and a record of it is certified. A request does this before it answers, and maintenance finishes what a failure left undone.
+/// Makes the network enforce a compliance-mode lock. The version's bytes are moved into permanent blobs, those blobs are paid for until the
+/// lock's date, and a record of the lock is certified. A request does this before it responds, and maintenance finishes the work after a
+/// failure.
 /// </summary>
 internal sealed class VersionLocker(
     CatalogDatabase catalog, BlobAccount account, BlobNetwork network, PermanentBlobs permanent, LockTerms terms, RecordWriter records,
@@ -28,7 +29,7 @@ internal sealed class VersionLocker(
     /// <summary>A lock that is pending or has ended, with the extents of its version and of its records so far.</summary>
     private sealed record Work(LockRow Lock, StoredObject? Version, List<Extent> Extents, List<Extent> Records);
 
-    // Dates go by the machine's clock.
+    // Lock dates use the machine's clock.
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
     /// <summary>Returns when the network enforces the version's lock, or at once if that is not in compliance mode.</summary>
@@ -58,7 +59,7 @@ internal sealed class VersionLocker(
         Task[] tasks = [.. due.Select(version => SecureAsync(version, cancellationToken))];
         await Task.WhenAll(tasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        // A lock that fails holds up no other, but it is still a failure.
+        // A failing lock does not block the others, but it still counts as a failure.
         int done = tasks.Count(static task => task.IsCompletedSuccessfully);
         if (done == 0)
             await Task.WhenAll(tasks);
@@ -110,7 +111,7 @@ internal sealed class VersionLocker(
             return true;
         }
 
-        // A permanent blob cannot be recalled when its object stops being public.
+        // Encrypt first, because a permanent blob cannot be deleted when its object stops being public.
         ObjectAttributes attributes = work.Version.Summary.Attributes;
         List<Extent> loose = work.Extents.FindAll(extent => !permanent.Holds(extent.Location));
         if (!bucket.Encrypts(attributes))

@@ -1,6 +1,6 @@
 namespace Walrus.S3.Model;
 
-/// <summary>A bucket. <c>IsPublic</c> says how it was created: only such a bucket can have objects that are not encrypted.</summary>
+/// <summary>A bucket. <c>IsPublic</c> means that it was created public. Only such a bucket can contain unencrypted objects.</summary>
 internal sealed record Bucket(long Id, string Name, string Owner, bool IsPublic, DateTimeOffset Created)
 {
     private const string NamingRules = "Use 3 to 63 lower-case letters, digits, hyphens and dots, with a letter or digit at both ends "
@@ -11,25 +11,25 @@ internal sealed record Bucket(long Id, string Name, string Owner, bool IsPublic,
     /// <summary>The bytes that count against its quota, if it has one.</summary>
     public long Used { get; init; }
 
-    /// <summary>Whether everyone may read it, as when it was created public.</summary>
+    /// <summary>Whether the bucket was created public and everyone may still read it.</summary>
     public bool IsOpen => Settings is { IsOpen: true, PublicAccess: null or { IgnorePublicAcls: false, RestrictPublicBuckets: false } };
 
     public bool HasAcls => Settings.Ownership != Ownership.BucketOwnerEnforced;
 
     public bool Encrypts(ObjectAttributes stored) => !IsPublic || stored.IsSealed;
 
-    /// <summary>Whether an object with these attributes is so public that its bytes need no encryption.</summary>
+    /// <summary>Whether an object with these attributes is publicly readable, so that its bytes need no encryption.</summary>
     public bool Publishes(ObjectAttributes stored) => IsOpen && (stored.Acl?.Any(static grant => grant.LetsAllRead) ?? true);
 
-    /// <summary>Whether a policy's statements for everyone leave out this object. See <see cref="BucketSettings.WasOpen"/>.</summary>
+    /// <summary>Whether this object is excluded from a policy's public statements. See <see cref="BucketSettings.WasOpen"/>.</summary>
     public bool KeepsPrivate(ObjectAttributes? stored) =>
         Settings.WasOpen && stored?.Acl?.Any(static grant => grant.LetsAllRead) == false;
 
-    /// <summary>Whether the network shows the bytes of a version that is no longer public, or no longer current.</summary>
+    /// <summary>Whether a version is stored unencrypted although it is no longer public or no longer current.</summary>
     public bool Exposes(ObjectSummary version) => !version.IsMarker && !Encrypts(version.Attributes)
         && (!Publishes(version.Attributes) || version.Superseded is not null);
 
-    /// <summary>The attributes that a new version gets at this time.</summary>
+    /// <summary>Applies the bucket's default retention to the attributes of a new version.</summary>
     public ObjectAttributes WithDefaults(ObjectAttributes sent, DateTimeOffset now) =>
         sent.Retention is null && Settings.DefaultRetention is { } retention ? sent with { Retention = retention.From(now) } : sent;
 
@@ -55,5 +55,5 @@ internal sealed record Bucket(long Id, string Name, string Owner, bool IsPublic,
         label is [not '-', ..] and [.., not '-'] && label.All(static letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-');
 }
 
-/// <summary>An access key other than the root key. With a <c>Bucket</c>, it reaches only that one of its user's buckets.</summary>
+/// <summary>An access key other than the root key. If <c>Bucket</c> is set, the key is limited to that bucket.</summary>
 internal sealed record StoredKey(string Id, string User, string? Bucket, bool ReadOnly, DateTimeOffset Created, byte[] SealedSecret);

@@ -6,12 +6,12 @@ namespace Walrus.S3.Model;
 
 internal enum Versioning { Off, Enabled, Suspended }
 
-/// <summary>The names are Amazon's. With <c>BucketOwnerEnforced</c>, ACLs are off.</summary>
+/// <summary>The object ownership setting, with Amazon's names. <c>BucketOwnerEnforced</c> disables ACLs.</summary>
 internal enum Ownership { ObjectWriter, BucketOwnerPreferred, BucketOwnerEnforced }
 
 internal sealed record PublicAccessBlock(bool BlockPublicAcls, bool IgnorePublicAcls, bool BlockPublicPolicy, bool RestrictPublicBuckets);
 
-/// <summary>The retention of new objects that name none. It has either days or years.</summary>
+/// <summary>The retention for new objects that do not specify one. Either days or years is set.</summary>
 internal sealed record DefaultRetention(LockMode Mode, int? Days, int? Years)
 {
     public Retention From(DateTimeOffset start) => new(Mode, start.AddYears(Years ?? 0).AddDays(Days ?? 0));
@@ -23,24 +23,24 @@ internal sealed record CorsRule(string? Id, string[] Origins, string[] Methods, 
         Methods.Contains(method) && Origins.Any(pattern => Matches(pattern, origin))
         && headers.All(header => Headers.Any(pattern => Matches(pattern, header)));
 
-    /// <summary>A pattern has one star at most.</summary>
+    /// <summary>Matches a string against a pattern that contains at most one asterisk.</summary>
     private static bool Matches(ReadOnlySpan<char> pattern, ReadOnlySpan<char> text) => pattern.IndexOf('*') is >= 0 and var star
         ? text.Length >= pattern.Length - 1 && text.StartsWith(pattern[..star], StringComparison.OrdinalIgnoreCase)
             && text.EndsWith(pattern[(star + 1)..], StringComparison.OrdinalIgnoreCase)
         : pattern.Equals(text, StringComparison.OrdinalIgnoreCase);
 }
 
-/// <summary>Everything about a bucket that can be changed. It is stored as JSON, so a property keeps its name for good.</summary>
+/// <summary>The mutable settings of a bucket. They are stored as JSON, so properties must never be renamed.</summary>
 internal sealed record BucketSettings
 {
     private const int MaxCached = 1000;
 
     private static readonly BucketSettings OfPrivateBucket = new(), OfPublicBucket = new() { IsOpen = true };
 
-    // Every request reads the settings of its bucket.
+    // Parsed settings are cached, because every request reads the settings of its bucket.
     private static readonly ConcurrentDictionary<string, BucketSettings> Parsed = [];
 
-    /// <summary>Counts the changes.</summary>
+    /// <summary>The revision number, which is incremented on every change.</summary>
     public long Revision { get; init; }
 
     /// <summary>
@@ -49,12 +49,12 @@ internal sealed record BucketSettings
     public bool IsOpen { get; init; }
 
     /// <summary>
-    /// A policy has replaced <see cref="IsOpen"/>. It was probably made from the one that the open bucket showed, so its statements for
-    /// everyone still leave out private objects. Deleting the policy ends this.
+    /// Whether a policy has replaced <see cref="IsOpen"/>. That policy was probably derived from the one that the open bucket reported, so
+    /// its public statements still exclude private objects. Deleting the policy clears this flag.
     /// </summary>
     public bool WasOpen { get; init; }
 
-    /// <summary>Null gives the owner full control.</summary>
+    /// <summary>The bucket's ACL. If null, the owner has full control.</summary>
     public Grant[]? Acl { get; init; }
 
     /// <summary>The policy as it was sent.</summary>
@@ -76,7 +76,7 @@ internal sealed record BucketSettings
 
     public LifecycleRule[]? Lifecycle { get; init; }
 
-    /// <summary>A label of the lifecycle rules that clients expect back; null is the default.</summary>
+    /// <summary>A lifecycle setting that is stored only to be returned to clients, or null for the default.</summary>
     public string? TransitionMinimum { get; init; }
 
     public Tag[]? Tags { get; init; }
@@ -87,7 +87,7 @@ internal sealed record BucketSettings
     /// <summary>Some objects are no longer public, but their bytes on the network still are.</summary>
     public bool HasExposedObjects { get; init; }
 
-    /// <summary>The most bytes in all versions and open uploads.</summary>
+    /// <summary>The maximum total size of all versions and incomplete uploads, in bytes.</summary>
     public long? Quota { get; init; }
 
     public static BucketSettings Initial(bool isPublic) => isPublic ? OfPublicBucket : OfPrivateBucket;

@@ -6,12 +6,12 @@ using System.Security.Cryptography;
 
 namespace Walrus.S3.Model;
 
-/// <summary>One of S3's ten checksum algorithms. Values are big-endian, and travel in base64.</summary>
+/// <summary>One of S3's ten checksum algorithms. Values are big-endian, and are sent as Base64.</summary>
 internal sealed class ChecksumAlgorithm
 {
     public static readonly ChecksumAlgorithm Md5 = new("MD5", 16);
 
-    /// <summary>The checksum of objects whose client names none.</summary>
+    /// <summary>The algorithm that is used if the client does not specify one.</summary>
     public static readonly ChecksumAlgorithm Default =
         new("CRC64NVME", 8, static () => new Crc64(Crc64ParameterSet.Nvme), 0x9A6C9329AC4BC9B5);
 
@@ -32,7 +32,7 @@ internal sealed class ChecksumAlgorithm
     private readonly int _bytes;
     private readonly Func<NonCryptographicHashAlgorithm>? _create;
 
-    // Of a CRC, reflected: the highest bit is the coefficient of x^0.
+    // The reflected CRC polynomial, in which the highest bit is the coefficient of x^0.
     private readonly ulong _polynomial;
 
     private ChecksumAlgorithm(string name, int bytes, Func<NonCryptographicHashAlgorithm>? create = null, ulong polynomial = 0) =>
@@ -71,7 +71,7 @@ internal sealed class ChecksumAlgorithm
         throw new S3Exception(400, "BadDigest", $"The {Name} of the bytes is {actual}, not {expected}.");
     }
 
-    /// <summary>The checksum of several values in a row.</summary>
+    /// <summary>Computes the checksum of the concatenated values.</summary>
     public byte[] Hash(IEnumerable<byte[]> values)
     {
         using Hasher hasher = new(this);
@@ -80,7 +80,7 @@ internal sealed class ChecksumAlgorithm
         return hasher.GetValue();
     }
 
-    /// <summary>The CRC of parts in a row, from theirs: appending n bytes multiplies a CRC by x^(8n) modulo the polynomial.</summary>
+    /// <summary>Combines the CRCs of consecutive parts. Appending n bytes multiplies a CRC by x^(8n) modulo the polynomial.</summary>
     public byte[] Combine(IEnumerable<(byte[] Crc, long Length)> parts)
     {
         ulong whole = 0;
@@ -127,7 +127,7 @@ internal sealed class ChecksumAlgorithm
             _cryptographic?.AppendData(bytes);
         }
 
-        // The library gives the bytes of a CRC little-endian.
+        // The library returns the bytes of a CRC in little-endian order.
         public byte[] GetValue() => _fast switch
         {
             Crc32 crc => algorithm.ToBytes(crc.GetCurrentHashAsUInt32()),
@@ -139,7 +139,7 @@ internal sealed class ChecksumAlgorithm
     }
 }
 
-/// <summary>Computes the length, the MD5 and further checksums of bytes as they pass.</summary>
+/// <summary>Computes the length, the MD5 and other checksums of a stream of bytes.</summary>
 internal sealed class Digests(params ChecksumAlgorithm?[] algorithms) : IDisposable
 {
     private const int MinParallelBytes = 128 << 10;
@@ -157,7 +157,9 @@ internal sealed class Digests(params ChecksumAlgorithm?[] algorithms) : IDisposa
             hasher.Append(bytes);
     }
 
-    /// <summary>MD5 takes longer than all other work on an arriving body, so a second processor does it for long runs.</summary>
+    /// <summary>
+    /// Appends bytes. Large inputs are hashed on another thread, because MD5 takes longer than all other work on a request body.
+    /// </summary>
     public Task AppendAsync(ReadOnlySequence<byte> bytes)
     {
         if (bytes.Length >= MinParallelBytes)

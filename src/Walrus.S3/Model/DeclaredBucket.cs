@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace Walrus.S3.Model;
 
 /// <summary>
-/// A bucket of <c>--s3-buckets</c>. Public reads are one statement of its policy and the origins one of its CORS rules, both under a name
-/// of their own. So they follow the declaration, and whatever else users have set stays.
+/// A bucket that is declared in <c>--s3-buckets</c>. Public reads become one policy statement and the origins become one CORS rule, both
+/// with a reserved id. They can therefore be updated without affecting anything that users have configured.
 /// </summary>
 internal sealed record DeclaredBucket(string Name, bool HasPublicReads, bool HasVersioning, string[] Origins)
 {
@@ -16,13 +16,13 @@ internal sealed record DeclaredBucket(string Name, bool HasPublicReads, bool Has
     /// <summary>Returns null if any entry is invalid.</summary>
     public static DeclaredBucket[]? TryParseList(string text)
     {
-        // The same entry twice is harmless, but two different ones for a bucket would undo each other.
+        // A repeated entry is harmless, but two different entries for the same bucket would conflict.
         string[] entries = [.. text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Distinct()];
         DeclaredBucket[] buckets = [.. entries.Select(TryParse).OfType<DeclaredBucket>().DistinctBy(static bucket => bucket.Name)];
         return buckets.Length == entries.Length ? buckets : null;
     }
 
-    /// <summary>Browsers send an origin without a slash at its end.</summary>
+    /// <summary>Parses an origin and removes any trailing slash, which browsers do not send.</summary>
     public static string? TryParseOrigin(string text)
     {
         string origin = text.TrimEnd('/');

@@ -3,22 +3,22 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.S3.Model;
 
-/// <summary>Takes the next bytes of a body. They are valid until the task completes.</summary>
+/// <summary>Receives the next bytes of a body. The memory is valid until the task completes.</summary>
 internal delegate ValueTask ByteSink(ReadOnlyMemory<byte> bytes);
 
-/// <summary>A range of an extent's plain bytes. An object is a list of these.</summary>
+/// <summary>A range of an extent's plaintext. An object is a list of segments.</summary>
 internal readonly record struct Segment(long Extent, long Offset, long Length);
 
 /// <summary>A whole blob, or with <c>Columns</c> one file of a quilt. <c>Object</c> is the blob object that pays for it.</summary>
 internal sealed record BlobLocation(BlobId Blob, ObjectId Object, QuiltColumns? Columns, long EndEpoch);
 
 /// <summary>
-/// A run of stored bytes that never changes, though it may move: from <c>Data</c> in its row to a quilt, and from one quilt to
-/// another. The length includes the tags of encryption. Extents of public buckets have no key.
+/// An immutable run of stored bytes. It can move from <c>Data</c> in its row to a quilt, and from one quilt to another. The length includes
+/// the authentication tags. Unencrypted extents have no key.
 /// </summary>
 internal sealed record Extent(long Id, long Length, byte[]? SealedKey, byte[]? Data, BlobLocation? Location);
 
-/// <summary>The place of a file in a blob that was just certified. <c>BlobBytes</c> is the sum of all files in that blob.</summary>
+/// <summary>The location of a file in a newly certified blob. <c>BlobBytes</c> is the total size of all files in that blob.</summary>
 internal sealed record Placement(BlobLocation Location, long Units, long BlobBytes)
 {
     /// <summary>The epoch in which the locks on a permanent blob have ended; null for a deletable blob.</summary>

@@ -1,6 +1,8 @@
 namespace Walrus.S3.Model;
 
-/// <summary>The objects that a rule applies to. <c>IsBarePrefix</c> remembers the older syntax, which clients expect back.</summary>
+/// <summary>
+/// The objects that a rule applies to. <c>IsBarePrefix</c> records that the older syntax was used, because clients expect it in responses.
+/// </summary>
 internal sealed record LifecycleFilter(string? Prefix, Tag[] Tags, long? LargerThan, long? SmallerThan, bool IsBarePrefix)
 {
     public bool MatchesKey(string key) => key.StartsWith(Prefix ?? "", StringComparison.Ordinal);
@@ -27,7 +29,7 @@ internal sealed record LifecycleRule(string Id, bool IsEnabled, LifecycleFilter 
     public int? UploadDays { get; init; }
 }
 
-/// <summary>Applies a bucket's rules. As on Amazon, an age is reached at the first midnight UTC after it.</summary>
+/// <summary>Applies a bucket's lifecycle rules. As on Amazon S3, expiry times are rounded up to the next midnight UTC.</summary>
 internal sealed class Lifecycle(BucketSettings settings, TimeSpan day)
 {
     private readonly LifecycleRule[] _rules = [.. (settings.Lifecycle ?? []).Where(static rule => rule.IsEnabled)];
@@ -46,9 +48,11 @@ internal sealed class Lifecycle(BucketSettings settings, TimeSpan day)
         return expiries.FirstOrDefault();
     }
 
-    /// <summary>Whether a rule deletes this version. A latest delete marker goes only if it is also the key's last version.</summary>
+    /// <summary>
+    /// Whether a rule deletes this version. A current delete marker is deleted only if it is also the key's only version.
+    /// </summary>
     /// <param name="version">The version.</param>
-    /// <param name="newerNoncurrent">The versions between it and the latest one.</param>
+    /// <param name="newerNoncurrent">The number of versions between this version and the latest.</param>
     /// <param name="now">The machine's time.</param>
     public bool IsDue(ObjectSummary version, long newerNoncurrent, DateTimeOffset now) => version switch
     {

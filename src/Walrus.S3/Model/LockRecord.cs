@@ -19,8 +19,8 @@ internal sealed record RecordedExtent(long Id, long Length, byte[] SealedKey, st
 internal sealed record RecordedPart(int Number, Dictionary<string, byte[]> Checksums, Segment[] Segments);
 
 /// <summary>
-/// All that is needed to rebuild a version in compliance mode without the database. It is stored as JSON, so a property keeps its name for
-/// good. It has no ACL, because a permanent grant could not be taken back.
+/// The data needed to rebuild a version in compliance mode without the database. It is stored as JSON, so properties must never be renamed.
+/// The ACL is omitted, because a permanent grant could not be revoked.
 /// </summary>
 internal sealed record LockRecord(
     string BucketName, string BucketOwner, string Key, long Id, DateTimeOffset Modified, DateTimeOffset Until, string ETag,
@@ -59,13 +59,13 @@ internal sealed record LockRecord(
         key.Seal(Purpose, JsonSerializer.SerializeToUtf8Bytes(records, RecordJson.Default.LockRecordArray));
 
     /// <exception cref="System.Security.Cryptography.CryptographicException">The file was not sealed with this key.</exception>
-    /// <exception cref="JsonException">It holds something else.</exception>
+    /// <exception cref="JsonException">The file does not contain lock records.</exception>
     public static LockRecord?[] Open(MasterKey key, byte[] file) =>
         JsonSerializer.Deserialize(key.Open(Purpose, file), RecordJson.Default.LockRecordArray) ?? throw new JsonException();
 
     public long MeasureBytes() => JsonSerializer.SerializeToUtf8Bytes(this, RecordJson.Default.LockRecord).Length;
 
-    /// <summary>Whether both are about the same bytes, so that the later one can extend the lock.</summary>
+    /// <summary>Whether both records describe the same bytes, so that the later one can extend the lock.</summary>
     public bool HasSameContent(LockRecord other) => (ETag, Checksum, Modified) == (other.ETag, other.Checksum, other.Modified)
         && ExtentKeys().SequenceEqual(other.ExtentKeys());
 
@@ -90,7 +90,10 @@ internal sealed record LockRecord(
         return new StoredObject(summary, Headers, parts);
     }
 
-    /// <summary>Anyone who has had the key can seal a record. One that no server would write must not reach the database.</summary>
+    /// <summary>
+    /// Whether a server could have written this record. Anyone who has had the key can seal a record, so invalid ones must be kept out of
+    /// the database.
+    /// </summary>
     public bool IsWellFormed(DateTimeOffset now) =>
         Bucket.IsValidName(BucketName) && Key.Length is > 0 and <= 1024 && Id is > 0 and < 1L << 53 && Modified < now.AddDays(1)
         && (Version is null || (Version.Length == 24 && Version.StartsWith($"{Id:x16}", StringComparison.Ordinal)))
@@ -102,7 +105,9 @@ internal sealed record LockRecord(
 
     private static bool IsAlgorithm(string name) => ChecksumAlgorithm.All.Any(known => known.Name == name);
 
-    /// <summary>An extent keeps its sealed key wherever it moves. A restore under a new master key only adds to its front.</summary>
+    /// <summary>
+    /// Identifies the extents by their sealed keys, which survive moves. A restore under a new master key only adds a prefix to them.
+    /// </summary>
     private IEnumerable<string> ExtentKeys() =>
         Extents.Select(static extent => Convert.ToHexString([.. extent.SealedKey.TakeLast(32)])).Distinct().Order(StringComparer.Ordinal);
 

@@ -16,14 +16,14 @@ internal sealed class MasterKey(byte[] secret)
     private const int SaltBytes = 24, TagBytes = 16;
     private const string ExtentPurpose = "extent", FormerKeyPurpose = "former key";
 
-    // Every value has a key of its own, derived from a random salt.
+    // A fixed nonce is safe, because each value has its own key, derived from a random salt.
     private static readonly byte[] ZeroNonce = new byte[12];
 
     public Ed25519Account Account => field ??= Ed25519Account.FromSeed(secret);
 
     public S3Credentials DeriveRootKey() => S3Credentials.FromRandom(Derive("root key", salt: []));
 
-    /// <summary>Encrypts a value, which then opens only for the same purpose.</summary>
+    /// <summary>Encrypts a value, which can then be decrypted only with the same purpose string.</summary>
     public byte[] Seal(string purpose, ReadOnlySpan<byte> value)
     {
         byte[] box = new byte[SaltBytes + TagBytes + value.Length];
@@ -47,7 +47,7 @@ internal sealed class MasterKey(byte[] secret)
 
     public byte[] SealExtentKey(byte[] key) => Seal(ExtentPurpose, key);
 
-    /// <summary>Opens the key of an extent, through the former master keys in front of it.</summary>
+    /// <summary>Decrypts an extent's key, using the chain of former master keys that precedes it.</summary>
     public byte[] OpenExtentKey(ReadOnlySpan<byte> box)
     {
         MasterKey key = this;
@@ -57,8 +57,8 @@ internal sealed class MasterKey(byte[] secret)
     }
 
     /// <summary>
-    /// Lets this key open the key of an extent that a former one has sealed. It cannot simply seal it again, because a customer's key may
-    /// be wrapped around it.
+    /// Makes an extent key that was sealed by a former master key readable with this one. The extent key cannot simply be sealed again,
+    /// because it may be wrapped in a customer's key.
     /// </summary>
     public byte[] TakeOver(byte[] sealedKey, MasterKey former) =>
         former.Account.Address == Account.Address ? sealedKey : [.. former.SealedBy(this), .. sealedKey];
@@ -70,7 +70,8 @@ internal sealed class MasterKey(byte[] secret)
 }
 
 /// <summary>
-/// A key that the client sends with every request and the server never keeps. It seals the sealed keys of extents once more.
+/// A key that the client sends with every request and the server never stores. It wraps the sealed extent keys in a second layer of
+/// encryption.
 /// </summary>
 internal sealed class CustomerKey(byte[] key)
 {
@@ -81,7 +82,7 @@ internal sealed class CustomerKey(byte[] key)
 
     public string Md5 => Convert.ToBase64String(ChecksumAlgorithm.Md5.Hash([key]));
 
-    /// <summary>A value that an object keeps, to recognize this key later.</summary>
+    /// <summary>Creates a check value that is stored with an object, so that this key can be recognized later.</summary>
     public string CreateCheck() => Convert.ToBase64String(_key.Seal(CheckPurpose, []));
 
     public bool Passes(string check)
@@ -99,7 +100,7 @@ internal sealed class CustomerKey(byte[] key)
 
     public Extent Wrap(Extent extent) => extent with { SealedKey = _key.Seal(ExtentPurpose, extent.SealedKey) };
 
-    /// <summary>Former master keys stay in front of the extent's key.</summary>
+    /// <summary>Removes this key's layer from an extent's key, and keeps any prefix of former master keys.</summary>
     public Extent Unwrap(Extent extent) => extent with
     {
         SealedKey = [.. extent.SealedKey![..^WrappedBytes], .. _key.Open(ExtentPurpose, extent.SealedKey.AsSpan(^WrappedBytes))],

@@ -23,26 +23,26 @@ internal enum LockMode { Governance, Compliance }
 
 internal sealed record Retention(LockMode Mode, DateTimeOffset Until);
 
-/// <summary>The settings of one version of an object. They are stored as JSON, so a property keeps its name for good.</summary>
+/// <summary>The settings of one version of an object. They are stored as JSON, so properties must never be renamed.</summary>
 internal sealed record ObjectAttributes
 {
     public static readonly ObjectAttributes None = new();
 
-    /// <summary>The user who stored it, unless that is the bucket's owner.</summary>
+    /// <summary>The user who stored the version, or null if that is the bucket's owner.</summary>
     public string? Owner { get; init; }
 
-    /// <summary>Null gives the owner full control, and in an open bucket lets everyone read.</summary>
+    /// <summary>The version's ACL. If null, the owner has full control, and in an open bucket everyone can read the version.</summary>
     public Grant[]? Acl { get; init; }
 
     public Tag[]? Tags { get; init; }
 
-    /// <summary>Null is STANDARD.</summary>
+    /// <summary>The storage class, or null for STANDARD.</summary>
     public string? StorageClass { get; init; }
 
-    /// <summary>The bytes are encrypted although the bucket was created public. In any other bucket they always are.</summary>
+    /// <summary>Whether the bytes are encrypted although the bucket was created public. Other buckets always encrypt.</summary>
     public bool IsSealed { get; init; }
 
-    /// <summary>A value that opens only with the customer's key, if the object needs one.</summary>
+    /// <summary>A check value that only the customer's key can decrypt, or null if the object has no such key.</summary>
     public string? CustomerKeyCheck { get; init; }
 
     public Retention? Retention { get; init; }
@@ -61,7 +61,9 @@ internal sealed record ObjectAttributes
     public string? FindLock(DateTimeOffset now, bool bypassesGovernance) =>
         LegalHold == true ? "The version is under a legal hold." : FindRetention(now, bypassesGovernance);
 
-    /// <summary>A retention may always grow. Any other change of one that is in force is as good as a deletion.</summary>
+    /// <summary>
+    /// Changes the retention. It can always be extended, but any other change to an active retention is checked like a deletion.
+    /// </summary>
     public ObjectAttributes WithRetention(Retention? next, DateTimeOffset now, bool bypassesGovernance)
     {
         bool onlyExtends = next is not null && next.Mode == Retention?.Mode && next.Until >= Retention.Until;

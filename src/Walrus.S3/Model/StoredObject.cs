@@ -2,16 +2,16 @@ using Walrus.Client.Reading;
 
 namespace Walrus.S3.Model;
 
-/// <summary>A version as a listing shows it. The checksum is base64; a composite one ends in the number of parts.</summary>
+/// <summary>A version as it appears in a listing. The checksum is Base64, and a composite checksum ends with the number of parts.</summary>
 internal sealed record ObjectSummary(
     string Key, DateTimeOffset Modified, long Size, string ETag, ChecksumAlgorithm Algorithm, string Checksum)
 {
     public ObjectAttributes Attributes { get; init; } = ObjectAttributes.None;
 
-    /// <summary>The id of its row.</summary>
+    /// <summary>The version's row id.</summary>
     public long Id { get; init; }
 
-    /// <summary>Null is the version "null".</summary>
+    /// <summary>The version id, or null for the version that S3 calls "null".</summary>
     public string? Version { get; init; }
 
     public string VersionName => Version ?? "null";
@@ -19,10 +19,12 @@ internal sealed record ObjectSummary(
     /// <summary>The time at which a newer version replaced it; null while it is the latest.</summary>
     public DateTimeOffset? Superseded { get; init; }
 
-    /// <summary>Whether this version only says that the key was deleted.</summary>
+    /// <summary>Whether this version is a delete marker.</summary>
     public bool IsMarker => ETag.Length == 0;
 
-    /// <summary>The time as clients get it. HTTP headers have whole seconds, and tools compare those with listings.</summary>
+    /// <summary>
+    /// The modification time in whole seconds. HTTP headers have only whole seconds, and tools compare them with listings.
+    /// </summary>
     public DateTimeOffset ModifiedSecond => DateTimeOffset.FromUnixTimeSeconds(Modified.ToUnixTimeSeconds());
 
     public bool IsMultipart => ETag.Contains('-', StringComparison.Ordinal);
@@ -34,16 +36,18 @@ internal sealed record ObjectSummary(
     public static string TypeName(bool isComposite) => isComposite ? "COMPOSITE" : "FULL_OBJECT";
 }
 
-/// <summary>An object. One from a single request has one part; <c>Upload</c> is the id of the multipart upload that made it.</summary>
+/// <summary>
+/// An object. If it was stored by a single request, it has one part. Otherwise <c>Upload</c> is the id of its multipart upload.
+/// </summary>
 internal sealed record StoredObject(
     ObjectSummary Summary, Dictionary<string, string> Headers, IReadOnlyList<Part> Parts, string? Upload = null)
 {
     public IEnumerable<Segment> Segments => Parts.SelectMany(static part => part.Segments);
 
-    /// <summary>Null for a delete marker.</summary>
+    /// <summary>The version's attributes, or null for a delete marker.</summary>
     public ObjectAttributes? LiveAttributes => Summary.IsMarker ? null : Summary.Attributes;
 
-    /// <summary>An object of a single part.</summary>
+    /// <summary>Creates an object with a single part.</summary>
     public static StoredObject Of(string key, DateTimeOffset modified, Part part, ChecksumAlgorithm algorithm, ObjectMetadata metadata)
     {
         string checksum = Convert.ToBase64String(part.Checksums[algorithm]);
@@ -66,7 +70,7 @@ internal sealed record StoredObject(
         }
     }
 
-    /// <summary>The segments that hold a range, cut to fit.</summary>
+    /// <summary>Returns the segments that cover a range, trimmed to that range.</summary>
     public List<Segment> Slice(ByteRange range)
     {
         List<Segment> slice = [];
@@ -83,7 +87,7 @@ internal sealed record StoredObject(
     }
 }
 
-/// <summary>The bytes of one request: their checksums, which include the MD5, and where they are.</summary>
+/// <summary>The bytes of one upload request, described by their segments and their checksums, which include the MD5.</summary>
 internal sealed record Part(int Number, Dictionary<ChecksumAlgorithm, byte[]> Checksums, IReadOnlyList<Segment> Segments)
 {
     public const int MaxNumber = 10_000;
@@ -93,7 +97,8 @@ internal sealed record Part(int Number, Dictionary<ChecksumAlgorithm, byte[]> Ch
     public string ETagIn(ObjectAttributes owner) => $"\"{Convert.ToHexStringLower(DigestIn(owner))}\"";
 
     /// <summary>
-    /// Its MD5. Listings need no customer's key and must not confirm a guess of the bytes, so such an object's random check is mixed in.
+    /// Returns the digest for the ETag, normally the MD5. With a customer's key, the object's random check value is mixed in, because
+    /// listings do not require that key and must not confirm a guess of the content.
     /// </summary>
     public byte[] DigestIn(ObjectAttributes owner) => owner.CustomerKeyCheck is { } check
         ? ChecksumAlgorithm.Md5.Hash([Convert.FromBase64String(check), Checksums[ChecksumAlgorithm.Md5]])
@@ -141,7 +146,7 @@ internal sealed record Part(int Number, Dictionary<ChecksumAlgorithm, byte[]> Ch
     }
 }
 
-/// <summary>All that a new object gets besides its bytes.</summary>
+/// <summary>The headers and attributes of a new object.</summary>
 internal sealed record ObjectMetadata(Dictionary<string, string> Headers, ObjectAttributes Attributes);
 
 /// <summary>A multipart upload in progress. <c>Token</c> is its id for clients; tokens sort by the time of their creation.</summary>

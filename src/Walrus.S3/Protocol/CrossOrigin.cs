@@ -8,14 +8,14 @@ using Walrus.S3.Protocol.Requests;
 namespace Walrus.S3.Protocol;
 
 /// <summary>
-/// CORS. A bucket's rules decide if it has any. Otherwise every page may use presigned links and forms, which carry their own
-/// credentials, and may read what is public anyway. A link that is signed for one origin works there whatever the rules say.
+/// Handles CORS. If a bucket has CORS rules, they apply. Otherwise any origin may read public data and use presigned URLs and forms, which
+/// carry their own credentials. A URL that is signed for an origin works from that origin regardless of the rules.
 /// </summary>
 internal sealed class CrossOrigin(CatalogDatabase catalog, RequestBudget budget)
 {
     private const int StepsPerPattern = 16;
 
-    /// <summary>Sets the headers of any answer but a preflight's, also those of an error.</summary>
+    /// <summary>Sets the CORS headers of any response other than a preflight, including error responses.</summary>
     public static Task AllowAsync(S3Request request)
     {
         IHeaderDictionary headers = request.Response.Headers;
@@ -26,7 +26,7 @@ internal sealed class CrossOrigin(CatalogDatabase catalog, RequestBudget budget)
         }
         else if (request.Found.Bucket?.Settings.Cors is { } rules)
         {
-            // A cache must not give a page the answer that it got for a request without an origin.
+            // Prevent caches from serving a cross-origin request with the response to a request that had no origin.
             headers.Vary = "Origin";
             method = request.Header("Access-Control-Request-Method") ?? method;
             if (request.Header("Origin") is { } origin && Array.Find(rules, rule => rule.Allows(origin, method, [])) is { } match)
@@ -65,7 +65,9 @@ internal sealed class CrossOrigin(CatalogDatabase catalog, RequestBudget budget)
         headers.Vary = "Origin, Access-Control-Request-Headers, Access-Control-Request-Method";
     }
 
-    /// <summary>Only a version 4 link to an object counts: its signature covers the query, so only its signer names an origin.</summary>
+    /// <summary>
+    /// Returns the origin that a URL was signed for. Only version 4 object URLs qualify, because their signature covers the query.
+    /// </summary>
     private static string? FindSignedOrigin(S3Request request) =>
         request.Parameter(S3Extensions.OriginParameter) is { } origin && origin == request.Header("Origin")
         && request.Parameter("X-Amz-Algorithm") == SignatureV4.Algorithm && request.Key.Length > 0

@@ -23,7 +23,9 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.S3.Protocol;
 
-/// <summary>The way of every S3 request: parse it, check its signature and rights, run it, and answer any failure in S3's terms.</summary>
+/// <summary>
+/// The S3 request pipeline, which parses, authenticates, authorizes and runs each request, and converts failures to S3 errors.
+/// </summary>
 internal sealed partial class S3Api(
     S3Setup setup, Authenticator authenticator, S3Routes routes, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Metrics metrics,
     RequestAccess access, RequestBudget budget, NetworkClock clock, ILogger<S3Api> logger)
@@ -60,7 +62,9 @@ internal sealed partial class S3Api(
         metrics.CountRequest(name, status, Stopwatch.GetElapsedTime(start));
     }
 
-    /// <summary>All that can refuse the request comes before its body, so that <c>Expect: 100-continue</c> saves the transfer.</summary>
+    /// <summary>
+    /// Runs all checks before reading the body, so that <c>Expect: 100-continue</c> avoids the transfer if the request is rejected.
+    /// </summary>
     private async Task RunAsync(S3Request request, S3Operation operation)
     {
         if (operation.NeedsCatalog)
@@ -106,8 +110,8 @@ internal sealed partial class S3Api(
     }
 
     /// <summary>
-    /// Ends the connection after an answer that skips <c>100 Continue</c>. Older releases of boto3 and aws-cli would reuse its status
-    /// for their next request, and hang. After a refusal, that request could also be taken for the body that was never sent.
+    /// Closes the connection after a response that skips <c>100 Continue</c>. Older releases of boto3 and aws-cli would reuse its status
+    /// for their next request and hang. After a rejection, the next request could also be mistaken for the unsent body.
     /// </summary>
     private static void CloseIfExpecting(HttpContext http)
     {
@@ -115,10 +119,10 @@ internal sealed partial class S3Api(
             http.Response.Headers.Connection = "close";
     }
 
-    /// <summary>Even a refusal takes work, and so does the body that follows it.</summary>
+    /// <summary>Rejects an unauthenticated request, and charges for the rejection and for draining its body.</summary>
     private async Task<int> RefuseStrangerAsync(HttpContext http, string operation, Exception failure)
     {
-        // Missing keys and failed conditions are everyday answers of a public bucket.
+        // Missing keys and failed conditions are normal responses for a public bucket.
         if (Translate(failure) is { Status: 400 or 403 or 503 } || RequestBudget.HasBody(http))
             await budget.PayForRefusalAsync(http);
         int status = await RefuseAsync(http, operation, failure);
@@ -132,7 +136,9 @@ internal sealed partial class S3Api(
         return status;
     }
 
-    /// <summary>With a limit of zero, the web server closes the connection after the answer, instead of reading the body.</summary>
+    /// <summary>
+    /// Returns the size limit of an unread body. If it is set to zero, the web server closes the connection instead of draining the body.
+    /// </summary>
     private static IHttpMaxRequestBodySizeFeature? FindUnreadBody(HttpContext http) =>
         http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } body ? body : null;
 
@@ -150,7 +156,7 @@ internal sealed partial class S3Api(
 
         if (http.Response.HasStarted)
         {
-            // Only a broken connection tells the client that the rest is missing.
+            // Aborting the connection is the only way to tell the client that the response is incomplete.
             http.Abort();
             return StatusCodes.Status500InternalServerError;
         }
@@ -171,7 +177,7 @@ internal sealed partial class S3Api(
         return error.Status;
     }
 
-    /// <summary>The layers below know nothing of S3: this is what their failures mean to a client.</summary>
+    /// <summary>Translates exceptions from the lower layers, which are unaware of S3, into S3 errors.</summary>
     private static S3Exception? Translate(Exception failure) => failure switch
     {
         S3Exception error => error,

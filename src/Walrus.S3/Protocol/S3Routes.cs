@@ -6,7 +6,7 @@ using Walrus.S3.Protocol.Requests;
 namespace Walrus.S3.Protocol;
 
 /// <summary>
-/// An operation, and the action that its caller must be allowed; without one it is open to all. All but a few need an up-to-date catalog.
+/// An operation and the action that it requires. Without an action, anyone may call it. Most operations need an up-to-date catalog.
 /// </summary>
 internal sealed record S3Operation(string Name, S3Action? Action, Func<S3Request, Task> RunAsync, bool NeedsCatalog = true)
 {
@@ -48,7 +48,7 @@ internal sealed class S3Routes(
         ("GET", "uploads") => Route("ListMultipartUploads", S3Action.ListBucketMultipartUploads, lists.ListUploadsAsync),
         ("POST", "delete") => new("DeleteObjects", S3Action.DeleteObject, deletes.DeleteManyAsync) { Kind = RequestKind.Deletes },
 
-        // The key and the signature are in the body, so the form asks for PutObject itself.
+        // The key and the signature are in the body, so the form endpoint checks PutObject itself.
         ("POST", "") => new("PostObject", Action: null, forms.PostAsync),
         _ => null,
     };
@@ -130,7 +130,10 @@ internal sealed class S3Routes(
         await run(request);
     });
 
-    /// <summary>In a write, an unknown parameter without a value counts too: a future subresource must not overwrite the object.</summary>
+    /// <summary>
+    /// Finds the subresource. In a write, an unknown parameter without a value counts as one, so that a future subresource cannot overwrite
+    /// the object.
+    /// </summary>
     private static string FindSubresource(S3Request request)
     {
         bool writes = request.Http.Request.Method is not ("GET" or "HEAD");

@@ -3,7 +3,7 @@ using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Tests.Access;
 
-/// <summary>Generated policies, ACLs and public access blocks, tried with real requests by every kind of caller.</summary>
+/// <summary>Tests generated policies, ACLs and public access blocks with real requests from every kind of caller.</summary>
 public sealed class AccessPropertyTests(Networks networks)
 {
     private static readonly string[] Keys = ["a/1", "b/2"];
@@ -63,7 +63,7 @@ public sealed class AccessPropertyTests(Networks networks)
         await Gen.Select(AnyModel, Gen.Int[0, 2]).ForAllAsync(
             async drawn =>
             {
-                // A bucket that was created public shows a policy and ACLs that nobody has set.
+                // A bucket that was created public reports a policy and ACLs that were never set explicitly.
                 (AmazonModel model, int kind) = drawn;
                 model = model with { Policy = kind == 0 ? [] : [.. model.Policy.Where(static statement => statement.Effect == "Allow")] };
                 TestBucket bucket = root with { Name = (await SetUpAsync(users[AmazonModel.Owner], model, createsPublic: kind < 2)).Name };
@@ -121,7 +121,7 @@ public sealed class AccessPropertyTests(Networks networks)
         return [.. allowed];
     }
 
-    /// <summary>The empty name is that of the anonymous caller.</summary>
+    /// <summary>Creates the users. The empty name identifies the anonymous caller.</summary>
     private async Task<Dictionary<string, TestBucket>> CreateUsersAsync()
     {
         TestBucket root = await networks.CreateBucketAsync();

@@ -4,14 +4,14 @@ using System.Text.RegularExpressions;
 namespace Walrus.S3.Tests.Access;
 
 /// <summary>
-/// Who may do what, as Amazon's user guide says it in "How Amazon S3 authorizes a request", "Access control list overview" and "Blocking
-/// public access". Each user is an account. It shares no code with the server.
+/// A model of the access rules in Amazon's user guide ("How Amazon S3 authorizes a request", "Access control list overview" and "Blocking
+/// public access"). Each user is an account. The model shares no code with the server.
 /// </summary>
 internal sealed record AmazonModel(ModelStatement[] Policy, string BucketAcl, string ObjectAcl, bool IgnoresAcls, bool RestrictsPolicy)
 {
     public const string Owner = "owner", Friend = "friend", Stranger = "stranger", Arn = "arn:aws:s3:::";
 
-    /// <summary>Each ACL as its header, with the permissions that it gives to whom. "*" is everyone, and "+" everyone who signs.</summary>
+    /// <summary>Maps each ACL header to its grants. "*" means everyone, and "+" means all authenticated users.</summary>
     public static readonly Dictionary<string, (string Who, string Permission)[]> Acls = new()
     {
         ["x-amz-acl: private"] = [],
@@ -41,7 +41,7 @@ internal sealed record AmazonModel(ModelStatement[] Policy, string BucketAcl, st
 
     private bool IsGranted(ModelRequest request, string action) => action switch
     {
-        // Whoever may create an object owns it, and so sets it up.
+        // The creator of an object owns it, and may therefore configure it.
         _ when request.Actions[0] == "PutObject" => Gives(BucketAcl, "WRITE", request.User),
         "DeleteObject" => Gives(BucketAcl, "WRITE", request.User),
         "ListBucket" => Gives(BucketAcl, "READ", request.User),
@@ -55,7 +55,7 @@ internal sealed record AmazonModel(ModelStatement[] Policy, string BucketAcl, st
         && (grant.Who == user || (!IgnoresAcls && (grant.Who == "*" || (grant.Who == "+" && user is not null)))));
 }
 
-/// <summary>A request with all the actions that it needs. <c>Key</c> is empty for one on the bucket.</summary>
+/// <summary>A request with all the actions that it needs. <c>Key</c> is empty for a request on the bucket.</summary>
 internal sealed record ModelRequest(string? User, string[] Actions, string Key, Dictionary<string, string> Values);
 
 /// <summary>A statement. <c>Resource</c> is a pattern of keys; the bucket itself is always among its resources.</summary>

@@ -5,7 +5,9 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Tests.Access;
 
-/// <summary>Every part of a request is judged, with its own values, and a protection holds as it reads.</summary>
+/// <summary>
+/// Tests that every action that a request implies is authorized with its own values, and that protections work as written.
+/// </summary>
 public sealed class ImpliedActionTests(Networks networks)
 {
     private const string Denied = "403 AccessDenied";
@@ -116,7 +118,7 @@ public sealed class ImpliedActionTests(Networks networks)
         foreach (string target in new[] { "", "private", "later" })
             (await anyone.SendAsync($"GET {target}")).Is(Denied);
 
-        // Once the bucket was closed, a policy means what it means on Amazon.
+        // Once the bucket has been made private, a policy has the same meaning as on Amazon S3.
         await bucket.DeleteAsync("?policy");
         await bucket.SetPolicyAsync(Statement("Allow", "GetObject"));
         await anyone.GetAsync("private");
@@ -167,7 +169,7 @@ public sealed class ImpliedActionTests(Networks networks)
         string agent = $"User-Agent: {new string('a', 30_000)}", run = new('a', 15_000);
         byte[] keys = $"<Delete>{string.Concat(Enumerable.Repeat("<Object><Key>k</Key></Object>", 100))}</Delete>".ToUtf8();
 
-        // Nothing allows a stranger to delete, so even a body that is no XML is not looked at.
+        // Anonymous deletes are never allowed, so the request is denied before its invalid body is parsed.
         await bucket.SetPolicyAsync(DenyAgent($"*{run}b*"));
         (await anyone.SendAsync("POST ?delete", [1], agent)).Is(Denied);
         Assert.Empty((await bucket.SendAsync("POST ?delete", keys, agent)).Is("200").All("Code"));

@@ -25,7 +25,7 @@ public sealed class PolicyPatternTests
     public void A_variable_is_ordinary_text(string pattern, string text, string? user, bool matches) =>
         Assert.Equal(matches, new PolicyPattern(pattern).Matches(text, user));
 
-    /// <summary>A search that starts again at every letter would take 3 × 10^11 steps here.</summary>
+    /// <summary>A naive search that restarts at every character would take 3 × 10^11 steps here.</summary>
     [Theory]
     [InlineData(""), InlineData("*")]
     public async Task Time_grows_with_the_sum_of_both_lengths(string end)

@@ -48,7 +48,7 @@ public sealed class BulkLoadTests(Networks networks, ITestOutputHelper output)
         CatalogExport export = (await catalog.ExportAsync(target, static _ => { }))!;
         Assert.Equal((names, names), (export.Summary.Objects, export.PackedFiles));
 
-        // The last copy is of an extent that had this id in another history.
+        // The last copy simulates a different extent that had the same id before a restore.
         IEnumerable<ExtentCopy> files = PackedExtent.ReadAll(packed).Select((extent, index) =>
             new ExtentCopy(extent.Id, index == names - 1 ? extent.Created + 1 : extent.Created, extent.Blob, new byte[FileBytes]));
         List<long> progress = [];

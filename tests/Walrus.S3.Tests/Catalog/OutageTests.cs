@@ -54,11 +54,11 @@ public sealed class OutageTests(Networks networks)
         await admin.CreateCommand("ALTER SYSTEM SET synchronous_standby_names = 'away'").ExecuteNonQueryAsync();
         await admin.CreateCommand("SELECT pg_reload_conf()").ExecuteNonQueryAsync();
 
-        // The server takes a moment to heed the setting.
+        // The server takes a moment to apply the setting.
         for (int tries = 0; (await bucket.SendAsync("PUT other", [2])).Status == 200; tries++)
             Assert.InRange(tries, 0, 200);
 
-        // This one changes nothing, but its answer would vouch for the state that the standby lacks.
+        // This delete changes nothing, but a successful response would confirm state that the standby lacks.
         (await bucket.SendAsync("DELETE missing")).Is("503 SlowDown");
         Assert.Contains("s3_database_read_only", bucket.Problems());
     }

@@ -4,7 +4,7 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Content;
 
-/// <summary>Networks with little space and accounts with little money.</summary>
+/// <summary>Tests networks with little capacity and accounts with low balances.</summary>
 public sealed class CapacityTests(Networks networks)
 {
     // The network then holds about 5 MB, and a file of 300 KB takes 1.2 MB of that.
@@ -40,7 +40,7 @@ public sealed class CapacityTests(Networks networks)
             Assert.InRange(++stored, 1, 5);
         await bucket.WaitAsync(minutes: 15);
 
-        // Not even a snapshot fits any more, and the last one names every blob.
+        // Now not even a snapshot fits, and the last snapshot references every blob.
         await network.Holder.SubmitAsync(
             new ReserveSpace(network.Ledger.Read(static machine => machine.TotalCapacity - machine.UsedCapacity), 9));
         (await bucket.SendAsync("PUT more", TestBucket.Bytes(300_000))).Is("403 QuotaExceeded");

@@ -13,7 +13,7 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Content;
 
-/// <summary>A download of an encrypted object relies on its tags. It never yields a wrong byte.</summary>
+/// <summary>Tests that downloads, which rely on authentication tags for encrypted objects, never return incorrect bytes.</summary>
 public sealed class LyingNodeTests(Networks networks)
 {
     [Theory]
@@ -22,7 +22,7 @@ public sealed class LyingNodeTests(Networks networks)
     [InlineData(NodeFaultKind.BitRot, false)]
     public async Task Objects_and_ranges_read_back_whichever_node_is_faulty(NodeFaultKind fault, bool isPublic)
     {
-        // The server's own transport lends slivers without a request.
+        // The default in-process transport would read slivers directly, without a request.
         using SocketTransport transport = new();
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(
             new() { Nodes = 4, Epoch = TimeSpan.FromDays(30), Transport = transport });
@@ -33,7 +33,7 @@ public sealed class LyingNodeTests(Networks networks)
         await bucket.WaitAsync(minutes: 10);
         Assert.Contains("x-walrus-quilt-patch-id", (await bucket.GetAsync("2000")).Headers);
 
-        // Damage lasts until it is repaired, so only one node gets it.
+        // Damage persists until it is repaired, so it is injected into only one node.
         foreach (WalrusTestNode liar in network.Nodes.Take(fault == NodeFaultKind.Lie ? 4 : 1))
         {
             await liar.InjectAsync(new NodeFault(fault, Rate: 1, Seed: liar.Index));
@@ -99,7 +99,7 @@ public sealed class LyingNodeTests(Networks networks)
         await ChangeSliverAsync(bucket, "open", row: 0, ForgeFirstFrame);
         await ChangeSliverAsync(bucket, "locked", row: 0, ForgeFirstFrame);
 
-        // The first read shows that the forgery is good.
+        // The first read confirms that the forgery passes the tag check.
         Assert.Equal(forged, (await bucket.GetAsync("open")).Body[..forged.Length]);
         await bucket.AssertHoldsAsync("locked", bytes);
 

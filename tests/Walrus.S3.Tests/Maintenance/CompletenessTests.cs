@@ -3,7 +3,7 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Maintenance;
 
-/// <summary>Snapshots, backups and <c>walrus s3 verify</c> cover all that buckets and versions can have.</summary>
+/// <summary>Tests that snapshots, backups and <c>walrus s3 verify</c> cover every setting of buckets and versions.</summary>
 public sealed class CompletenessTests(Networks networks)
 {
     private const string Tags = "<TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet>";
@@ -25,7 +25,7 @@ public sealed class CompletenessTests(Networks networks)
         string[] targets = await FillAsync(bucket);
         string[] expected = await ReadAsync();
 
-        // All that follows the first snapshot is in an increment.
+        // All changes after the first snapshot are saved in an increment.
         (await bucket.SendAsync("POST /_walrus/snapshot")).Is("200");
         S3Setup options = bucket.Service<S3Setup>();
         CatalogBackup backup = options.PostgresConnection is { } server ? CatalogBackup.ForPostgres(server) : CatalogBackup.ForSqlite(
@@ -45,7 +45,7 @@ public sealed class CompletenessTests(Networks networks)
         Assert.Equal(expected, await ReadAsync());
         Assert.Empty(await bucket.VerifyAsync());
 
-        // The only version of "key" on the network is an old one behind a delete marker.
+        // The only version of "key" on the network is a noncurrent version under a delete marker.
         await network.Nodes[0].StopAsync();
         await network.Nodes[1].StopAsync();
         Assert.Equal(["key at risk", "locked at risk"], await bucket.VerifyAsync());
@@ -72,7 +72,7 @@ public sealed class CompletenessTests(Networks networks)
             tables.Except(CatalogSchema.SavedTables.Select(static saved => saved.Table)).Order());
     }
 
-    /// <summary>Returns the requests that read it all.</summary>
+    /// <summary>Fills the bucket, and returns the request targets that read everything back.</summary>
     private static async Task<string[]> FillAsync(TestBucket bucket)
     {
         for (int file = 0; file < 100; file++)

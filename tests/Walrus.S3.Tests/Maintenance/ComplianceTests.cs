@@ -25,7 +25,7 @@ public sealed class ComplianceTests(Networks networks)
             await bucket.AssertHoldsAsync(key, bytes);
         }
 
-        // A small file shares one blob with its record, and even in a public bucket that blob does not show it.
+        // A small file shares one blob with its record, and is encrypted even in a public bucket.
         S3ReceiptBody small = await bucket.GetReceiptAsync("small");
         Assert.Equal(small.Records, small.Blobs);
         foreach (string key in new[] { "small", "later small", "later medium" })
@@ -54,7 +54,7 @@ public sealed class ComplianceTests(Networks networks)
         (await (bucket with { Key = null }).SendAsync("GET short?walrus-receipt")).Is("403 AccessDenied");
         Assert.All(extended.Blobs.Concat(extended.Records), blob => Assert.Equal(11u, bucket.PermanentEpochsOf(blob)));
 
-        // A lock beyond the longest lifetime follows it. A blob whose lock has ended keeps a margin, since its object still exists.
+        // A lock beyond the maximum lifetime keeps its blob at that maximum. After a lock ends, the blob keeps a margin for its object.
         string[] before = (await bucket.LocateAsync("0")).BlobIds;
         await network.Clock.AdvanceEpochsAsync(6);
         Assert.Equal([5u, 53u, 4u], await EpochsAsync("short", "long", "0"));
@@ -73,7 +73,7 @@ public sealed class ComplianceTests(Networks networks)
         CatalogDatabase catalog = bucket.Service<CatalogDatabase>();
         string version = (await bucket.PutAsync("key", TestBucket.Bytes(1000))).Headers["x-amz-version-id"];
 
-        // A release without records has locked it, or the process has died right after the commit.
+        // Simulate a lock from a release without records, or a crash right after the commit.
         await SetDateAsync("2200-01-01");
         await catalog.WriteAsync(static db => db.RunScriptAsync(LockTable.AddMissingRows), CancellationToken.None);
         Assert.Equal(["key at risk"], await bucket.VerifyAsync());

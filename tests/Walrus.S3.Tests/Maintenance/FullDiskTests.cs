@@ -6,7 +6,7 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Maintenance;
 
-/// <summary>Deleting makes room although no snapshot can be stored.</summary>
+/// <summary>Tests that deletions free space even when no snapshot can be stored.</summary>
 public sealed class FullDiskTests
 {
     private const int NoSpaceLeft = 28, InputOutputError = 5;
@@ -81,7 +81,7 @@ public sealed class FullDiskTests
             ((RefusingStore)node.Store).Error = error;
     }
 
-    /// <summary>A store in memory that refuses puts while it has an error.</summary>
+    /// <summary>An in-memory store that fails puts while an error is set.</summary>
     public class RefusingStore : DispatchProxy
     {
         private readonly ISliverStore _inner = new MemorySliverStore();

@@ -34,7 +34,7 @@ public sealed class LockedRestoreTests(Networks networks)
         await DestroyBlobsAsync(bucket);
         await SnapshotTests.LoseDatabaseAsync(bucket);
 
-        // The second restore finds everything in its place.
+        // The second restore has nothing left to change.
         for (int run = 0; run < 2; run++)
         {
             S3LockedRestoreBody result = await RestoreAsync(bucket, new());
@@ -124,7 +124,7 @@ public sealed class LockedRestoreTests(Networks networks)
         await bucket.AssertHoldsAsync($"key?versionId={unsaved}", [2]);
         Assert.Equal(["later"], (await bucket.GetAsync("saved?tagging")).All("Value"));
 
-        // In a database that began anew, another version can have the same id.
+        // In a database that was started from scratch, another version can have the same id.
         await bucket.Service<CatalogDatabase>().WriteAsync(
             db =>
                 db.Execute("UPDATE object_version SET key = $1 WHERE version_id = $2", "other".ToUtf8(), unsaved), CancellationToken.None);

@@ -11,7 +11,7 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Maintenance;
 
-/// <summary>S3 keeps its blobs alive without its database, and says when it cannot.</summary>
+/// <summary>Tests that S3 keeps its blobs alive without its database, and reports when it cannot.</summary>
 public sealed class LostDatabaseTests
 {
     private static readonly byte[] Content = TestBucket.Bytes(70_000);

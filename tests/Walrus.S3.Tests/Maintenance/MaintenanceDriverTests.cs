@@ -16,7 +16,7 @@ public sealed class MaintenanceDriverTests(Networks networks)
         IGrainFactory grains = DispatchProxy.Create<IGrainFactory, EndlessBuckets>();
         MaintenanceDriver driver = ActivatorUtilities.CreateInstance<MaintenanceDriver>(network.Services(0), grains);
 
-        // A file that seems to wait for a quilt keeps the bucket busy.
+        // Backdate a pending file, so that the bucket has work due.
         await bucket.PutAsync("key", [1]);
         await bucket.Service<CatalogDatabase>().WriteAsync(
             static db => db.Execute("UPDATE extent SET created = created - 90000"), CancellationToken.None);
@@ -26,7 +26,7 @@ public sealed class MaintenanceDriverTests(Networks networks)
         Assert.Equal(["bucket", "snapshots", "snapshots"], ((EndlessBuckets)grains).Calls);
     }
 
-    /// <summary>Stands in for the factory of grains. The work of a bucket never ends.</summary>
+    /// <summary>A fake grain factory whose bucket grains never finish their work.</summary>
     public class EndlessBuckets : DispatchProxy
     {
         internal List<string> Calls { get; } = [];

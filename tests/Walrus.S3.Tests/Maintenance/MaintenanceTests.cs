@@ -167,7 +167,7 @@ public sealed class MaintenanceTests(Networks networks)
         Assert.Equal(3UL, (await bucket.GetAsync("/_walrus/status")).Json(S3Json.Default.S3StatusBody).EpochsCovered);
         await bucket.AssertHoldsAsync("key", TestBucket.Bytes(70_000));
 
-        // No new snapshot can be paid for, and the last one still names the blob.
+        // No new snapshot can be paid for, and the last one still references the blob.
         await bucket.DeleteAsync("key");
         await bucket.WaitAsync(minutes: 60);
         Assert.Single(bucket.OwnedBlobs());

@@ -131,7 +131,7 @@ public sealed class ObjectMaintenanceTests(Networks networks)
         (await bucket.SendAsync("GET key", headers: KeyHeaders(2))).Is("400 InvalidArgument");
         (await bucket.SendAsync("PUT loot", headers: "x-amz-copy-source: bucket/key")).Is("400 InvalidRequest");
 
-        // The server's own key does not open the extent.
+        // The server's own key cannot decrypt the extent.
         Extent extent = (await bucket.Service<CatalogDatabase>().QueryAsync(
             static db => db.LookUpAsync("", "bucket", "key", withExtent: true))).FirstExtent!;
         Assert.ThrowsAny<CryptographicException>(() => bucket.Service<S3Setup>().Key.Open("extent", extent.SealedKey));
@@ -143,7 +143,7 @@ public sealed class ObjectMaintenanceTests(Networks networks)
         }
     }
 
-    /// <summary>Objects carry the machine's time, which a test cannot move.</summary>
+    /// <summary>Backdates the objects, because they use the machine's clock, which a test cannot advance.</summary>
     private static Task AgeAsync(TestBucket bucket, int days) => bucket.Service<CatalogDatabase>().WriteAsync(
         db =>
         {

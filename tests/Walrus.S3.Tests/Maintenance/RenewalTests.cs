@@ -12,7 +12,7 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Maintenance;
 
-/// <summary>S3 keeps its objects when others buy up the capacity, and says how long its money lasts.</summary>
+/// <summary>Tests that S3 keeps its objects when others buy up the capacity, and reports how long its funds will last.</summary>
 public sealed class RenewalTests
 {
     private static readonly byte[] Content = TestBucket.Bytes(70_000);

@@ -198,7 +198,7 @@ public sealed class SnapshotTests(Networks networks)
         Assert.Equal(1, await direct.CountObjectsAsync());
     }
 
-    /// <summary>The parts of a process that has the same key and another database.</summary>
+    /// <summary>Creates the services of a second process with the same key and a different database.</summary>
     private static (CatalogDatabase Catalog, CatalogSnapshots Snapshots) OpenSecondProcess(WalrusNetwork network, ISqlEngine engine)
     {
         IServiceProvider services = network.Services(0);
@@ -215,7 +215,9 @@ public sealed class SnapshotTests(Networks networks)
         return [.. bucket.OwnedBlobs(snapshots: true).ExceptBy(before.Select(static blob => blob.Id), static blob => blob.Id)];
     }
 
-    /// <summary>The process that has a SQLite file restarts. PostgreSQL is replaced under a running one.</summary>
+    /// <summary>
+    /// Deletes the database. With SQLite, the process is restarted. With PostgreSQL, the schema is dropped while it runs.
+    /// </summary>
     internal static async Task LoseDatabaseAsync(TestBucket bucket)
     {
         S3Setup options = bucket.Service<S3Setup>();

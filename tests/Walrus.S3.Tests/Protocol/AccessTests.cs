@@ -109,7 +109,7 @@ public sealed class AccessTests(Networks networks)
 
         foreach ((string line, string headers, TestBucket[] allowed) in routes)
         {
-            // Refusals come first, while the request would still change something.
+            // Send the denied requests first, while they would still change something if allowed.
             foreach (TestBucket caller in all.OrderBy(allowed.Contains))
             {
                 Reply reply = await caller.SendAsync(line, headers: headers);

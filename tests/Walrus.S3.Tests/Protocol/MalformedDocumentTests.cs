@@ -3,7 +3,9 @@ using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Tests.Protocol;
 
-/// <summary>A malformed or oversized policy, rule or form gets S3's own code and a sentence that names the cause.</summary>
+/// <summary>
+/// Tests that a malformed or oversized policy, rule or form gets the S3 error code and a message that explains the cause.
+/// </summary>
 public sealed class MalformedDocumentTests(Networks networks)
 {
     private const string On = "<Status>Enabled</Status>", Expires = "<Expiration><Days>1</Days></Expiration>";

@@ -188,7 +188,9 @@ public sealed class SignatureTests(Networks networks)
         }
     }
 
-    /// <summary>The extra line ends let the server judge a request whose own last one was changed.</summary>
+    /// <summary>
+    /// Sends a raw request. Extra line endings let the server finish parsing a request whose last line ending was corrupted.
+    /// </summary>
     private static async Task<int> SendAsync(Uri server, string request)
     {
         using TcpClient client = new();

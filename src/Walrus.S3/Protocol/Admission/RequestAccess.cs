@@ -7,21 +7,21 @@ using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.S3.Protocol.Admission;
 
-/// <summary>What a request brings besides its action and key.</summary>
+/// <summary>The kind of input, besides its action and key, that affects a request's access checks.</summary>
 internal enum RequestKind
 {
     Plain,
     Attributes,
 
-    /// <summary>Its headers set up a new object.</summary>
+    /// <summary>The request's headers configure a new object.</summary>
     Store,
     Copy,
 
-    /// <summary>It adds to a multipart upload, or completes one.</summary>
+    /// <summary>The request adds to or completes a multipart upload.</summary>
     Part,
     PartCopy,
 
-    // The remaining kinds are judged by their documents.
+    // The remaining kinds are authorized based on the request body.
     Tags,
     Retention,
     LegalHold,
@@ -29,14 +29,14 @@ internal enum RequestKind
 }
 
 /// <summary>
-/// Puts all that a request implies to <see cref="AccessRules"/>, once and before any transaction. Operations get the result as a
-/// <see cref="Permit"/>, and ask nothing themselves.
+/// Checks all actions that a request implies against <see cref="AccessRules"/>, once and before any transaction. Operations receive the
+/// result as a <see cref="Permit"/> and make no checks of their own.
 /// </summary>
 internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budget)
 {
     private const string CustomerAlgorithm = $"{EncryptionHeaders.Own}-customer-algorithm";
 
-    // A store with all its headers, or a read with all its details.
+    // The maximum number of checks, reached by an upload with all headers or a read with all details.
     private const int MostQuestions = 5;
 
     public async Task DecideAsync(S3Request request, S3Action action, RequestKind kind)
@@ -63,7 +63,9 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         request.Permit = Permit.Require(question, implied, FindOptionalActions(request, question));
     }
 
-    /// <summary>The question for the request's own bucket, key and version. Only a policy looks at headers and parameters.</summary>
+    /// <summary>
+    /// Builds the access check for the request's own bucket, key and version. Headers and parameters matter only to policies.
+    /// </summary>
     private static AccessRequest Ask(S3Request request)
     {
         AccessContext context = new() { Now = request.Now, Source = request.From };
@@ -110,7 +112,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         return question with { Context = context, Purpose = purpose };
     }
 
-    /// <summary>Each header of a store needs the action that would set the same later.</summary>
+    /// <summary>Each header of an upload requires the same action as setting that value separately.</summary>
     private static IEnumerable<AccessRequest> AskAboutNewObject(S3Request request, AccessRequest store)
     {
         AccessRequest setUp = store with { Object = null, Purpose = Purpose.SetsUpObject };
@@ -129,7 +131,9 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
             yield return setUp with { Action = S3Action.PutObjectLegalHold };
     }
 
-    /// <summary>Actions that the request can do without. The right to read an object does not include its tags and locks.</summary>
+    /// <summary>
+    /// Returns the actions that the request can succeed without. Permission to read an object does not include its tags and locks.
+    /// </summary>
     private static IEnumerable<S3Action> FindOptionalActions(S3Request request, AccessRequest question)
     {
         if (question.Action is S3Action.GetObject or S3Action.GetObjectVersion)
@@ -153,7 +157,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     private static long StepsFor(AccessRequest question) =>
         question.Bucket is { } bucket && BucketPolicy.Of(bucket) is { } policy ? policy.StepsFor(question) : 0;
 
-    /// <summary>The source is judged as a read of it would be: with its own bucket, version and key.</summary>
+    /// <summary>Authorizes the copy source like a read, with its own bucket, version and key.</summary>
     private async Task<CopySource> DecideSourceAsync(S3Request request, AccessRequest copy)
     {
         (CopyName name, Bucket bucket, StoredObject? found) = await FindSourceAsync(request);
@@ -184,7 +188,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         return (names[0], bucket, null);
     }
 
-    /// <summary>Each entry is judged as a request of its own, with its own version and ETag.</summary>
+    /// <summary>Authorizes each entry as a separate request, with its own version and ETag.</summary>
     private async Task<Deletions> DecideDeletesAsync(S3Request request, AccessRequest all)
     {
         Deletions list = DeleteDocument.Read(request.Document);

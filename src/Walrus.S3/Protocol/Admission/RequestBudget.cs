@@ -7,8 +7,8 @@ using Walrus.S3.Protocol.Requests;
 namespace Walrus.S3.Protocol.Admission;
 
 /// <summary>
-/// Keeps costly requests from taking the processor and the memory of all others. Work is counted in steps of about two nanoseconds, and
-/// paid for before it is done. Ordinary requests are free. Strangers and the holders of links have budgets of their own, apart from keys.
+/// Prevents expensive requests from starving others of CPU and memory. Work is measured in steps of about two nanoseconds and charged in
+/// advance. Ordinary requests are free. Anonymous callers and presigned URLs have budgets that are separate from those of access keys.
 /// </summary>
 internal sealed class RequestBudget : IDisposable
 {
@@ -51,10 +51,10 @@ internal sealed class RequestBudget : IDisposable
         _ = await TryAcquireAsync(ShareOf(request).Work, TokensFor(steps), request.Http) ?? throw Busy();
     }
 
-    /// <summary>Reads a small body whole, into <see cref="S3Request.Document"/>. Its memory counts until the request ends.</summary>
+    /// <summary>Buffers a small body in <see cref="S3Request.Document"/>. Its memory is charged until the request ends.</summary>
     public async Task ReadDocumentAsync(S3Request request, int maxBytes, bool checksumCoversBody = true)
     {
-        // No read has a body.
+        // GET and HEAD requests without an access key may not have a body.
         bool hasKey = ShareOf(request) == _signed;
         maxBytes = !hasKey && request.Http.Request.Method is "GET" or "HEAD" ? 0 : maxBytes;
         long bytes = request.Body.Length ?? (HasBody(request.Http) ? maxBytes : 0);
@@ -69,10 +69,12 @@ internal sealed class RequestBudget : IDisposable
         request.Document = await request.Body.ReadDocumentAsync(maxBytes, checksumCoversBody);
     }
 
-    /// <summary>Delays the refusal of a stranger while there are too many.</summary>
+    /// <summary>Delays the rejection of an unauthenticated request while there are too many such rejections.</summary>
     public async Task PayForRefusalAsync(HttpContext http) => await TryAcquireAsync(_refusals, 1, http);
 
-    /// <summary>The web server reads the rest of a body, so that the client sees the answer. False if that costs too much.</summary>
+    /// <summary>
+    /// Charges for draining the rest of the body, which lets the client see the response. Returns false if that costs too much.
+    /// </summary>
     public bool TryPayForRest(HttpContext http)
     {
         long bytes = http.Request.ContentLength ?? (HasBody(http) ? MaxListBytes : 0);
@@ -101,7 +103,7 @@ internal sealed class RequestBudget : IDisposable
         QueueLimit = int.MaxValue,
     });
 
-    /// <summary>Null if the wait is too long, or the client has left.</summary>
+    /// <summary>Returns null if the wait is too long or the client has disconnected.</summary>
     private static async ValueTask<RateLimitLease?> TryAcquireAsync(RateLimiter limiter, int permits, HttpContext http)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);

@@ -29,7 +29,9 @@ internal static class AclDocument
         (Permission.FullControl, "FULL_CONTROL", "x-amz-grant-full-control"),
     ];
 
-    /// <summary>The ACL that the headers ask for, on something that belongs to <paramref name="owner"/>; null if they name none.</summary>
+    /// <summary>
+    /// Reads the ACL from the headers, for a resource that belongs to <paramref name="owner"/>. Returns null if they specify none.
+    /// </summary>
     public static Grant[]? FromHeaders(S3Request request, string owner, string bucketOwner)
     {
         Grant[] grants =
@@ -58,7 +60,7 @@ internal static class AclDocument
             _ => throw new S3Exception(400, "UnexpectedContent", "The request has an ACL in its headers, so it cannot have a body."),
         };
 
-    /// <summary>Refuses an ACL that the bucket's settings rule out.</summary>
+    /// <summary>Rejects an ACL that the bucket's settings do not allow.</summary>
     public static void RequireAllowed(Grant[] acl, Bucket bucket)
     {
         if (!bucket.HasAcls)
@@ -80,8 +82,8 @@ internal static class AclDocument
     }
 
     /// <summary>
-    /// Whether a request only writes the default back that it has read. As an ACL of its own, that would grant more, and stay when the
-    /// bucket closes.
+    /// Whether the request only writes back the default ACL. Stored explicitly, that ACL would grant more access, and would remain after
+    /// the bucket becomes private.
     /// </summary>
     public static bool RepeatsDefault(S3Request request, Grant[] sent, Bucket bucket, string owner) =>
         request.Document.Length > 0 && sent.ToHashSet().SetEquals(DefaultOf(bucket, owner));

@@ -18,10 +18,10 @@ internal static class DeleteDocument
         return new Deletions(Array.ConvertAll(entries, ReadEntry), bool.TryParse(root.Text("Quiet"), out bool isQuiet) && isQuiet);
     }
 
-    /// <summary>Half of a surrogate pair would be encoded as the replacement character, which is another key.</summary>
+    /// <summary>Rejects unpaired surrogates, which would be encoded as the replacement character and so name a different key.</summary>
     private static bool IsKey(string? key) => key is { Length: > 0 } && Encoding.UTF8.GetString(key.ToUtf8()) == key;
 
-    /// <summary>An invalid entry is refused by itself.</summary>
+    /// <summary>Reads one entry. An invalid entry is rejected without affecting the others.</summary>
     private static Deletion ReadEntry(XElement xml)
     {
         Deletion entry = new(xml.Text("Key")!, xml.Text("VersionId"), xml.Text("ETag"));

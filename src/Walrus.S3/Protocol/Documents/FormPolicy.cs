@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Walrus.S3.Protocol.Documents;
 
-/// <summary>The signed policy of a POST form. It says until when the form is valid, and what each of its fields may hold.</summary>
+/// <summary>The signed policy of a POST form, which specifies when the form expires and what each field may contain.</summary>
 internal sealed class FormPolicy
 {
     private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
@@ -32,7 +32,7 @@ internal sealed class FormPolicy
     /// <summary>The lengths that the file may have.</summary>
     public (long Min, long Max) Length { get; private set; } = (0, long.MaxValue);
 
-    /// <summary>Refuses fields that break a condition, and those that no condition mentions. Names are in lower case.</summary>
+    /// <summary>Rejects fields that violate a condition or that no condition mentions. Field names must be in lower case.</summary>
     public void Require(IReadOnlyDictionary<string, string> fields, DateTimeOffset now)
     {
         if (now > _expiration)

@@ -6,7 +6,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Documents;
 
-/// <summary>Lifecycle rules as XML. An element that is not understood is refused, since a misread filter would delete too much.</summary>
+/// <summary>Lifecycle rules as XML. Unknown elements are rejected, because a misread filter would delete too much.</summary>
 internal static class LifecycleDocument
 {
     private const int MaxRules = 1000, MaxIdLength = 255;

@@ -79,7 +79,7 @@ internal static class LockDocument
             headers[HoldHeader] = isOn ? "ON" : "OFF";
     }
 
-    /// <summary>Someone has to pay for a locked version until its date.</summary>
+    /// <summary>Limits the retention period, because a locked version has to be paid for until the lock expires.</summary>
     public static Retention? RequireBounded(Retention? retention, DateTimeOffset now) =>
         retention?.Until > now.AddYears(MaxYears).AddDays(1)
             ? throw S3Exception.InvalidValue("RetainUntilDate", Format(retention.Until), $"a date within {MaxYears} years")
@@ -98,7 +98,9 @@ internal static class LockDocument
 
     private static string NameOf(LockMode mode) => $"{mode}".ToUpperInvariant();
 
-    /// <summary>Answers carry milliseconds, and a client that sends such a date back must not shorten the retention.</summary>
+    /// <summary>
+    /// Parses a date at millisecond precision, as in responses, so that sending a date back does not shorten the retention.
+    /// </summary>
     private static DateTimeOffset ParseFutureDate(string name, string text, DateTimeOffset now) =>
         DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset date) && date > now
             ? DateTimeOffset.FromUnixTimeMilliseconds(date.ToUnixTimeMilliseconds())

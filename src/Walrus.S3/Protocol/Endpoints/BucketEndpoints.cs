@@ -38,7 +38,7 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
             Field("BucketArn", BucketPolicy.ArnPrefix + bucket.Name));
     }
 
-    /// <summary>Creating a bucket again succeeds for its owner, as in Amazon's first region, so that a retry is harmless.</summary>
+    /// <summary>Creates a bucket. As in Amazon's us-east-1, the owner can create the same bucket again, so retries are harmless.</summary>
     public async Task CreateAsync(S3Request request)
     {
         Bucket bucket = ReadBucket(request);
@@ -68,7 +68,9 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    /// <summary>The ACL public-read creates an open bucket. Any other is an ordinary ACL, and the bucket's objects are encrypted.</summary>
+    /// <summary>
+    /// Reads the new bucket. The canned ACL public-read creates an open bucket. With any other ACL, the bucket's objects are encrypted.
+    /// </summary>
     private static Bucket ReadBucket(S3Request request)
     {
         string name = Bucket.RequireValidName(request.BucketName), owner = request.Caller.Key!.User;
@@ -92,7 +94,7 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
         return TagDocument.ReadSet(settings.Child("Tags"), TagDocument.MaxOnBucket);
     }
 
-    /// <summary>Returns the bucket that has the name already, if there is one.</summary>
+    /// <summary>Inserts the bucket, or returns the existing bucket with that name.</summary>
     private static async Task<Bucket?> TryInsertAsync(SqlSession db, Bucket bucket)
     {
         if (await db.FindBucketAsync(bucket.Name) is { } existing)
@@ -102,7 +104,9 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
         return null;
     }
 
-    /// <summary>Creating a bucket again changes nothing, so it fails if it asks for something that the bucket lacks.</summary>
+    /// <summary>
+    /// Creating an existing bucket changes nothing, so the request fails if it specifies settings that the bucket does not have.
+    /// </summary>
     private static void RequireSameBucket(S3Request request, Bucket existing, Bucket wanted)
     {
         if (!request.Caller.Reaches(existing))
@@ -115,7 +119,7 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
         if ((opens || reconfigures) && request.Found.Bucket is not null && !request.Permit.Allows(S3Action.PutBucketAcl))
             throw S3Exception.AccessDenied($"The key {request.Caller.Key!.AccessKey} may not reconfigure the bucket '{existing.Name}'.");
 
-        // A key for one bucket creates nothing, so it does not ask for the default.
+        // A single-bucket key cannot create buckets, so its request does not imply the private default.
         bool asksForPrivate = !asks.IsOpen && (request.Caller.Key!.Bucket is null || request.Header(AclDocument.CannedHeader) is not null);
         if (opens || reconfigures || (asksForPrivate && has.IsOpen))
         {

@@ -18,7 +18,7 @@ internal sealed record BucketSetting(S3Action Get, Func<S3Request, Task> AnswerA
 {
     public S3Action? Put { get; init; }
 
-    /// <summary>Reads a request's document, and returns the change that it asks for.</summary>
+    /// <summary>Reads the request body, and returns the requested change.</summary>
     public Func<S3Request, Func<Bucket, BucketSettings>>? Read { get; init; }
 
     public Func<BucketSettings, BucketSettings>? Remove { get; init; }
@@ -32,7 +32,7 @@ internal sealed record BucketSetting(S3Action Get, Func<S3Request, Task> AnswerA
 }
 
 /// <summary>
-/// The settings of buckets. Each is one entry of a table; a change is made on the settings as its transaction finds them.
+/// The endpoints for bucket settings, with one table entry per setting. Each change is applied to the settings as read in its transaction.
 /// </summary>
 internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup setup)
 {
@@ -141,7 +141,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
     {
         await ChangeAsync(request, setting.Read!(request));
 
-        // As on Amazon, this one answers without content.
+        // As on Amazon S3, PutBucketTagging responds with 204 No Content.
         if (setting.Put is S3Action.PutBucketTagging)
             request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
@@ -170,7 +170,9 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         },
         request.Aborted);
 
-    /// <summary>A grant to a misspelt name would go to the first user who takes it.</summary>
+    /// <summary>
+    /// Rejects grants to unknown users, because a grant to a misspelled name would go to whoever is later given that name.
+    /// </summary>
     public static async Task RequireUsersAsync(SqlSession db, Grant[]? acl, params string?[] known)
     {
         if (acl is null)
@@ -236,7 +238,10 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         return request.Response.WriteAsync(policy);
     }
 
-    /// <summary>A bucket that was created public shows that as its policy, so a different one replaces it.</summary>
+    /// <summary>
+    /// Reads a new policy. A bucket that was created public reports an equivalent policy, so setting a different one replaces its public
+    /// access.
+    /// </summary>
     private static Func<Bucket, BucketSettings> ReadPolicy(S3Request request, IReadOnlySet<string> users)
     {
         string text = DecodePolicy(request.Document);

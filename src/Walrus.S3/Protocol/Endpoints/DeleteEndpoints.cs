@@ -48,7 +48,7 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog, IEmergencySpace? 
         }
     }
 
-    /// <summary>An entry is refused before it changes anything, so the others stand.</summary>
+    /// <summary>Deletes one entry. A rejected entry changes nothing, so it does not affect the others.</summary>
     private static async Task<XElement> DeleteEntryAsync(SqlSession db, S3Request request, Deletion entry)
     {
         try
@@ -69,7 +69,7 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog, IEmergencySpace? 
         "Error", Field("Key", entry.Key), Field("VersionId", entry.Version),
         Field("Code", refusal.Code), Field("Message", refusal.Message));
 
-    /// <summary>Returns the delete marker that it made or removed, if any.</summary>
+    /// <summary>Returns the delete marker that was created or removed, if any.</summary>
     private static async Task<ObjectSummary?> DeleteAsync(SqlSession db, S3Request request, Deletion entry)
     {
         KeyState state = await db.FindKeyAsync(request.Bucket, entry.Key);

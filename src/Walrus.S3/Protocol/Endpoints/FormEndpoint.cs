@@ -17,7 +17,8 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>
-/// Uploads by HTML form. The fields take the place of the request's key, signature and headers; then it is a store like any other.
+/// Handles HTML form uploads. The fields replace the request's key, signature and headers, and the file is then stored like any other
+/// upload.
 /// </summary>
 internal sealed class FormEndpoint(
     S3Setup setup, CatalogDatabase catalog, Authenticator authenticator, RequestAccess access, WriteEndpoints writes, NetworkClock clock)
@@ -50,7 +51,9 @@ internal sealed class FormEndpoint(
         }
     }
 
-    /// <summary>Reads up to the file. Names are in lower case. Fields behind the file are ignored, as on Amazon.</summary>
+    /// <summary>
+    /// Reads the fields that precede the file, with lower-case names. As on Amazon S3, fields after the file are ignored.
+    /// </summary>
     private async Task<(Dictionary<string, string>, MultipartSection, string)> ReadFieldsAsync(S3Request request)
     {
         if (!MediaTypeHeaderValue.TryParse(request.Header("Content-Type"), out MediaTypeHeaderValue? type)
@@ -99,7 +102,9 @@ internal sealed class FormEndpoint(
         return new FormPolicy(fields["policy"]);
     }
 
-    /// <summary>No policy covers the request's own headers, so none of those may reach the object.</summary>
+    /// <summary>
+    /// Replaces the request's object headers with the form's fields. The policy does not cover headers, so they must not reach the object.
+    /// </summary>
     private static void UseAsHeaders(S3Request request, Dictionary<string, string> fields)
     {
         IHeaderDictionary headers = request.Http.Request.Headers;
@@ -135,7 +140,7 @@ internal sealed class FormEndpoint(
         if (request.Response.StatusCode != StatusCodes.Status201Created)
             return Task.CompletedTask;
 
-        // This one document has no namespace.
+        // Unlike all other responses, this document has no namespace.
         (string, string)[] result = [("Location", location), ("Bucket", request.BucketName), ("Key", stored.Key), ("ETag", stored.ETag)];
         return request.AnswerAsync(new XElement("PostResponse", result.Select(static field => new XElement(field.Item1, field.Item2))));
     }

@@ -59,7 +59,7 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
             Field("NextVersionIdMarker", last is null || lastPrefix is not null ? null : last.VersionName),
             Field("MaxKeys", page.Size), Field("IsTruncated", last is not null), page.Describe(rows, static row => row.Key, Describe));
 
-        // The name "null" does not say where its version was. If that is gone, its key starts again.
+        // The version id "null" does not encode a position. If that version is gone, restart at the beginning of its key.
         async Task<VersionPosition> FindStartAsync(SqlSession db) => version is null || page.Range.CommonPrefixOf(key) is not null
             ? new VersionPosition(page.Range.After(key))
             : new VersionPosition(
@@ -136,7 +136,7 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
         public XElement? Name(string element, string? name) =>
             Field(element, name is null || _encoding is null ? name : SignatureV4.EncodePath(name));
 
-        /// <summary>Drops the extra row that shows that there are more. Returns the row behind which the next page starts.</summary>
+        /// <summary>Removes the extra row that indicates more results. Returns the row after which the next page starts.</summary>
         public T? Cut<T>(List<T> rows) where T : class
         {
             if (rows.Count <= Size)

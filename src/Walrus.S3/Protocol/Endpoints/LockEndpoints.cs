@@ -70,7 +70,8 @@ internal sealed class LockEndpoints(
     ];
 
     /// <summary>
-    /// A verifier follows the committees from the genesis once, so each proof has only the hand-overs since the one before it.
+    /// Builds availability proofs. A verifier follows the committees from the genesis only once, so each proof contains only the hand-overs
+    /// since the previous proof.
     /// </summary>
     private async Task<byte[][]> ProveAsync(BlobId[] blobs, CancellationToken cancellationToken)
     {

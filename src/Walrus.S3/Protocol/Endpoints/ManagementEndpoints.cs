@@ -15,17 +15,17 @@ using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
-/// <summary>The calls behind <c>walrus s3</c> and the dashboard. They are signed like any other, and answer JSON.</summary>
+/// <summary>The endpoints for <c>walrus s3</c> and the dashboard. Requests are signed like any other, and responses are JSON.</summary>
 internal sealed class ManagementEndpoints(
     CatalogDatabase catalog, AccessKeys keys, BlobAccount account, CatalogSnapshots snapshots, Verifier verifier, ContentReader reader,
     BackupHolds holds, RestoreCheck restoreCheck, NetworkClock clock)
 {
-    /// <summary>The first segment of their paths. No bucket can have this name.</summary>
+    /// <summary>The first path segment of these endpoints. It is not a valid bucket name.</summary>
     public const string Prefix = "_walrus";
 
     private static readonly string[] KeyParameters = ["user", "bucket", "read-only"];
 
-    /// <summary>Fails like any other request if the catalog does. The host adds the problems of the process.</summary>
+    /// <summary>Checks health. The request fails if the catalog is unavailable, and the host adds the problems of the process.</summary>
     public async Task CheckHealthAsync(S3Request request)
     {
         await catalog.QueryAsync(SnapshotState.ReadAsync);
@@ -61,7 +61,7 @@ internal sealed class ManagementEndpoints(
     /// <summary>A key for one bucket belongs to that bucket's owner, unless the request names a user.</summary>
     public async Task CreateKeyAsync(S3Request request)
     {
-        // A misspelt restriction must not create a key without it.
+        // A misspelled restriction must not create an unrestricted key.
         if (request.Query.Keys.Except(KeyParameters).FirstOrDefault(static name => !S3Request.IsAmazonHeader(name)) is { } unknown)
             throw S3Exception.InvalidArgument($"Unknown parameter '{unknown}'. A key takes user, bucket and read-only.");
         if (!bool.TryParse(request.Parameter("read-only") ?? "false", out bool readOnly))
@@ -89,7 +89,7 @@ internal sealed class ManagementEndpoints(
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    /// <summary>A quota of 0 is none.</summary>
+    /// <summary>Sets a bucket's quota. A value of 0 removes it.</summary>
     public async Task SetQuotaAsync(S3Request request, string name)
     {
         long bytes = request.Number("bytes", max: long.MaxValue) ?? throw S3Exception.InvalidArgument("The query has no bytes.");
@@ -144,7 +144,9 @@ internal sealed class ManagementEndpoints(
     public Task GetProgressAsync(S3Request request) =>
         request.Response.WriteAsJsonAsync(new S3RestoreBody(snapshots.RestoredRows), S3Json.Default.S3RestoreBody);
 
-    /// <summary>Answers the stored bytes of those extents that still exist. <c>walrus backup</c> asks for the ones in quilts.</summary>
+    /// <summary>
+    /// Returns the stored bytes of the requested extents that still exist. <c>walrus backup</c> uses this for extents in quilts.
+    /// </summary>
     public async Task ReadExtentsAsync(S3Request request)
     {
         long[] ids = [.. (request.Parameter("ids") ?? "").Split(',').Select(static text => long.TryParse(text, out long id) ? id : 0)];
@@ -160,7 +162,9 @@ internal sealed class ManagementEndpoints(
         await request.Response.WriteAsJsonAsync(answer, S3Json.Default.S3ExtentBodyArray);
     }
 
-    /// <summary>Answers a file by its place. <c>walrus backup</c> asks for large public ones, and those that were just replaced.</summary>
+    /// <summary>
+    /// Returns a file by its location. <c>walrus backup</c> uses this for large public files and for files that were just replaced.
+    /// </summary>
     public async Task ReadBlobAsync(S3Request request, string id)
     {
         if (!BlobId.TryParse(id, out BlobId blob) || request.Number("size", min: 1) is not { } size)
@@ -178,7 +182,9 @@ internal sealed class ManagementEndpoints(
             file, new ByteRange(0, size), bytes => request.Response.Body.WriteAsync(bytes, request.Aborted), request.Aborted);
     }
 
-    /// <summary>Answers one line of JSON for each page of keys. Only the last has <c>isComplete</c>, so a broken run cannot pass.</summary>
+    /// <summary>
+    /// Writes one line of JSON per page of keys. Only the last line has <c>isComplete</c>, so an interrupted run cannot look successful.
+    /// </summary>
     public async Task VerifyAsync(S3Request request)
     {
         request.Response.ContentType = "application/x-ndjson";
@@ -201,5 +207,5 @@ internal sealed class ManagementEndpoints(
     }
 }
 
-/// <summary>A feature of the request, with which the host answers <c>/_walrus/health</c> for its whole process.</summary>
+/// <summary>A request feature through which the host responds to <c>/_walrus/health</c> for the whole process.</summary>
 internal delegate Task HealthAnswer(HttpContext http);

@@ -112,7 +112,7 @@ internal sealed class MultipartEndpoints(
     {
         ObjectHeaders.RefuseMissingFeatures(request);
 
-        // Clients clean up after a completion whose answer they have missed.
+        // Clients abort an upload if they missed the response to its completion, and that must succeed.
         if (request.Found.Object?.Upload != request.Query["uploadId"])
             await catalog.WriteAsync(async db => await db.DeleteUploadAsync((await GetUploadAsync(db, request)).Id), request.Aborted);
         request.Response.StatusCode = StatusCodes.Status204NoContent;
@@ -136,7 +136,7 @@ internal sealed class MultipartEndpoints(
 
     private async Task<ObjectSummary> CompleteAsync(SqlSession db, S3Request request, PartList list)
     {
-        // A client whose answer was lost repeats the request.
+        // A client repeats the request if the response was lost.
         KeyState state = await db.FindKeyAsync(request.Bucket, request.Key);
         StoredObject? current = state.Current;
         if (current?.Upload == request.Query["uploadId"]

@@ -11,7 +11,7 @@ internal static class NewObject
 {
     public const string StorageClassHeader = "x-amz-storage-class", Standard = "STANDARD";
 
-    // All are stored alike. The others would promise that reads need a restore.
+    // These classes are all stored the same way. The other classes would imply that reads need a restore.
     private static readonly string[] StorageClasses =
         [Standard, "REDUCED_REDUNDANCY", "STANDARD_IA", "ONEZONE_IA", "INTELLIGENT_TIERING", "GLACIER_IR"];
 
@@ -36,13 +36,13 @@ internal static class NewObject
             LockDocument.RequireLock(bucket);
 
 
-        // A permanent blob could not be recalled when the object stops being public.
+        // Locked objects are encrypted, because a permanent blob cannot be deleted when the object stops being public.
         bool asksForKey = asksForServerKey || attributes.CustomerKeyCheck is not null
             || bucket.Settings.EncryptsAll || bucket.WithDefaults(attributes, request.Now).CompliantUntil is not null;
         return new ObjectMetadata(headers, attributes with { IsSealed = bucket.IsPublic && (asksForKey || !bucket.Publishes(attributes)) });
     }
 
-    /// <summary>Sets the headers that both a store and a read answer with.</summary>
+    /// <summary>Sets the response headers that uploads and reads have in common.</summary>
     public static void Describe(S3Request request, ObjectSummary stored, TimeSpan day)
     {
         request.WriteVersion(stored);
@@ -56,7 +56,7 @@ internal static class NewObject
         }
     }
 
-    /// <summary>The root key and anonymous callers store in the name of the bucket's owner.</summary>
+    /// <summary>Returns the new object's owner. The root key and anonymous callers store objects on behalf of the bucket's owner.</summary>
     private static string OwnerOf(S3Request request)
     {
         Bucket bucket = request.Bucket;
@@ -71,7 +71,7 @@ internal static class NewObject
         string? canned = request.Header(AclDocument.CannedHeader);
         Grant[]? acl = AclDocument.FromHeaders(request, owner, bucket.Owner);
 
-        // These two only say who owns the object, so it is as public as its bucket.
+        // These two canned ACLs only concern ownership, so the object is as public as its bucket.
         if (acl is null || (canned is AclDocument.OwnerFullControl or "bucket-owner-read" && owner == bucket.Owner))
             return null;
         AclDocument.RequireAllowed(acl, bucket);

@@ -28,7 +28,7 @@ internal sealed class PartList
         }
     }
 
-    /// <summary>Joins the listed parts into an object. No byte is read: its checksums follow from theirs.</summary>
+    /// <summary>Joins the listed parts into an object. Its checksums are derived from those of the parts, so no content is read.</summary>
     public StoredObject Assemble(S3Request request, MultipartUpload upload, IEnumerable<Part> uploaded, DateTimeOffset now)
     {
         ObjectAttributes attributes = upload.Metadata.Attributes;
@@ -57,7 +57,7 @@ internal sealed class PartList
         return new StoredObject(summary, upload.Metadata.Headers, parts, upload.Token);
     }
 
-    /// <summary>Those of the uploaded parts that the list names.</summary>
+    /// <summary>Returns the uploaded parts that the list refers to.</summary>
     public List<Part> Select(IEnumerable<Part> uploaded, ObjectAttributes owner)
     {
         var byNumber = uploaded.ToDictionary(static part => part.Number);
@@ -83,7 +83,9 @@ internal sealed class PartList
         return new Entry((int)number, $"\"{etag.Trim().Trim('"')}\"", [.. checksums.Where(static sum => sum.Value is { Length: > 0 })]);
     }
 
-    /// <summary>Release 1.0 gave the plain MD5 as the ETag of every part, and its uploads may still be open.</summary>
+    /// <summary>
+    /// Whether an entry matches a part. The plain MD5 is accepted too, because uploads from release 1.0 used it as the ETag of every part.
+    /// </summary>
     private static bool Names(Entry entry, Part part, ObjectAttributes owner) =>
         (entry.ETag == part.ETagIn(owner) || entry.ETag == part.ETagIn(ObjectAttributes.None))
         && entry.Checksums.All(sent => sent.Value == Convert.ToBase64String(part.Checksums.GetValueOrDefault(sent.Algorithm, [])));

@@ -7,10 +7,10 @@ using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
-/// <summary>Bytes that are stored and verified, but that nothing names yet.</summary>
+/// <summary>Bytes that have been stored and verified, but are not referenced by the catalog yet.</summary>
 internal sealed record NewPart(Dictionary<ChecksumAlgorithm, byte[]> Checksums, NewContent Content)
 {
-    /// <summary>Adds them to the catalog, inside the transaction that names them.</summary>
+    /// <summary>Adds the bytes to the catalog, in the transaction that references them.</summary>
     public async Task<Part> AddAsync(SqlSession db, Bucket bucket, int number = 1) =>
         new(number, Checksums, await db.AddContentAsync(bucket.Id, Content));
 }

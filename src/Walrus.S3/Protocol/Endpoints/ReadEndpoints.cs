@@ -16,7 +16,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
-/// <summary>GetObject, HeadObject, and the other questions about one object.</summary>
+/// <summary>GetObject, HeadObject and the other operations that read a single object.</summary>
 internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, ContentReader reader)
 {
     private const int FlushBytes = 512 << 10;
@@ -47,7 +47,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
         await reader.ForDownload(isLocked, length => response.HasStarted ? response.BodyWriter.GetMemory(length) : default).CopyToAsync(
             PartReceiver.Unwrap(content, EncryptionHeaders.ReadCustomerKey(request)), bytes => SendAsync(request, bytes), request.Aborted);
 
-        // Kestrel does not flush the end of an answer whose length is known.
+        // Kestrel does not flush the end of a response whose length is known.
         await response.BodyWriter.FlushAsync(request.Aborted);
     }
 
@@ -119,7 +119,10 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
             Announce(request, stored) is { } range ? [.. stored.Slice(range).Take(maxSegments)] : [];
     }
 
-    /// <summary>The first bytes start the answer. Later frames go several at a time: each flush wakes the socket's thread.</summary>
+    /// <summary>
+    /// Writes to the response. The first bytes are sent immediately. Later frames are batched, because each flush wakes the socket's
+    /// thread.
+    /// </summary>
     private static async ValueTask SendAsync(S3Request request, ReadOnlyMemory<byte> bytes)
     {
         PipeWriter writer = request.Response.BodyWriter;
@@ -138,7 +141,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
             await writer.FlushAsync(request.Aborted);
     }
 
-    /// <summary>Sets status and headers. Returns the bytes to send; null for "not modified".</summary>
+    /// <summary>Sets the status and headers. Returns the range to send, or null for 304 Not Modified.</summary>
     private ByteRange? Announce(S3Request request, StoredObject found)
     {
         (ObjectSummary summary, IHeaderDictionary headers) = (found.Summary, request.Response.Headers);
@@ -188,7 +191,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
         bool May(S3Action action) => request.Permit.Allows(action);
     }
 
-    /// <summary>Returns false if the answer is 304.</summary>
+    /// <summary>Sets the validator headers. Returns false if the response is 304 Not Modified.</summary>
     private static bool SetValidators(S3Request request, ObjectSummary summary)
     {
         (request.Response.Headers.ETag, request.Response.Headers.LastModified) =

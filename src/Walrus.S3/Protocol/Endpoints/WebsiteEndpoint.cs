@@ -43,7 +43,7 @@ internal sealed class WebsiteEndpoint(CatalogDatabase catalog, RequestAccess acc
             return;
         }
 
-        // They were meant for another object than the error page.
+        // The conditions applied to the requested object, not to the error page.
         foreach (string condition in answer.Status == StatusCodes.Status200OK ? [] : Conditions)
             request.Http.Request.Headers.Remove(condition);
         await reads.GetAsync(request);
@@ -58,7 +58,7 @@ internal sealed class WebsiteEndpoint(CatalogDatabase catalog, RequestAccess acc
             ErrorPage = settings.ErrorKey,
             Redirects =
             [
-                // A rule for errors is no exception to a later rule without that condition.
+                // Unconditional rules take precedence over error rules, even if they come later.
                 .. rules.Where(static rule => rule.Error is null or 403 or 404)
                     .OrderBy(static rule => rule.Error is not null)
                     .Select(rule => new RedirectRule(
@@ -73,7 +73,7 @@ internal sealed class WebsiteEndpoint(CatalogDatabase catalog, RequestAccess acc
         if (!key.StartsWith(prefix, StringComparison.Ordinal))
             return null;
 
-        // Applications redirect to "#!/", so the rule's own text keeps its meaning in a URL.
+        // Applications redirect to "#!/", so URL syntax in the rule's own value is preserved.
         string target = rule switch
         {
             { NewKey: { } whole } => SiteFiles.EscapeTarget(whole),

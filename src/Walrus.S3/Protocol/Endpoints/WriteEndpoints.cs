@@ -10,8 +10,8 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>
-/// Stores and copies objects. The bytes are durable first; then one transaction checks the conditions and changes the name. A lock
-/// in compliance mode reaches the network last, so that a store that is refused leaves no record.
+/// Stores and copies objects. The bytes are made durable first, and then one transaction checks the conditions and updates the key. A
+/// compliance-mode lock is written to the network last, so that a rejected upload leaves no record.
 /// </summary>
 internal sealed class WriteEndpoints(
     S3Setup setup, CatalogDatabase catalog, PartReceiver parts, VersionLocker locker, NetworkClock clock)
@@ -19,14 +19,14 @@ internal sealed class WriteEndpoints(
     // A copy gets an MD5 as its ETag, for which a multipart source must be read. Amazon copies nothing larger than this.
     private const long MaxHashedCopy = 5L << 30;
 
-    // The machine's clock, because clients compare it with the times of their files.
+    // Use the machine's clock, because clients compare this time with the timestamps of their files.
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
     public Task PutAsync(S3Request request) => request.Parameter("partNumber") is null
         ? StoreAsync(request, (0, long.MaxValue))
         : throw S3Exception.InvalidArgument("A partNumber needs an uploadId.");
 
-    /// <summary>Stores the request's body, which must have one of these lengths.</summary>
+    /// <summary>Stores the request body, whose length must be within the given range.</summary>
     public async Task<ObjectSummary> StoreAsync(S3Request request, (long Min, long Max) lengths)
     {
         ObjectMetadata metadata = NewObject.Read(request);
@@ -75,7 +75,9 @@ internal sealed class WriteEndpoints(
         }
     }
 
-    /// <summary>Checks conditions and quota: before the body, so that a refused upload stores nothing, and again at the commit.</summary>
+    /// <summary>
+    /// Checks conditions and the quota. This runs before the body is read, so that a rejected upload stores nothing, and again at commit.
+    /// </summary>
     private static void RequireReplaceable(S3Request request, Bucket bucket, StoredObject? latest, long size)
     {
         ObjectSummary? current = latest is { Summary.IsMarker: false } ? latest.Summary : null;
@@ -106,7 +108,7 @@ internal sealed class WriteEndpoints(
             },
             request.Aborted);
 
-    /// <summary>Gives the parts of an object a second name.</summary>
+    /// <summary>Creates a copy that shares the source object's parts.</summary>
     private Task<ObjectSummary> ShareAsync(S3Request request, StoredObject source, ObjectMetadata metadata) => catalog.WriteAsync(
         async db =>
         {

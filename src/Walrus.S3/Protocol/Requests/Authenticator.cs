@@ -29,7 +29,7 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
         string Credential, string SignedHeaders, string Signature, DateTimeOffset Time, string Payload, string ErrorCode)
         : Claim(ParseCredential(Credential, ErrorCode).AccessKey);
 
-    // The machine's clock: tests move the network's.
+    // Use the machine's clock, because tests advance the network's clock.
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
     /// <summary>Returns null if the request is not signed.</summary>
@@ -130,13 +130,13 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
 
     private ClaimV2 ReadQueryV2(S3Request request, string accessKey)
     {
-        // This version leaves most of the query unsigned, and management calls have their arguments there.
+        // Version 2 leaves most of the query unsigned, and management calls pass their arguments in the query.
         if (request.BucketName.StartsWith('_'))
             throw UnsupportedAlgorithm();
         if ((request.Parameter("Signature"), request.Number("Expires", long.MinValue, long.MaxValue)) is not ({ } signature, { } expires))
             throw S3Exception.AccessDenied($"A link with an {KeyParameterV2} also needs Signature and Expires.");
 
-        // Such a link does not say when it was made, so only the time that it has left can be limited.
+        // A version 2 URL has no creation time, so only its remaining lifetime can be limited.
         if (expires > (Now + MaxSkew).ToUnixTimeSeconds() + MaxLinkSeconds)
             throw new S3Exception(400, QueryError, $"A link must expire within {MaxLinkSeconds} seconds, which is 7 days.");
         return expires >= Now.ToUnixTimeSeconds()
@@ -203,7 +203,7 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
         RequireSigned("host");
         return Array.ConvertAll(signed, name => KeyValuePair.Create(name, HeaderBytes.AsText(ValueOf(name))));
 
-        // A proxy answers Expect itself and does not pass it on.
+        // A proxy handles Expect itself and does not forward it.
         string ValueOf(string name) => request.Header(name) ?? (name == "expect" ? "100-continue" : "");
 
         void RequireSigned(string name)

@@ -31,7 +31,7 @@ internal static class Conditions
             throw S3Exception.PreconditionFailed($"{prefix}If-Unmodified-Since");
         }
 
-        // A proxy that compresses makes the tag weak.
+        // A compressing proxy turns the ETag into a weak one.
         if (request.Header($"{prefix}If-None-Match") is { } unwanted)
             return !Matches(unwanted.Replace("W/", "", StringComparison.Ordinal), current.ETag);
 
@@ -44,7 +44,7 @@ internal static class Conditions
     public static bool AllowsRange(S3Request request, ObjectSummary current) =>
         request.Header("If-Range") is not { } validator || validator == current.ETag || ParseTime(validator) == current.ModifiedSecond;
 
-    /// <summary>Clients send tags with and without their quotes.</summary>
+    /// <summary>Whether a list of ETags matches. Clients send them with or without quotes.</summary>
     public static bool Matches(string tags, string etag) =>
         tags.Split(',').Any(tag => tag.Trim(' ', '"') is var bare && (bare == "*" || bare == etag.Trim('"')));
 

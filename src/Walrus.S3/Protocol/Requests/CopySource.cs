@@ -8,7 +8,8 @@ internal sealed record CopyName(string Bucket, string Key, string? Version)
     public string Path => $"{Bucket}/{Key}";
 
     /// <summary>
-    /// The header's meanings, in the order in which to try them. A plus is a space, as on Amazon. Some clients do not escape it, though.
+    /// Returns the possible interpretations of the header, in order of preference. A plus sign means a space, as on Amazon S3, but some
+    /// clients do not escape a literal plus sign.
     /// </summary>
     public static CopyName[] Read(S3Request request)
     {

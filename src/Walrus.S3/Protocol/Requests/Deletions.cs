@@ -5,7 +5,7 @@ namespace Walrus.S3.Protocol.Requests;
 /// <summary>The document of DeleteObjects.</summary>
 internal sealed record Deletions(Deletion[] Entries, bool IsQuiet);
 
-/// <summary>A key or version to delete. Once it is judged, it has a permit or a refusal.</summary>
+/// <summary>A key or version to delete. After authorization, it has either a permit or an error.</summary>
 internal sealed record Deletion(string Key, string? Version, string? ETag)
 {
     public Permit? Permit { get; init; }

@@ -20,7 +20,7 @@ internal static class EncryptionHeaders
         string other => throw S3Exception.InvalidValue(Own, other, Aes256),
     };
 
-    /// <summary>The key that the request sends, if any. No message repeats it.</summary>
+    /// <summary>Reads the customer's key from the request, if there is one. Error messages never include the key.</summary>
     public static CustomerKey? ReadCustomerKey(S3Request request, string prefix = Own)
     {
         string? algorithm = request.Header($"{prefix}-customer-algorithm"), text = request.Header($"{prefix}-customer-key");
@@ -51,7 +51,7 @@ internal static class EncryptionHeaders
                 key.Passes(check) ? key : throw S3Exception.InvalidArgument("The object is encrypted with another customer's key."),
         };
 
-    /// <summary>Says how an object is encrypted.</summary>
+    /// <summary>Sets the response headers that describe an object's encryption.</summary>
     public static void Write(S3Request request, ObjectAttributes stored)
     {
         if (stored.CustomerKeyCheck is not null)

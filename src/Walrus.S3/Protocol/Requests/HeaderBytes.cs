@@ -13,7 +13,7 @@ internal sealed class HeaderBytes : Encoding
 
     private const char Escape = '\uF700', First = '\uF780', Last = '\uF7FF';
 
-    /// <summary>The text that the client meant, and signed.</summary>
+    /// <summary>Returns the string that the client intended and signed.</summary>
     public static string AsText(string value) => IsEscaped(value) ? Latin1.GetString(Instance.GetBytes(value)) : value;
 
     public override int GetCharCount(byte[] bytes, int index, int count) =>
@@ -37,7 +37,7 @@ internal sealed class HeaderBytes : Encoding
         return encoded.Length;
     }
 
-    // Kestrel writes headers with these two. The base class would allocate an array as long as the whole output buffer for each.
+    // Kestrel writes headers with these two overloads. The base versions would allocate an array the size of the output buffer.
     public override int GetByteCount(ReadOnlySpan<char> chars) => IsEscaped(chars) ? Encode(chars).Length : UTF8.GetByteCount(chars);
 
     public override int GetBytes(ReadOnlySpan<char> chars, Span<byte> bytes)
@@ -55,7 +55,7 @@ internal sealed class HeaderBytes : Encoding
 
     private static bool IsEscaped(ReadOnlySpan<char> value) => value.ContainsAnyInRange(First, Last);
 
-    /// <summary>UTF-8 that has one of the private-use characters itself is escaped too.</summary>
+    /// <summary>Whether the bytes need no escaping. Valid UTF-8 is escaped too if it contains one of the private-use characters.</summary>
     private static bool IsPlainUtf8(ReadOnlySpan<byte> bytes) =>
         Ascii.IsValid(bytes) || (Utf8.IsValid(bytes) && !IsEscaped(UTF8.GetString(bytes)));
 

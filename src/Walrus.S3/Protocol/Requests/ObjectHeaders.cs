@@ -11,13 +11,13 @@ internal static class ObjectHeaders
 
     private const string MetadataPrefix = "x-amz-meta-";
 
-    // Amazon takes 2 KiB.
+    // Amazon's limit is 2 KiB.
     private const int MaxBytes = 8 << 10;
 
     private static readonly string[] Standard =
         ["cache-control", "content-disposition", "content-encoding", "content-language", "content-type", "expires"];
 
-    // Ignoring one of these would promise a protection or a result that the object does not get.
+    // These headers are rejected, because ignoring them would imply a protection or result that the object does not get.
     private static readonly (string Prefix, string Feature)[] MissingFeatures =
     [
         ("x-amz-server-side-encryption-aws-kms", "KMS"), ("x-amz-server-side-encryption-context", "KMS"), ("x-amz-mfa", "MFA delete"),
@@ -41,7 +41,9 @@ internal static class ObjectHeaders
             : throw new S3Exception(400, "MetadataTooLarge", $"The metadata of an object may have {MaxBytes} bytes at most.");
     }
 
-    /// <summary>The headers of a copy that keeps its source's metadata. As on Amazon, only the request can give it a redirect.</summary>
+    /// <summary>
+    /// Returns the headers of a copy that keeps its source's metadata. As on Amazon S3, the source's redirect is not copied.
+    /// </summary>
     public static Dictionary<string, string> Inherit(Dictionary<string, string> source, Dictionary<string, string> sent) =>
         source.Where(static header => header.Key != Redirect).Concat(sent.Where(static header => header.Key == Redirect)).ToDictionary();
 

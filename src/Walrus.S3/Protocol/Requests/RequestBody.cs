@@ -9,8 +9,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Protocol.Requests;
 
 /// <summary>
-/// Reads a body in any of S3's five payload forms, and verifies its length, signatures and checksums. The bytes flow before they are
-/// verified, so a caller makes nothing visible until the read has returned.
+/// Reads a body in any of S3's five payload forms, and verifies its length, signatures and checksums. Bytes are passed on before they are
+/// verified, so the caller must not make anything visible until the read completes.
 /// </summary>
 internal sealed class RequestBody(
     S3Request request, SignatureChain? signatures, TimeSpan silence, TimeProvider time, PipeReader? formFile = null)
@@ -26,7 +26,7 @@ internal sealed class RequestBody(
     private readonly PipeReader _reader = formFile ?? request.Http.Request.BodyReader;
     private string? _trailingChecksum;
 
-    /// <summary>The announced length, without the framing of chunks. The file of a form has none.</summary>
+    /// <summary>The declared length without chunk framing, or null for a form's file.</summary>
     public long? Length => formFile is not null ? null
         : IsChunked ? request.HeaderNumber("x-amz-decoded-content-length") : request.Http.Request.ContentLength;
 
@@ -38,7 +38,7 @@ internal sealed class RequestBody(
 
     private bool IsChunked => _form is SignedChunks or SignedTrailer or UnsignedChunks;
 
-    /// <summary>Reads a small body whole. In CompleteMultipartUpload, a checksum header describes the object and not the body.</summary>
+    /// <summary>Buffers a small body. In CompleteMultipartUpload, a checksum header describes the object rather than the body.</summary>
     public async Task<byte[]> ReadDocumentAsync(int limit, bool checksumCoversBody)
     {
         RequireRoom(Length ?? 0);
@@ -121,7 +121,7 @@ internal sealed class RequestBody(
         await ReadTrailerAsync(_form == SignedTrailer ? chain : null);
     }
 
-    /// <summary>Clients differ in their empty lines and line ends here.</summary>
+    /// <summary>Reads the trailer leniently, because clients differ in their use of blank lines and line endings.</summary>
     private async Task ReadTrailerAsync(SignatureChain? chain)
     {
         (string signed, string? signature) = ("", null);
@@ -169,7 +169,7 @@ internal sealed class RequestBody(
         return copied;
     }
 
-    /// <summary>The next line without its end; null at the end of the body.</summary>
+    /// <summary>Reads the next line without its terminator. Returns null at the end of the body.</summary>
     private async ValueTask<string?> ReadLineAsync()
     {
         while (true)

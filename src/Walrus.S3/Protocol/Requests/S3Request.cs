@@ -12,11 +12,12 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Protocol.Requests;
 
 /// <summary>
-/// A request with its bucket, key and query. They come from the raw target: the web server's path drops <c>a/../b</c> and keeps <c>%2F</c>.
+/// A request with its bucket, key and query. These are parsed from the raw target, because the web server's path normalizes <c>a/../b</c>
+/// and does not decode <c>%2F</c>.
 /// </summary>
 internal sealed class S3Request
 {
-    /// <summary>The most entries of one page, in any listing.</summary>
+    /// <summary>The maximum number of entries in one page of any listing.</summary>
     public const int MaxPageSize = 1000;
 
     public const string CopySourceHeader = "x-amz-copy-source", VersionHeader = "x-amz-version-id", MarkerHeader = "x-amz-delete-marker";
@@ -42,7 +43,7 @@ internal sealed class S3Request
         From = new RequestSource(address, isSecure, isHidden);
         string[] target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?', 2);
 
-        // A client that takes the server for a proxy sends the whole URL.
+        // A client that treats the server as a proxy sends an absolute URL.
         string rawPath = target[0].StartsWith('/') ? target[0] : "/" + target[0].Split('/', 4).ElementAtOrDefault(3);
         Path = Decode(rawPath);
         string? inHost = FindBucket(http.Request.Headers.Host.ToString().Split(':')[0], setup.Settings.Domains);
@@ -70,18 +71,20 @@ internal sealed class S3Request
 
     public string BucketName { get; }
 
-    /// <summary>Whether it came to a bucket's website. The query then belongs to the page.</summary>
+    /// <summary>Whether the request is for a bucket's website. If so, the query is meant for the page.</summary>
     public bool IsWebsite { get; }
 
-    /// <summary>A form sets it when its fields have arrived, and a website when it has found the object.</summary>
+    /// <summary>
+    /// The object key. A form upload sets it after reading its fields, and a website request sets it after finding the object.
+    /// </summary>
     public string Key { get; set; }
 
     public string? Version { get; }
 
-    /// <summary>Bucket and key as the client has encoded them.</summary>
+    /// <summary>The bucket and key as the client encoded them.</summary>
     public string RawResource { get; }
 
-    /// <summary>The machine's time at its arrival.</summary>
+    /// <summary>The time at which the request arrived, by the machine's clock.</summary>
     public DateTimeOffset Now { get; }
 
     /// <summary>Whether a POST to this address would be a form.</summary>
@@ -100,14 +103,14 @@ internal sealed class S3Request
 
     public Bucket Bucket => Found.Bucket ?? throw S3Exception.NoSuchBucket(BucketName);
 
-    /// <summary>The tags in its header or form.</summary>
+    /// <summary>The tags from the request's header or form.</summary>
     public Tag[]? Tags { get; set; }
 
     public RequestBody Body { get; set; } = null!;
 
     public byte[] Document { get; set; } = [];
 
-    /// <summary>What the caller was allowed. A bulk delete has a permit for each of its <see cref="Deletions"/> instead.</summary>
+    /// <summary>The caller's permissions. A bulk delete instead has a permit for each of its <see cref="Deletions"/>.</summary>
     public Permit Permit { get; set; } = null!;
 
     public Deletions Deletions { get; set; } = null!;
@@ -148,7 +151,7 @@ internal sealed class S3Request
         };
     }
 
-    /// <summary>Names the version in the answer, unless versions mean nothing here.</summary>
+    /// <summary>Adds the version id to the response, unless versioning is irrelevant to this request.</summary>
     public void WriteVersion(ObjectSummary version)
     {
         bool namesVersion = Version is not null || Source is not null || Http.Request.Method is "GET" or "HEAD";

@@ -7,7 +7,7 @@ using Walrus.Client.Text;
 
 namespace Walrus.S3.Protocol.Requests;
 
-/// <summary>Reads and writes S3's XML documents. Control characters in keys travel as character references, as on Amazon.</summary>
+/// <summary>Reads and writes S3's XML documents. As on Amazon S3, control characters in keys are written as character references.</summary>
 internal static class S3Xml
 {
     private const int MaxDepth = 8, MaxAttributes = 16;
@@ -15,10 +15,10 @@ internal static class S3Xml
     // A tree takes about 100 bytes for each node. This is room for 10,000 parts with all their fields.
     private const int MaxNodes = 150_000;
 
-    // The reader takes in all attributes of an element before it reports the first.
+    // XmlReader buffers all attributes of an element before it reports the first.
     private const int MaxBytesBetweenTags = 64 << 10;
 
-    // botocore gives up after a minute of silence.
+    // botocore times out after a minute without data.
     private static readonly TimeSpan KeepAlivePeriod = TimeSpan.FromSeconds(10);
     private static readonly byte[] Declaration = [.. "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"u8];
 
@@ -34,7 +34,7 @@ internal static class S3Xml
 
     public static XElement Element(string name, params object?[] content) => new(Namespace + name, content);
 
-    /// <summary>An element with one value; none if the value is null.</summary>
+    /// <summary>Creates an element with a single value, or returns null if the value is null.</summary>
     public static XElement? Field(string name, object? value) => value switch
     {
         null => null,
@@ -45,7 +45,7 @@ internal static class S3Xml
 
     public static string Format(DateTimeOffset time) => time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture)[..23] + "Z";
 
-    /// <summary>A time as Amazon's listings have it.</summary>
+    /// <summary>Creates an element with a time in whole seconds, as in Amazon's listings.</summary>
     public static XElement? Second(string name, DateTimeOffset time) =>
         Field(name, DateTimeOffset.FromUnixTimeSeconds(time.ToUnixTimeSeconds()));
 
@@ -57,8 +57,8 @@ internal static class S3Xml
     public static Task AnswerAsync(this S3Request request, XElement root) => WriteAsync(request.Http, root);
 
     /// <summary>
-    /// Waits for long work. As on Amazon, the answer then starts early with 200 and continues with white
-    /// space; its document may still be an error.
+    /// Waits for a long operation. As on Amazon S3, the response starts early with 200 and is kept alive with whitespace. Its body may
+    /// still be an error.
     /// </summary>
     public static async Task<T> KeepAliveAsync<T>(this S3Request request, Task<T> work, TimeProvider time)
     {
@@ -115,13 +115,15 @@ internal static class S3Xml
     public static bool? Flag(this XElement? parent, string name) => parent.Text(name) is not { } text ? null
         : bool.TryParse(text, out bool flag) ? flag : throw S3Exception.MalformedXml($"{name} must be true or false.");
 
-    /// <summary>Refuses children with other names than these.</summary>
+    /// <summary>Rejects child elements that do not have one of these names.</summary>
     public static XElement? RequireOnly(this XElement? parent, params string[] names) =>
         parent?.Elements().FirstOrDefault(child => !names.Contains(child.Name.LocalName)) is { } unknown
             ? throw S3Exception.MalformedXml($"{parent.Name.LocalName} has the unknown element {unknown.Name.LocalName}.")
             : parent;
 
-    /// <summary>Building a deep tree takes quadratic time, and a wide one much more memory than its text.</summary>
+    /// <summary>
+    /// Rejects large trees. Building a deep tree takes quadratic time, and a wide tree needs much more memory than its XML.
+    /// </summary>
     private static void RequireSmallTree(byte[] document)
     {
         foreach (Range range in new ReadOnlySpan<byte>(document).Split((byte)'<'))

@@ -14,7 +14,7 @@ internal static class SignatureV2
     public static string Sign(string secret, string text) =>
         Convert.ToBase64String(HMACSHA1.HashData(Encoding.UTF8.GetBytes(secret), Encoding.UTF8.GetBytes(text)));
 
-    /// <summary>The texts that a client may have signed for this link. They differ in the slash behind a bucket's name.</summary>
+    /// <summary>Returns the strings that a client may have signed for this URL. They differ in the slash after the bucket name.</summary>
     public static IEnumerable<string> TextsOf(S3Request request, string expires)
     {
         IEnumerable<string> headers =
@@ -28,7 +28,7 @@ internal static class SignatureV2
         return paths.Select(path => $"{start}{string.Concat(headers)}{path}{(query.Length > 0 ? "?" : "")}{query}");
     }
 
-    /// <summary>Every subresource counts, or the holder of a link could turn it into another operation.</summary>
+    /// <summary>Every subresource must be signed. Otherwise the holder of a URL could turn it into another operation.</summary>
     private static bool IsSigned(string parameter) => S3Request.Subresources.Contains(parameter) || SignedParameters.Contains(parameter)
         || parameter.StartsWith("response-", StringComparison.Ordinal);
 }
