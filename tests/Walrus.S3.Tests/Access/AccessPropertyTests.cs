@@ -36,7 +36,7 @@ public sealed class AccessPropertyTests(Networks networks)
         select new AmazonModel(policy, bucketAcl, objectAcl, IgnoresAcls: block is 0 or 2, RestrictsPolicy: block is 1 or 2);
 
     [Fact]
-    public async Task The_server_allows_what_Amazon_documents()
+    public async Task Access_decisions_match_Amazons_documented_rules()
     {
         Dictionary<string, TestBucket> users = await CreateUsersAsync();
         await AnyModel.ForAllAsync(
@@ -56,7 +56,7 @@ public sealed class AccessPropertyTests(Networks networks)
     }
 
     [Fact]
-    public async Task Writing_back_what_was_read_changes_nobodys_access()
+    public async Task Writing_back_unchanged_settings_does_not_change_access()
     {
         Dictionary<string, TestBucket> users = await CreateUsersAsync();
         TestBucket root = await networks.CreateBucketAsync();

@@ -17,7 +17,7 @@ public sealed class ImpliedActionTests(Networks networks)
     [InlineData("PutObjectAcl", "x-amz-grant-read", "uri=http://acs.amazonaws.com/groups/global/AllUsers")]
     [InlineData("PutObjectTagging", "x-amz-tagging", "a=b")]
     [InlineData("PutObjectLegalHold", "x-amz-object-lock-legal-hold", "ON")]
-    public async Task Each_header_of_a_store_copy_form_or_upload_needs_its_own_action(string action, string header, string value)
+    public async Task Each_object_header_requires_its_own_action_in_every_kind_of_upload(string action, string header, string value)
     {
         TestBucket owner = await (await networks.CreateBucketAsync()).EnableLockAsync();
         TestBucket guest = await owner.WithNewKeyAsync("user=guest"), application = await owner.WithNewKeyAsync($"bucket={owner.Name}");
@@ -50,7 +50,7 @@ public sealed class ImpliedActionTests(Networks networks)
     }
 
     [Fact]
-    public async Task Tags_that_a_copy_takes_from_its_source_are_judged_too()
+    public async Task Tags_inherited_by_a_copy_are_checked_against_the_policy()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         await bucket.PutAsync("source", [], "x-amz-tagging: public=yes");
@@ -61,7 +61,7 @@ public sealed class ImpliedActionTests(Networks networks)
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Conditions_see_the_values_of_each_entry_and_of_a_copy_source(Database database)
+    public async Task Conditions_are_evaluated_for_each_bulk_delete_entry_and_the_copy_source(Database database)
     {
         TestBucket bucket = await (await networks.CreateBucketAsync(database)).EnableLockAsync();
         string version = (await bucket.PutAsync("key", [1])).Headers["x-amz-version-id"];
@@ -85,7 +85,7 @@ public sealed class ImpliedActionTests(Networks networks)
     [InlineData("\"*\"", "s3:DeleteObject", "ARN", "s3:DeleteObject applies to")]
     [InlineData("\"*\"", "s3:ListBucket", "ARN/*", "s3:ListBucket applies to")]
     [InlineData("""{"AWS": "arn:aws:iam:::user/amdin"}""", "s3:*", "ARN/*", "unknown user 'amdin'")]
-    public async Task A_denial_that_cannot_match_is_refused_and_a_stored_one_is_named(string who, string action, string what, string words)
+    public async Task Unmatchable_denial_is_rejected_or_reported_if_already_stored(string who, string action, string what, string words)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         string policy = $$"""{"Statement": [{"Effect": "Deny", "Principal": {{who}}, "Action": "{{action}}", "Resource": "{{what}}"}]}"""
@@ -105,7 +105,7 @@ public sealed class ImpliedActionTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_stricter_policy_does_not_open_the_private_files_of_a_public_bucket()
+    public async Task Stricter_policy_does_not_expose_private_objects_in_a_public_bucket()
     {
         TestBucket bucket = await networks.CreateBucketAsync(isPublic: true), anyone = bucket with { Key = null };
         await bucket.PutAsync("public", []);
@@ -125,7 +125,7 @@ public sealed class ImpliedActionTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_buckets_key_lifts_no_hold_and_no_lock_lasts_beyond_a_hundred_years()
+    public async Task Bucket_key_cannot_remove_a_legal_hold_and_retention_periods_are_limited()
     {
         TestBucket root = await (await networks.CreateBucketAsync()).EnableLockAsync();
         TestBucket application = await root.WithNewKeyAsync($"bucket={root.Name}");
@@ -163,7 +163,7 @@ public sealed class ImpliedActionTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_costly_match_is_answered_or_refused_before_any_transaction()
+    public async Task Expensive_policy_match_completes_or_is_rejected_before_any_transaction()
     {
         TestBucket bucket = await networks.CreateBucketAsync(), anyone = bucket with { Key = null };
         string agent = $"User-Agent: {new string('a', 30_000)}", run = new('a', 15_000);

@@ -7,7 +7,7 @@ namespace Walrus.S3.Tests.Access;
 public sealed class PolicyPatternTests
 {
     [Fact]
-    public void A_pattern_matches_what_its_regular_expression_matches() =>
+    public void Pattern_matches_the_same_strings_as_the_equivalent_regex() =>
         Gen.Select(Gen.String[Gen.Char["aab*?"], 0, 9], Gen.String[Gen.Char["aab"], 0, 12]).ForAll(
             static (pattern, text) =>
             {
@@ -22,13 +22,13 @@ public sealed class PolicyPatternTests
     [InlineData("home/${aws:username}/*", "home//x", null, false)]
     [InlineData("a${*}", "a*", null, true)]
     [InlineData("a${*}", "ab", null, false)]
-    public void A_variable_is_ordinary_text(string pattern, string text, string? user, bool matches) =>
+    public void Variable_values_are_matched_literally(string pattern, string text, string? user, bool matches) =>
         Assert.Equal(matches, new PolicyPattern(pattern).Matches(text, user));
 
     /// <summary>A naive search that restarts at every character would take 3 × 10^11 steps here.</summary>
     [Theory]
     [InlineData(""), InlineData("*")]
-    public async Task Time_grows_with_the_sum_of_both_lengths(string end)
+    public async Task Matching_time_is_linear_in_pattern_and_input_length(string end)
     {
         PolicyPattern pattern = new($"*{new string('a', 15_000)}b{end}");
 

@@ -11,16 +11,16 @@ public sealed class BulkLoadTests(Networks networks, ITestOutputHelper output)
     private const int FileBytes = 100, FilesPerQuilt = 250;
 
     [Fact]
-    public Task Rows_are_loaded_without_tracking_which_then_resumes() => LoadAsync(names: 10_000);
+    public Task Change_tracking_is_suspended_during_a_load_and_resumed_afterwards() => LoadAsync(names: 10_000);
 
     [Fact]
     [Suite(Suite.Scale)]
     [Needs(Tool.Postgres)]
-    public async Task A_million_names_load() =>
+    public async Task Catalog_with_a_million_objects_can_be_loaded() =>
         Timing.Report("loading a million names", (await LoadAsync(names: 1_000_000)).Max(), TimeSpan.FromMinutes(2));
 
     [Fact]
-    public async Task A_restore_that_breaks_off_leaves_a_database_that_no_server_opens()
+    public async Task Interrupted_restore_leaves_a_database_that_servers_refuse_to_open()
     {
         string database = await networks.Postgres.CreateDatabaseAsync(networks.NewName());
         using PostgresEngine engine = new(database);

@@ -10,7 +10,7 @@ public sealed class OutageTests(Networks networks)
 {
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task A_silent_resetting_or_refusing_database_gives_SlowDown_until_it_is_back()
+    public async Task Unreachable_database_causes_SlowDown_until_it_recovers()
     {
         NpgsqlConnectionStringBuilder connection = new(await networks.Postgres.CreateDatabaseAsync(networks.NewName()));
         TestLink link = new(connection.Port);
@@ -43,7 +43,7 @@ public sealed class OutageTests(Networks networks)
 
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task A_write_is_not_acknowledged_while_the_synchronous_standby_is_away()
+    public async Task Write_is_not_acknowledged_while_the_synchronous_standby_is_down()
     {
         await using PostgresServer postgres = new();
         NpgsqlConnectionStringBuilder connection = new(await postgres.CreateDatabaseAsync("names")) { CommandTimeout = 3 };
@@ -79,7 +79,7 @@ public sealed class OutageTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_waiting_write_is_dropped_when_its_client_gives_up()
+    public async Task Queued_write_is_dropped_when_its_client_cancels()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         CatalogDatabase names = bucket.Service<CatalogDatabase>();
@@ -97,7 +97,7 @@ public sealed class OutageTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_full_disk_refuses_the_store_and_keeps_the_old_value()
+    public async Task Upload_to_a_full_disk_fails_and_keeps_the_old_value()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);

@@ -21,7 +21,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
     public void Dispose() => _folder.Dispose();
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Counters_follow_writers_that_do_not_know_them(Database database)
+    public async Task Counters_stay_correct_when_rows_are_changed_by_plain_SQL(Database database)
     {
         using ISqlEngine engine = await CreateAsync(database, blobs: 100);
         string[] writes =
@@ -44,7 +44,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task A_restore_that_bypasses_the_triggers_is_noticed(Database database)
+    public async Task Restore_that_bypasses_the_triggers_causes_a_recount(Database database)
     {
         using ISqlEngine engine = await CreateAsync(database, blobs: 100);
         using MemoryStream snapshot = new();
@@ -59,7 +59,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Pages_reach_every_due_blob_in_order_although_none_is_renewed(Database database)
+    public async Task Paging_returns_every_due_blob_in_order_even_if_none_is_renewed(Database database)
     {
         using ISqlEngine engine = await CreateAsync(database, blobs: 100);
         await using SqlSession db = await engine.BeginAsync(SessionKind.Read);
@@ -73,7 +73,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public Task Periodic_queries_do_not_grow_with_the_blobs(Database database) => CompareAsync(database, blobs: 4000, repeats: 1);
+    public Task Periodic_queries_do_not_slow_with_more_blobs(Database database) => CompareAsync(database, blobs: 4000, repeats: 1);
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks)), Suite(Suite.Scale)]
     public async Task Three_million_blobs_cost_at_most_twice_as_much_as_300_000(Database database)

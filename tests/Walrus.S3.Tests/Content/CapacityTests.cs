@@ -11,7 +11,7 @@ public sealed class CapacityTests(Networks networks)
     private const long NodeCapacity = 1_500_000;
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Storing_and_deleting_never_fills_the_network_and_pays_only_for_writing(Database database)
+    public async Task Repeated_uploads_and_deletes_reuse_space_and_pay_only_the_write_fee(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database, nodeCapacity: NodeCapacity);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -31,7 +31,7 @@ public sealed class CapacityTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_full_network_says_so_and_takes_stores_again_after_a_delete()
+    public async Task Full_network_is_reported_and_accepts_uploads_again_after_a_delete()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: NodeCapacity);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -56,7 +56,7 @@ public sealed class CapacityTests(Networks networks)
     }
 
     [Fact]
-    public async Task Small_reservations_of_many_epochs_make_room_for_one_large_blob()
+    public async Task Small_reservations_from_different_epochs_are_merged_for_a_large_blob()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, TimeSpan.FromDays(1));
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -81,7 +81,7 @@ public sealed class CapacityTests(Networks networks)
     }
 
     [Fact]
-    public async Task Stores_stop_while_the_account_can_still_keep_everything_for_14_days()
+    public async Task Uploads_are_rejected_to_preserve_14_days_of_renewal_funds()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, TimeSpan.FromHours(1));
         TestBucket bucket = await TestBucket.CreateAsync(network);

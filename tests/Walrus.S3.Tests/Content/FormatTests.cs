@@ -13,11 +13,11 @@ public sealed class FormatTests
     private static readonly MasterKey Master = new([.. Enumerable.Range(0, 32).Select(static value => (byte)value)]);
 
     [Fact]
-    public void The_root_key_follows_from_the_master_key() =>
+    public void Root_key_is_derived_from_the_master_key() =>
         Assert.Equal(new S3Credentials("WKC47A0429ABFCF73754", "54cea3b261b6f2d069a4f9420bf84fcc6be9d900"), Master.DeriveRootKey());
 
     [Fact]
-    public async Task A_frame_opens_only_at_its_own_position()
+    public async Task Frame_decrypts_only_at_its_own_position()
     {
         Assert.Equal("walrus".ToUtf8(), await DecryptAsync(frame: 5));
         await Assert.ThrowsAnyAsync<CryptographicException>(() => DecryptAsync(frame: 4));
@@ -34,7 +34,7 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void A_list_of_parts_keeps_its_encoding()
+    public void Part_list_encoding_is_stable()
     {
         byte[] bytes = [2, 1, 1, 5, .. "CRC32"u8, 4, 1, 2, 3, 4, 0x81, 0x01, 0, 9];
 

@@ -52,7 +52,7 @@ public sealed class LyingNodeTests(Networks networks)
     }
 
     [Fact]
-    public async Task Parts_that_start_early_keep_their_order_while_a_node_lies()
+    public async Task Prefetched_parts_stay_in_order_when_a_node_returns_wrong_data()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -75,7 +75,7 @@ public sealed class LyingNodeTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_lie_in_a_later_frame_does_not_repeat_or_drop_bytes()
+    public async Task Corruption_in_a_later_frame_does_not_repeat_or_drop_bytes()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -89,7 +89,7 @@ public sealed class LyingNodeTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_locked_version_holds_against_a_node_that_has_its_key()
+    public async Task Node_with_the_key_cannot_forge_a_locked_version()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();

@@ -12,7 +12,7 @@ public sealed class RelayTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_segment_starts_near_the_end_of_the_one_before_and_writes_after_it()
+    public async Task Segment_starts_near_the_end_of_the_previous_one_and_writes_after_it()
     {
         Segment first = new(1, Length: Relay.LeadBytes + 2), second = new(2), third = new(3);
         second.Finish.SetResult();
@@ -60,7 +60,7 @@ public sealed class RelayTests
     [Theory]
     [InlineData(1, true)]
     [InlineData(2, false)]
-    public async Task A_segment_that_fails_before_its_turn_is_tried_once_more(int failures, bool succeeds)
+    public async Task Segment_that_fails_while_prefetching_is_retried_once(int failures, bool succeeds)
     {
         Segment first = new(1), second = new(2) { Failures = failures };
         second.End();
@@ -73,7 +73,7 @@ public sealed class RelayTests
     }
 
     [Fact]
-    public async Task A_failure_ends_the_next_segment_before_it_writes()
+    public async Task Failure_cancels_the_next_segment_before_it_writes()
     {
         Segment first = new(1), second = new(2) { Opens = new TaskCompletionSource().Task };
         Task copy = RunAsync(first, second);

@@ -7,7 +7,7 @@ namespace Walrus.S3.Tests.Listing;
 public sealed class ListingTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Random_listings_equal_a_sorted_list(Database database)
+    public async Task Random_listings_match_a_sorted_list_model(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -17,7 +17,7 @@ public sealed class ListingTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_page_of_no_keys_is_not_truncated()
+    public async Task Listing_with_max_keys_zero_is_not_truncated()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         await bucket.PutAsync("key", []);

@@ -18,7 +18,7 @@ public sealed class CompletenessTests(Networks networks)
     ];
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Every_setting_and_version_comes_back_from_a_snapshot_and_from_a_backup(Database database)
+    public async Task All_settings_and_versions_are_restored_from_snapshots_and_backups(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await TestBucket.CreateAsync(network);

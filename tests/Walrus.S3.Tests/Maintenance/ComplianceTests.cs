@@ -12,7 +12,7 @@ namespace Walrus.S3.Tests.Maintenance;
 public sealed class ComplianceTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Every_way_to_lock_ends_in_permanent_blobs_before_the_answer(Database database)
+    public async Task Every_locking_operation_creates_permanent_blobs_before_responding(Database database)
     {
         TestBucket bucket = await (await networks.CreateBucketAsync(database, isPublic: true)).EnableLockAsync();
         Dictionary<string, byte[]> objects = await bucket.LockInEveryWayAsync(days: 300);
@@ -39,7 +39,7 @@ public sealed class ComplianceTests(Networks networks)
     }
 
     [Fact]
-    public async Task Blobs_are_paid_up_to_the_date_and_never_rewritten()
+    public async Task Locked_blobs_are_paid_until_the_retention_date_and_never_rewritten()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
@@ -66,7 +66,7 @@ public sealed class ComplianceTests(Networks networks)
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Maintenance_finishes_a_lock_repairs_it_and_lets_go_when_it_ends(Database database)
+    public async Task Maintenance_completes_and_repairs_a_lock_and_releases_it_after_expiry(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
@@ -105,7 +105,7 @@ public sealed class ComplianceTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_store_is_not_acknowledged_without_a_quorum()
+    public async Task Lock_is_not_acknowledged_without_a_quorum()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();

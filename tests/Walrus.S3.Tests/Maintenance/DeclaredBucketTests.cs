@@ -8,7 +8,7 @@ public sealed class DeclaredBucketTests(Networks networks)
     private const string Page = "Origin: https://app.example", AllowOrigin = "Access-Control-Allow-Origin";
 
     [Fact]
-    public async Task A_network_starts_with_its_buckets_and_their_settings()
+    public async Task Declared_buckets_are_created_with_their_settings_at_startup()
     {
         DeclaredBucket[] declared = DeclaredBucket.TryParseList("public, photos+versioning+cors=https://app.example/+public, public")!;
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, S3 = new() { Buckets = declared } });
@@ -26,7 +26,7 @@ public sealed class DeclaredBucketTests(Networks networks)
     }
 
     [Fact]
-    public async Task Settings_follow_the_declaration_and_leave_those_of_users_alone()
+    public async Task Declared_settings_are_applied_without_changing_user_settings()
     {
         TestBucket bucket = await networks.CreateBucketAsync(), anonymous = bucket with { Key = null };
         await bucket.PutAsync("key", [1]);
@@ -46,7 +46,7 @@ public sealed class DeclaredBucketTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_block_of_public_policies_wins()
+    public async Task Declaring_public_reads_fails_if_public_policies_are_blocked()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         await bucket.SetAsync("?publicAccessBlock", "PublicAccessBlockConfiguration", "<BlockPublicPolicy>true</BlockPublicPolicy>");

@@ -14,7 +14,7 @@ public sealed class FullDiskTests
     private static readonly byte[] Content = TestBucket.Bytes(70_000);
 
     [Fact]
-    public async Task Deleting_frees_space_on_full_disks_and_a_restore_names_what_it_lacks()
+    public async Task Deleting_frees_space_on_full_disks_and_a_restore_reports_the_lost_blobs()
     {
         await using WalrusNetwork network = await StartAsync();
         TestBucket bucket = await DeleteWhileDisksFailAsync(network, NoSpaceLeft);
@@ -29,7 +29,7 @@ public sealed class FullDiskTests
     }
 
     [Fact]
-    public async Task The_missing_snapshot_follows_as_soon_as_there_is_room()
+    public async Task Postponed_snapshot_is_taken_as_soon_as_there_is_space()
     {
         await using WalrusNetwork network = await StartAsync();
         TestBucket bucket = await DeleteWhileDisksFailAsync(network, NoSpaceLeft);
@@ -44,7 +44,7 @@ public sealed class FullDiskTests
     }
 
     [Fact]
-    public async Task Broken_disks_do_not_make_it_delete_what_the_last_snapshot_names()
+    public async Task Disk_errors_do_not_cause_blobs_in_the_last_snapshot_to_be_deleted()
     {
         await using WalrusNetwork network = await StartAsync();
         TestBucket bucket = await DeleteWhileDisksFailAsync(network, InputOutputError);

@@ -8,7 +8,7 @@ namespace Walrus.S3.Tests.Maintenance;
 public sealed class HoldTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task A_quilt_stays_for_exactly_the_holds_that_saw_it_alive(Database database)
+    public async Task Quilt_is_kept_only_by_holds_created_while_it_was_live(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -39,7 +39,7 @@ public sealed class HoldTests(Networks networks)
     }
 
     [Fact]
-    public async Task An_empty_quilt_is_renewed_and_counted_in_the_cost()
+    public async Task Empty_held_quilt_is_renewed_and_counted_in_the_cost()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, TimeSpan.FromHours(1));
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -73,7 +73,7 @@ public sealed class HoldTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_full_network_takes_a_hold_and_refuses_stores_rather_than_break_it()
+    public async Task Full_network_accepts_a_hold_and_rejects_uploads_to_preserve_it()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 1_500_000);
         TestBucket bucket = await TestBucket.CreateAsync(network);

@@ -17,7 +17,7 @@ namespace Walrus.S3.Tests.Maintenance;
 public sealed class LockedRestoreTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Locked_versions_come_back_without_database_snapshot_or_blob_objects(Database database)
+    public async Task Locked_versions_are_restored_without_database_snapshot_or_blob_objects(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
@@ -56,7 +56,7 @@ public sealed class LockedRestoreTests(Networks networks)
     }
 
     [Fact]
-    public async Task The_earliest_record_wins_and_later_ones_can_be_left_out()
+    public async Task Restore_prefers_the_earliest_record_and_can_exclude_later_records()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
@@ -107,7 +107,7 @@ public sealed class LockedRestoreTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_restore_adds_to_a_snapshot_and_to_newer_objects()
+    public async Task Locked_restore_preserves_snapshot_data_and_newer_objects()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();

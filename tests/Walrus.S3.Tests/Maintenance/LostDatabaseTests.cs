@@ -41,7 +41,7 @@ public sealed class LostDatabaseTests
     }
 
     [Fact]
-    public async Task A_process_without_the_database_pays_for_nothing_while_another_has_it()
+    public async Task Rescue_renews_nothing_while_another_process_has_the_database()
     {
         await using WalrusNetwork network = await StartAsync();
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -61,7 +61,7 @@ public sealed class LostDatabaseTests
     }
 
     [Fact]
-    public async Task A_short_gift_is_only_kept_alive_while_the_database_is_lost()
+    public async Task Short_lived_foreign_blob_gets_a_minimal_renewal_while_the_database_is_lost()
     {
         await using WalrusNetwork network = await StartAsync();
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -77,7 +77,7 @@ public sealed class LostDatabaseTests
     }
 
     [Fact]
-    public async Task The_alarm_outlives_the_snapshot_until_the_operator_discards_it()
+    public async Task Alert_persists_after_the_snapshot_expires_until_the_operator_discards_it()
     {
         await using WalrusNetwork network = await StartAsync();
         TestBucket bucket = await TestBucket.CreateAsync(network);

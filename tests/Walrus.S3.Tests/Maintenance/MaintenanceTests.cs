@@ -52,7 +52,7 @@ public sealed class MaintenanceTests(Networks networks)
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task A_deleted_public_file_leaves_the_network_within_a_day_though_its_quilt_is_mostly_alive(Database database)
+    public async Task Deleted_public_file_is_purged_within_a_day_from_a_mostly_live_quilt(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket open = await TestBucket.CreateAsync(network, "open", isPublic: true), closed = await TestBucket.CreateAsync(network);
@@ -74,7 +74,7 @@ public sealed class MaintenanceTests(Networks networks)
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Blobs_of_failed_stores_go_and_those_of_open_uploads_stay(Database database)
+    public async Task Blobs_of_failed_uploads_are_deleted_and_blobs_of_open_uploads_are_kept(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -133,7 +133,7 @@ public sealed class MaintenanceTests(Networks networks)
 
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task A_copy_outlives_its_first_bucket_and_the_longest_lifetime()
+    public async Task Copy_outlives_its_source_bucket_and_the_maximum_blob_lifetime()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Postgres, epoch: TimeSpan.FromMinutes(1));
         TestBucket first = await TestBucket.CreateAsync(network, "first"), second = await TestBucket.CreateAsync(network, "second");
@@ -151,7 +151,7 @@ public sealed class MaintenanceTests(Networks networks)
     }
 
     [Fact]
-    public async Task An_account_without_WAL_refuses_stores_and_still_serves_and_deletes()
+    public async Task Account_without_WAL_rejects_uploads_but_allows_reads_and_deletes()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -175,7 +175,7 @@ public sealed class MaintenanceTests(Networks networks)
     }
 
     [Fact]
-    public async Task Names_count_as_unsaved_when_the_first_snapshot_fails()
+    public async Task Catalog_is_reported_as_unsaved_when_the_first_snapshot_fails()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         await network.Holder.SubmitAsync(new BurnWal(network.Holder.Balance));
@@ -199,7 +199,7 @@ public sealed class MaintenanceTests(Networks networks)
     }
 
     [Fact]
-    public async Task Without_a_quorum_small_files_are_stored_and_all_are_read()
+    public async Task Small_uploads_and_all_reads_succeed_without_a_quorum()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);

@@ -9,7 +9,7 @@ namespace Walrus.S3.Tests.Maintenance;
 public sealed class ObjectMaintenanceTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Lifecycle_rules_delete_what_they_name_and_nothing_that_is_locked(Database database)
+    public async Task Lifecycle_rules_delete_matching_versions_unless_they_are_locked(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await TestBucket.CreateAsync(network) with { Name = "locked" };
@@ -54,7 +54,7 @@ public sealed class ObjectMaintenanceTests(Networks networks)
     [InlineData("<Status>Enabled</Status><Expiration><Date>2030-01-01T12:00:00Z</Date></Expiration>", "400 InvalidArgument", "midnight")]
     [InlineData("<Status>Enabled</Status>", "400 InvalidRequest", "does nothing")]
     [InlineData("<Status>Enabled</Status><Transition/>", "501 NotImplemented", "transitions")]
-    public async Task A_rule_that_is_not_understood_is_refused(string rule, string outcome, string words)
+    public async Task Unsupported_lifecycle_rule_is_rejected(string rule, string outcome, string words)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
 
@@ -67,7 +67,7 @@ public sealed class ObjectMaintenanceTests(Networks networks)
     [Theory]
     [InlineData("?acl")]
     [InlineData("key?acl")]
-    public async Task An_object_that_stops_being_public_leaves_the_network_in_the_clear(string target)
+    public async Task Object_that_becomes_private_is_encrypted_and_its_plaintext_blob_is_deleted(string target)
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network, isPublic: true);
@@ -91,7 +91,7 @@ public sealed class ObjectMaintenanceTests(Networks networks)
     [InlineData(Database.Sqlite, false, "")]
     [InlineData(Database.Postgres, true, "", Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     [InlineData(Database.Sqlite, true, "x-amz-acl: public-read")]
-    public async Task A_deleted_public_file_leaves_the_network_whatever_shares_its_quilt(Database database, bool hasVersions, string acl)
+    public async Task Deleted_public_file_is_purged_from_a_quilt_with_private_files(Database database, bool hasVersions, string acl)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await TestBucket.CreateAsync(network, isPublic: true);
@@ -116,7 +116,7 @@ public sealed class ObjectMaintenanceTests(Networks networks)
     }
 
     [Fact]
-    public async Task An_object_with_a_customers_key_opens_only_with_that_key_wherever_its_bytes_move()
+    public async Task Object_with_a_customer_key_requires_that_key_after_copying_and_packing()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network, isPublic: true);

@@ -16,7 +16,7 @@ namespace Walrus.S3.Tests.Maintenance;
 public sealed class PacingTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Events_are_followed_at_once_while_the_audit_takes_a_page_at_a_time(Database database)
+    public async Task Events_are_processed_immediately_while_the_audit_advances_page_by_page(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await FillAsync(network);
@@ -37,7 +37,7 @@ public sealed class PacingTests(Networks networks)
     [Theory]
     [InlineData(0)]
     [InlineData(1000)]
-    public async Task A_cursor_from_another_history_of_the_ledger_speeds_the_audit_up(ulong ahead)
+    public async Task Cursor_from_a_different_ledger_history_speeds_up_the_audit(ulong ahead)
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await FillAsync(network);
@@ -50,7 +50,7 @@ public sealed class PacingTests(Networks networks)
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task A_walk_resumes_in_the_middle_of_a_key_and_rests_while_nothing_is_due(Database database)
+    public async Task Lifecycle_walk_resumes_within_a_key_and_pauses_while_nothing_is_due(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await CreateWithoutMaintenanceAsync(network);

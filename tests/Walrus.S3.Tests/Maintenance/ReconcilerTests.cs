@@ -12,7 +12,7 @@ namespace Walrus.S3.Tests.Maintenance;
 public sealed class ReconcilerTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task An_extension_that_the_ledger_has_forgotten_is_made_again(Database database)
+    public async Task Extension_missing_from_the_ledger_is_repeated(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database, TimeSpan.FromHours(1));
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -27,7 +27,7 @@ public sealed class ReconcilerTests(Networks networks)
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Keys_whose_blob_the_ledger_lacks_are_named_until_they_are_replaced(Database database)
+    public async Task Keys_with_a_lost_blob_are_reported_until_they_are_replaced(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -71,7 +71,7 @@ public sealed class ReconcilerTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_blob_that_comes_back_is_kept_again()
+    public async Task Blob_transferred_back_to_the_account_is_kept_again()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -90,7 +90,7 @@ public sealed class ReconcilerTests(Networks networks)
     }
 
     [Fact]
-    public async Task Verify_asks_the_nodes()
+    public async Task Verify_detects_missing_slivers_and_stopped_nodes()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);

@@ -20,7 +20,7 @@ public sealed class RenewalTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_sold_out_epoch_stops_renewals_only_under_the_old_rules_and_health_says_so(bool hasNewRules)
+    public async Task Sold_out_epoch_blocks_renewals_only_under_the_old_rules_and_is_reported(bool hasNewRules)
     {
         await using WalrusNetwork network = await StartAsync(hasNewRules);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -37,7 +37,7 @@ public sealed class RenewalTests
     }
 
     [Fact]
-    public async Task A_store_gets_its_whole_lifetime_through_a_sold_out_epoch()
+    public async Task Upload_gets_its_full_lifetime_despite_a_sold_out_epoch()
     {
         await using WalrusNetwork network = await StartAsync();
         await BuyUpAsync(network, epoch: 4);
@@ -55,7 +55,7 @@ public sealed class RenewalTests
     [Theory]
     [InlineData(70_000, 54)]
     [InlineData(200_000, 10)]
-    public async Task Spare_space_is_used_although_it_cannot_be_lengthened_or_enlarged_for_every_epoch(int length, uint soldOut)
+    public async Task Spare_space_is_reused_even_if_a_later_epoch_is_sold_out(int length, uint soldOut)
     {
         await using WalrusNetwork network = await StartAsync();
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -76,7 +76,7 @@ public sealed class RenewalTests
     }
 
     [Fact]
-    public async Task Renewals_are_a_job_of_their_own()
+    public async Task Renewals_run_as_a_separate_job()
     {
         await using WalrusNetwork network = await StartAsync();
         TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
@@ -92,7 +92,7 @@ public sealed class RenewalTests
     }
 
     [Fact]
-    public async Task The_outlook_has_a_date_once_nobody_tops_the_account_up()
+    public async Task Outlook_predicts_when_funds_run_out_if_the_account_is_not_refilled()
     {
         await using WalrusNetwork network = await StartAsync();
         IOutlookSource outlook = network.Services(0).GetServices<IOutlookSource>().OfType<S3Outlook>().Single();

@@ -14,7 +14,7 @@ namespace Walrus.S3.Tests.Maintenance;
 public sealed class SnapshotTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task A_lost_database_comes_back_from_a_snapshot_and_its_increments(Database database)
+    public async Task Lost_database_is_restored_from_a_snapshot_and_its_increments(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await TestBucket.CreateAsync(network), reader = await bucket.WithNewKeyAsync("read-only=true");
@@ -105,7 +105,7 @@ public sealed class SnapshotTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_label_that_another_account_has_copied_is_ignored()
+    public async Task Snapshot_label_copied_by_another_account_is_ignored()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -143,7 +143,7 @@ public sealed class SnapshotTests(Networks networks)
 
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task A_second_new_database_is_refused_from_the_first_store_on()
+    public async Task Second_new_database_is_rejected_after_the_first_upload()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -161,7 +161,7 @@ public sealed class SnapshotTests(Networks networks)
 
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task A_copy_of_the_database_is_refused_after_the_next_snapshot_even_if_it_has_counted_further()
+    public async Task Database_copy_is_rejected_after_the_next_snapshot_despite_a_higher_number()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -183,7 +183,7 @@ public sealed class SnapshotTests(Networks networks)
     [InlineData("INSERT INTO migration VALUES (99)", "version 99")]
     [InlineData("UPDATE state SET owner = 'another network'", "belongs to another network")]
     [InlineData("UPDATE state SET snapshot_number = 0", "empty or outdated")]
-    public async Task A_database_that_changes_under_a_running_process_takes_no_further_write(string change, string reason)
+    public async Task Writes_are_rejected_if_the_database_is_replaced_while_running(string change, string reason)
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);

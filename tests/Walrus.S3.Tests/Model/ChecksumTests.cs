@@ -32,7 +32,7 @@ public sealed class ChecksumTests(Networks networks)
     }
 
     [Fact]
-    public void The_CRCs_of_parts_combine_to_that_of_the_whole()
+    public void Combined_part_CRCs_equal_the_CRC_of_the_whole_object()
     {
         byte[][] parts = [.. new[] { 1, 0, 7, 65_537, 1_000_003, 2 }.Select(static length => TestBucket.Bytes(length))];
 

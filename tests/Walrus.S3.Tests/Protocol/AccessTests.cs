@@ -50,7 +50,7 @@ public sealed class AccessTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_bucket_that_was_created_public_can_be_read_by_all_except_for_its_private_objects()
+    public async Task Public_bucket_is_readable_by_everyone_except_for_its_private_objects()
     {
         Callers callers = await CreateAsync(Database.Sqlite, "x-amz-acl: public-read");
         await callers.Owner.PutAsync("secret", [1], "x-amz-acl: private");
@@ -119,7 +119,7 @@ public sealed class AccessTests(Networks networks)
     }
 
     [Fact]
-    public async Task An_ACL_gives_what_it_names_unless_public_access_is_blocked()
+    public async Task ACL_grants_its_permissions_unless_public_access_is_blocked()
     {
         Callers callers = await CreateAsync(Database.Sqlite, "x-amz-acl: public-read-write");
         await callers.Owner.PutAsync("key?acl", [], "x-amz-grant-read: id=stranger|x-amz-grant-read-acp: id=stranger");
@@ -136,7 +136,7 @@ public sealed class AccessTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_policy_gives_what_it_names_and_its_denial_wins()
+    public async Task Policy_grants_its_actions_and_denials_take_precedence()
     {
         Callers callers = await CreateAsync(Database.Sqlite);
         await callers.Owner.SetPolicyAsync(
@@ -163,7 +163,7 @@ public sealed class AccessTests(Networks networks)
     [InlineData("""{"DateLessThan": {"aws:CurrentTime": "2001-01-01T00:00:00Z"}}""", "", "403 AccessDenied")]
     [InlineData("""{"DateGreaterThanEquals": {"aws:CurrentTime": "2001-01-01T00:00:00Z"}, "Null": {"s3:VersionId": "true"}}""", "", "200")]
     [InlineData("""{"IpAddress": {"aws:SourceIp": "192.0.2.0/24"}}""", "", "403 AccessDenied")]
-    public async Task A_condition_limits_its_statement(string condition, string headers, string outcome)
+    public async Task Statement_applies_only_if_its_condition_is_met(string condition, string headers, string outcome)
     {
         Callers callers = await CreateAsync(Database.Sqlite);
         await callers.Owner.PutAsync("key", [1], "x-amz-tagging: a=b");
@@ -174,7 +174,7 @@ public sealed class AccessTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_policy_that_demands_a_header_lets_the_parts_of_an_upload_pass()
+    public async Task Policy_that_requires_a_header_does_not_block_multipart_parts()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         await bucket.SetPolicyAsync("""
@@ -200,7 +200,7 @@ public sealed class AccessTests(Networks networks)
     [InlineData(
         """{"Statement": {"Effect": "Deny", "Principal": "*", "Action": "*", "Resource": "*", "Condition": {"Bool": {"aws:x": true}}}}""",
         "aws:x")]
-    public async Task A_policy_that_is_not_understood_is_refused(string policy, string words)
+    public async Task Invalid_or_unsupported_policy_is_rejected(string policy, string words)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
 

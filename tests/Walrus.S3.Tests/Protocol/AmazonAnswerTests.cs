@@ -16,7 +16,7 @@ public sealed class AmazonAnswerTests(Networks networks)
     [InlineData("GET key?uploadId=unknown", "", "UploadId", "unknown")]
     [InlineData("GET ?max-keys=many", "", "ArgumentName", "max-keys")]
     [InlineData("GET ?replication", "", "Code", "ReplicationConfigurationNotFoundError")]
-    public async Task An_error_names_what_it_is_about(string line, string headers, string element, string value)
+    public async Task Error_response_identifies_the_affected_resource_or_argument(string line, string headers, string element, string value)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         await bucket.PutAsync("key", []);
@@ -25,7 +25,7 @@ public sealed class AmazonAnswerTests(Networks networks)
     }
 
     [Fact]
-    public async Task No_policy_lets_others_manage_the_policy()
+    public async Task Policy_cannot_allow_other_users_to_manage_the_policy()
     {
         TestBucket owner = await networks.CreateBucketAsync();
         await owner.SetPolicyAsync("""{"Effect": "Allow", "Principal": "*", "Action": "s3:*", "Resource": ["ARN", "ARN/*"]}""");
@@ -74,7 +74,7 @@ public sealed class AmazonAnswerTests(Networks networks)
     [Theory]
     [InlineData("list-type=2&start-after="), InlineData("marker="), InlineData("versions&key-marker="), InlineData("uploads&key-marker=")]
     [InlineData("versions&version-id-marker=null&key-marker="), InlineData("uploads&upload-id-marker=0&key-marker=")]
-    public async Task A_listing_continues_behind_the_folder_of_its_marker(string query)
+    public async Task Listing_continues_after_the_common_prefix_of_its_marker(string query)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         foreach (string key in new[] { "d/1", "d/2", "e/1" })
@@ -85,7 +85,7 @@ public sealed class AmazonAnswerTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_token_replaces_start_after()
+    public async Task Continuation_token_overrides_start_after()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         await Task.WhenAll(bucket.PutAsync("1", []), bucket.PutAsync("2", []), bucket.PutAsync("3", []));
@@ -114,7 +114,7 @@ public sealed class AmazonAnswerTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_condition_in_a_link_holds_whatever_header_its_holder_sends()
+    public async Task Condition_in_a_presigned_URL_cannot_be_overridden_by_a_header()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         S3Signer signer = new(new Uri(bucket.Network.S3.Url), bucket.Key!.AccessKey, bucket.Key.SecretKey, TimeProvider.System);
@@ -126,7 +126,7 @@ public sealed class AmazonAnswerTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_completed_upload_can_be_aborted_and_its_copy_is_one_part()
+    public async Task Aborting_a_completed_upload_succeeds_and_a_copy_has_a_single_part()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         string upload = await bucket.StartUploadAsync("parts");
@@ -140,7 +140,7 @@ public sealed class AmazonAnswerTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_copy_that_is_too_large_for_Amazon_keeps_its_parts_and_reads_nothing()
+    public async Task Copy_larger_than_Amazons_limit_keeps_its_multipart_ETag()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         await bucket.PutAsync("part", TestBucket.Bytes(16 << 20));
@@ -159,7 +159,7 @@ public sealed class AmazonAnswerTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_long_policy_of_the_usual_kind_allows_the_largest_bulk_delete()
+    public async Task Long_but_typical_policy_allows_the_largest_bulk_delete()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         string ranges = string.Join(',', Enumerable.Range(0, 700).Select(static number => $"\"10.{number / 256}.{number % 256}.0/24\""));

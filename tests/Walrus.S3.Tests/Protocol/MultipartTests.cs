@@ -12,7 +12,7 @@ public sealed class MultipartTests(Networks networks)
     [Theory]
     [InlineData(Database.Sqlite, "")]
     [InlineData(Database.Postgres, "x-amz-checksum-algorithm: SHA256", Traits = [Needs.Trait, nameof(Tool.Postgres)])]
-    public async Task Parts_arrive_in_any_order_and_become_one_object(Database database, string headers)
+    public async Task Parts_uploaded_in_any_order_are_combined_into_one_object(Database database, string headers)
     {
         TestBucket bucket = await networks.CreateBucketAsync(database);
         string upload = await bucket.StartUploadAsync("key", headers);
@@ -87,7 +87,7 @@ public sealed class MultipartTests(Networks networks)
     }
 
     [Fact]
-    public Task The_transfer_utility_works_in_memory() => TransferAsync(17_000_000);
+    public Task TransferUtility_round_trips_an_object_in_memory() => TransferAsync(17_000_000);
 
     [Fact, Suite(Suite.Scale)]
     public Task The_transfer_utility_moves_100_MB_in_memory() => TransferAsync(100_000_000);

@@ -13,7 +13,7 @@ public sealed class ObjectTests(Networks networks)
     [InlineData(Database.Sqlite, false)]
     [InlineData(Database.Sqlite, true)]
     [InlineData(Database.Postgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
-    public async Task Every_size_and_range_reads_back(Database database, bool isPublic)
+    public async Task Objects_of_all_sizes_can_be_read_whole_and_by_range(Database database, bool isPublic)
     {
         TestBucket bucket = await networks.CreateBucketAsync(database, isPublic);
         int blob = (int)bucket.Service<BlobNetwork>().ExtentBytes;
@@ -49,7 +49,7 @@ public sealed class ObjectTests(Networks networks)
     [InlineData("If-Unmodified-Since: Sat, 01 Jan 2000 00:00:00 GMT", "412 PreconditionFailed", null)]
     [InlineData("If-Unmodified-Since: Sat, 01 Jan 2000 00:00:00 GMT|If-Match: *", "200", "abc")]
     [InlineData("If-Match: \"other\"", "412 PreconditionFailed", null)]
-    public async Task Reads_follow_their_ranges_and_conditions(string headers, string outcome, string? text)
+    public async Task Reads_honor_range_and_conditional_headers(string headers, string outcome, string? text)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         await bucket.PutAsync("key", "abc".ToUtf8());
@@ -61,7 +61,7 @@ public sealed class ObjectTests(Networks networks)
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Of_many_conditional_writes_exactly_one_wins(Database database)
+    public async Task Exactly_one_of_many_concurrent_conditional_writes_succeeds(Database database)
     {
         TestBucket bucket = await networks.CreateBucketAsync(database);
         (await bucket.SendAsync("PUT key", [], "If-Match: *")).Is("404 NoSuchKey");
@@ -119,7 +119,7 @@ public sealed class ObjectTests(Networks networks)
     }
 
     [Fact]
-    public async Task Copies_share_blobs_and_only_public_blobs_show_their_bytes()
+    public async Task Copies_share_blobs_and_only_public_blobs_are_unencrypted()
     {
         TestBucket secret = await networks.CreateBucketAsync(), open = await networks.CreateBucketAsync(isPublic: true);
         byte[] bytes = TestBucket.Bytes(1_700_000);
@@ -150,7 +150,7 @@ public sealed class ObjectTests(Networks networks)
     }
 
     [Fact]
-    public async Task The_last_frames_arrive_over_a_socket()
+    public async Task Download_over_a_socket_includes_the_final_frames()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         S3Signer signer = new(await bucket.Network.S3.ListenAsync(), bucket.Key!.AccessKey, bucket.Key.SecretKey, TimeProvider.System);

@@ -51,7 +51,7 @@ public sealed class RefusalTests(Networks networks)
     [InlineData("DELETE key?versionId=3", "", "400 InvalidArgument", "versionId")]
     [InlineData("DELETE missing", "If-Match: *", "404 NoSuchKey", "missing")]
     [InlineData("POST /_walrus/keys?readonly=true", "", "400 InvalidArgument", "read-only")]
-    public async Task Wrong_input_gets_its_code_and_a_sentence_and_changes_nothing(
+    public async Task Invalid_request_returns_an_error_code_and_message_and_changes_nothing(
         string line, string headers, string outcome, string words)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
@@ -65,7 +65,7 @@ public sealed class RefusalTests(Networks networks)
     }
 
     [Fact]
-    public async Task Limits_count_bytes_and_depth()
+    public async Task Oversized_keys_metadata_and_XML_documents_are_rejected()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
 

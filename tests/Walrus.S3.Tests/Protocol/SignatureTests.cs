@@ -44,7 +44,7 @@ public sealed class SignatureTests(Networks networks)
     [InlineData("2\r\nab\r\n0\r\n\r\n", "400 IncompleteBody")]
     [InlineData("4\r\nabcd\r\n0\r\n\r\n", "400 IncompleteBody")]
     [InlineData("ffffffffffffffff\r\nabc", "400 IncompleteBody")]
-    public async Task Chunks_must_add_up_and_end_with_the_announced_trailer(string body, string outcome)
+    public async Task Chunked_body_must_match_its_declared_length_and_trailer(string body, string outcome)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         const string Headers =
@@ -58,7 +58,7 @@ public sealed class SignatureTests(Networks networks)
     [Theory]
     [InlineData("x-amz-checksum-crc32", "400 BadDigest")]
     [InlineData("x-amz-checksum-crc32c", "400 InvalidRequest")]
-    public async Task A_wrong_checksum_header_is_not_ignored_beside_a_right_trailer(string header, string outcome)
+    public async Task Wrong_checksum_header_is_rejected_even_if_the_trailer_is_correct(string header, string outcome)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         string headers = $"x-amz-content-sha256: STREAMING-UNSIGNED-PAYLOAD-TRAILER|x-amz-decoded-content-length: 3|{header}: AAAAAA==";
@@ -68,7 +68,7 @@ public sealed class SignatureTests(Networks networks)
     }
 
     [Fact]
-    public async Task Old_foreign_and_incomplete_signatures_are_refused()
+    public async Task Expired_invalid_and_incomplete_signatures_are_rejected()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         string path = $"/{bucket.Name}/key";
@@ -95,7 +95,7 @@ public sealed class SignatureTests(Networks networks)
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task A_key_has_its_rights_and_no_others(Database database)
+    public async Task Access_key_is_limited_to_its_permissions(Database database)
     {
         TestBucket root = await networks.CreateBucketAsync(database), other = await networks.CreateBucketAsync(database);
         await root.PutAsync("key", [1]);
@@ -144,7 +144,7 @@ public sealed class SignatureTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_public_bucket_is_open_for_reading_only()
+    public async Task Public_bucket_allows_anonymous_reads_but_not_writes()
     {
         TestBucket bucket = await networks.CreateBucketAsync(isPublic: true), anonymous = bucket with { Key = null };
         await bucket.PutAsync("key", [1]);

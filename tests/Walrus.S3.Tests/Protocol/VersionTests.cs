@@ -13,7 +13,7 @@ public sealed class VersionTests(Networks networks)
     private sealed record Version(string Id, byte[]? Bytes);
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Random_changes_leave_the_versions_that_a_model_predicts(Database database)
+    public async Task Versions_match_a_model_after_random_changes(Database database)
     {
         TestBucket bucket = await networks.CreateBucketAsync(database);
         var model = Keys.ToDictionary(static key => key, static _ => new List<Version>());
@@ -37,7 +37,7 @@ public sealed class VersionTests(Networks networks)
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task A_locked_version_cannot_be_deleted_or_freed_early(Database database)
+    public async Task Locked_version_cannot_be_deleted_or_unlocked_early(Database database)
     {
         TestBucket bucket = await networks.CreateBucketAsync(database) with { Name = networks.NewName() };
         await bucket.PutAsync("", [], "x-amz-bucket-object-lock-enabled: true");

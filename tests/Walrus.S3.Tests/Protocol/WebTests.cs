@@ -14,7 +14,7 @@ public sealed class WebTests(Networks networks)
     private const string AllowOrigin = "Access-Control-Allow-Origin";
 
     [Fact]
-    public async Task A_link_of_version_2_works_for_its_own_request_only()
+    public async Task Version_2_presigned_URL_is_valid_only_for_the_signed_request()
     {
         TestBucket bucket = await networks.CreateBucketAsync(), anonymous = bucket with { Key = null };
         await bucket.PutAsync("a b", [1]);
@@ -45,7 +45,7 @@ public sealed class WebTests(Networks networks)
     [InlineData("Content-Type", "image/png", 9, "400 EntityTooSmall")]
     [InlineData("Content-Type", "image/png", 100_001, "400 EntityTooLarge")]
     [InlineData("Content-Type", "image/png", 100_000, "204")]
-    public async Task A_form_stores_only_what_its_policy_allows(string field, string value, int length, string outcome)
+    public async Task Form_upload_succeeds_only_if_its_policy_allows_it(string field, string value, int length, string outcome)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         Dictionary<string, string> fields = new() { ["key"] = "users/1/file.bin", ["Content-Type"] = "image/png", [field] = value };
@@ -64,7 +64,7 @@ public sealed class WebTests(Networks networks)
     }
 
     [Fact]
-    public async Task Every_page_may_read_public_files_until_rules_say_otherwise()
+    public async Task Any_origin_can_read_public_files_until_CORS_rules_are_set()
     {
         TestBucket bucket = await networks.CreateBucketAsync(isPublic: true), page = bucket with { Key = null };
         await bucket.PutAsync("key", [1]);
@@ -89,7 +89,7 @@ public sealed class WebTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_link_that_is_signed_for_an_origin_works_there_whatever_the_rules_say()
+    public async Task URL_signed_for_an_origin_works_from_it_regardless_of_CORS_rules()
     {
         const string Dashboard = "https://dashboard.example", Claim = "walrus-origin=https%3A%2F%2Fdashboard.example";
         TestBucket bucket = await networks.CreateBucketAsync();
@@ -114,7 +114,7 @@ public sealed class WebTests(Networks networks)
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task A_bucket_tells_its_size(Database database)
+    public async Task Bucket_reports_its_object_counts_and_sizes(Database database)
     {
         TestBucket bucket = await networks.CreateBucketAsync(database);
         Assert.Equal(new S3SizeBody(0, 0, 0, 0), (await bucket.GetAsync("?walrus")).Json(S3Json.Default.S3SizeBody));
@@ -141,7 +141,7 @@ public sealed class WebTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_store_whose_condition_fails_pays_for_no_blob()
+    public async Task Upload_with_a_failed_condition_does_not_pay_for_a_blob()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -155,7 +155,7 @@ public sealed class WebTests(Networks networks)
     [Theory]
     [InlineData("iso-8859-1")]
     [InlineData("utf-8")]
-    public async Task A_header_comes_back_in_the_bytes_in_which_it_was_sent(string encoding)
+    public async Task Header_is_returned_in_its_original_encoding(string encoding)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         Uri server = (await bucket.Network.ListenAsync()).S3!;
@@ -178,7 +178,7 @@ public sealed class WebTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_long_copy_starts_its_answer_early_and_can_still_fail()
+    public async Task Slow_copy_starts_its_response_early_and_can_still_return_an_error()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);

@@ -7,7 +7,7 @@ public sealed class WebsiteTests(Networks networks)
     private const string Index = "<IndexDocument><Suffix>home.html</Suffix></IndexDocument>";
 
     [Fact]
-    public async Task An_object_redirects_visitors_but_its_copy_does_not()
+    public async Task Object_redirect_applies_to_website_visitors_but_is_not_copied()
     {
         const string Redirect = "x-amz-website-redirect-location";
         TestBucket bucket = await networks.CreateBucketAsync(isPublic: true);
@@ -82,7 +82,7 @@ public sealed class WebsiteTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_browser_gets_an_error_as_a_page()
+    public async Task Browser_receives_errors_as_HTML()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         Reply page = await bucket.SendAsync(new HttpRequestMessage(HttpMethod.Get, $"http://{bucket.Name}.s3-website.localhost/")
