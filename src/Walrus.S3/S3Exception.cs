@@ -45,7 +45,7 @@ internal sealed class S3Exception(int status, string code, string message) : Exc
             Details = [("UploadId", upload)],
         };
 
-    /// <summary>The message is Amazon's, because fsspec's s3fs looks for it.</summary>
+    /// <summary>Creates a 412 error with Amazon's exact message, because fsspec's s3fs matches on it.</summary>
     public static S3Exception PreconditionFailed(string condition) =>
         new(412, nameof(PreconditionFailed), "At least one of the pre-conditions you specified did not hold")
         {

@@ -17,7 +17,7 @@ internal sealed record Caller(S3KeyBody? Key)
     /// </summary>
     public bool Reaches(Bucket bucket) => Key is { IsRoot: true } || UserIn(bucket) == bucket.Owner;
 
-    /// <summary>Outside its bucket, a key for one bucket can do no more than an anonymous caller.</summary>
+    /// <summary>Returns the caller's user in a bucket. A single-bucket key is treated as anonymous in other buckets.</summary>
     public string? UserIn(Bucket bucket) => Key is { } key && (key.Bucket ?? bucket.Name) == bucket.Name ? key.User : null;
 }
 

@@ -34,7 +34,9 @@ internal static class AccessRules
         return isAllowed ? null : DescribeRefusal(request);
     }
 
-    /// <summary>Whether only the owner and root may do this, whatever the policy allows. Others could remove its denials.</summary>
+    /// <summary>
+    /// Whether the action is reserved for the owner and root, regardless of the policy. Other users could otherwise remove its denials.
+    /// </summary>
     public static bool IsReservedForOwner(AccessRequest request) =>
         ConcernsPolicy(request.Action) && !request.Caller.Reaches(request.Bucket!);
 

@@ -19,7 +19,7 @@ internal sealed class BucketPolicy
 
     private static readonly ConditionalWeakTable<string, BucketPolicy> Parsed = [];
 
-    // Policies that were written for Amazon or MinIO name these too. They have no route of their own here.
+    // Actions that this server does not implement, but that appear in policies written for Amazon S3 or MinIO.
     private static readonly string[] ForeignActions =
     [
         "GetObjectTorrent", "GetObjectVersionTorrent", "RestoreObject", "PutBucketRequestPayment", "ReplicateObject",
@@ -220,7 +220,9 @@ internal sealed class BucketPolicy
         : [.. Fields(json, "A Principal other than \"*\"", "AWS", "CanonicalUser").SelectMany(kind => Texts(kind.Value, kind.Key))
             .Select(UserOf)];
 
-    /// <summary>There are no accounts here, so the user is both the account and the user of an ARN.</summary>
+    /// <summary>
+    /// Extracts the user from a principal. This server has no accounts, so an ARN's account is also treated as a user name.
+    /// </summary>
     private static string UserOf(string principal) => principal.Split(':', 6) switch
     {
         ["arn", "aws", "iam", "", { Length: > 0 } account, "root"] => account,

@@ -13,7 +13,7 @@ internal sealed class PolicyCondition
     // Parsing an address, a number or a date costs more than comparing its characters.
     private const int StepsPerParse = 200, StepsPerParsedLetter = 8, StepsPerComparison = 10;
 
-    /// <summary>The keys that stand for a header, with the header's name.</summary>
+    /// <summary>Maps the condition keys that refer to headers to the header names.</summary>
     public static readonly IReadOnlyDictionary<string, string> Headers = new[]
         {
             "if-match", "if-none-match", "x-amz-acl", "x-amz-grant-read", "x-amz-grant-write", "x-amz-grant-read-acp",
@@ -79,7 +79,7 @@ internal sealed class PolicyCondition
         _ => false,
     };
 
-    /// <summary>Whether it tests a header that sets up a new object.</summary>
+    /// <summary>Whether the condition tests a header that configures a new object.</summary>
     private bool ConcernsNewObject => _key is not ("s3:x-amz-copy-source" or "s3:x-amz-content-sha256")
         && Array.Exists(
             ["s3:x-amz-", "s3:object-lock-", "s3:requestobjecttag"], prefix => _key.StartsWith(prefix, StringComparison.Ordinal));
@@ -112,7 +112,7 @@ internal sealed class PolicyCondition
         bool Meets(string text) => MatchesAny(text, user) != _isNegated;
     }
 
-    /// <summary>Amazon counts a wider range as public.</summary>
+    /// <summary>Whether an address range is narrow enough to be non-public by Amazon's definition.</summary>
     private static bool IsNarrow(IPNetwork range) =>
         range.PrefixLength >= (range.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? 8 : 32);
 

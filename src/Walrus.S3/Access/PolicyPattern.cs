@@ -7,7 +7,7 @@ internal sealed class PolicyPattern
 
     private static readonly string LongestUser = new('u', 128);
 
-    // Both are null if the pattern names the user.
+    // Both are null if the pattern contains a user variable.
     private readonly Run[]? _runs;
     private readonly string? _plain;
 
@@ -29,7 +29,7 @@ internal sealed class PolicyPattern
 
     public MatchCost Cost { get; }
 
-    /// <summary>The text with its variables replaced. Null if one has no value.</summary>
+    /// <summary>Returns the pattern with its variables substituted, or null if a variable has no value.</summary>
     public string? Expand(string? user) => _plain ?? (Tokenize(user) is { } tokens ? Join(tokens) : null);
 
     /// <summary>

@@ -94,7 +94,7 @@ internal static class S3Actions
     /// <summary>Whether a read-only key may perform the action. Only writers may list incomplete uploads.</summary>
     public static bool OnlyReads(this S3Action action) => Reads.Contains(action);
 
-    /// <summary>The action of the same request with a <c>versionId</c>.</summary>
+    /// <summary>Returns the action that the same request needs if it has a <c>versionId</c>.</summary>
     public static S3Action ForVersion(this S3Action action) => action switch
     {
         ListBucket => ListBucketVersions,

@@ -54,7 +54,7 @@ internal static class BlobTable
         """;
 
     // Each of these repeats the condition of a partial index.
-    // Records name the place of each file in a permanent quilt, so such a quilt is never rewritten.
+    // Lock records contain the location of each file in a permanent quilt, so such a quilt is never rewritten.
     private const string IsMostlyDead = $"{IsSparse} AND 2 * live < size AND live > 0 AND state = {Kept} AND locked_epoch IS NULL";
     private const string IsPurging =
         $"purge_at IS NOT NULL AND live > 0 AND (live < size OR state = {Gone}) AND state <> {Deleting} AND locked_epoch IS NULL";
@@ -166,7 +166,9 @@ internal static class BlobTable
     public static void KeepAgain(this SqlSession db, ObjectId id) =>
         db.Execute($"UPDATE blob SET state = {Kept} WHERE object_id = $1 AND state = {Gone}", id);
 
-    /// <summary>A lock now needs this permanent blob until the given epoch, and it has been extended to <paramref name="end"/>.</summary>
+    /// <summary>
+    /// Records that a lock needs this permanent blob until the given epoch, and that the blob was extended to <paramref name="end"/>.
+    /// </summary>
     public static void RaiseLockedEpoch(this SqlSession db, ObjectId id, long epoch, Epoch end) =>
         db.Execute("UPDATE blob SET locked_epoch = $2, end_epoch = $3 WHERE object_id = $1 AND locked_epoch < $2", id, epoch, end);
 

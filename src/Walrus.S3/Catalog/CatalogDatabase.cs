@@ -42,7 +42,7 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
     /// <summary>Runs a function that sends one query.</summary>
     public Task<T> QueryAsync<T>(Func<SqlSession, Task<T>> query) => ReadAsync(SessionKind.OneQuery, query);
 
-    /// <summary>Runs queries on one state of the catalog.</summary>
+    /// <summary>Runs queries against a consistent view of the catalog.</summary>
     public Task<T> ReadAsync<T>(Func<SqlSession, Task<T>> read) => ReadAsync(SessionKind.Read, read);
 
     /// <inheritdoc cref="WriteAsync(Func{SqlSession, Task}, CancellationToken)"/>

@@ -54,7 +54,7 @@ internal static class CatalogSchema
         ? [.. SavedTables]
         : [.. SavedTables.Take(FirstSavedTables + version switch { < 3 => 0, 3 => 2, _ => 3 })];
 
-    /// <summary>Lets a write pass the fence against older releases.</summary>
+    /// <summary>Lets a write pass the trigger that blocks older releases.</summary>
     public static void AnnounceRelease(SqlSession db, ISqlEngine engine)
     {
         if (engine.IsRemote)

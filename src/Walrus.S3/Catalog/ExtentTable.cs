@@ -66,7 +66,7 @@ internal static class ExtentTable
     public static Task<List<Extent>> FindExtentsAsync(this SqlSession db, IEnumerable<long> ids) =>
         db.QueryAsync($"SELECT {Columns} FROM extent e {JoinBlob} WHERE e.id {db.InList}", Reader.Read, ids.ToArray());
 
-    /// <summary>If the extent is pending, its <c>Data</c> has only this range.</summary>
+    /// <summary>Finds an extent. If it is pending, its <c>Data</c> contains only the given range.</summary>
     public static async Task<Extent> FindExtentRangeAsync(this SqlSession db, long id, int offset, int length) =>
         await db.FindAsync(
             $"SELECT substr(e.data, CAST($2 AS int), CAST($3 AS int)) AS data, {OtherColumns} FROM extent e {JoinBlob} WHERE e.id = $1",
@@ -80,7 +80,7 @@ internal static class ExtentTable
         return [.. segments.Select(segment => (segment, extents.GetValueOrDefault(segment.Extent) ?? throw SourceChanged()))];
     }
 
-    /// <summary>Small files of a bucket that only the database holds, oldest first.</summary>
+    /// <summary>Lists the small files of a bucket that are stored only in the database, oldest first.</summary>
     public static Task<List<ExtentSummary>> ListPendingAsync(
         this SqlSession db, long bucket, DateTimeOffset createdBy, bool onlyEncrypted, int limit) => db.QueryAsync(
         $"""

@@ -19,7 +19,7 @@ internal static class HoldTable
 {
     public const string Holds = "backup_hold", Quilts = "held_blob";
 
-    /// <summary>The quilts that only holds keep. Each counts for the hold that keeps it longest.</summary>
+    /// <summary>The quilts that are kept only by holds. Each is attributed to the hold that keeps it longest.</summary>
     public const string Retained = "held_usage WHERE touched IN (SELECT ends FROM backup_hold WHERE ended = 0)";
 
     private const long UnitBytes = 1 << 20;

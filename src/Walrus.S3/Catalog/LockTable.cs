@@ -76,7 +76,7 @@ internal static class LockTable
             row.GetTime("locked_until"), row.IsDBNull("first_record") ? [] : [row.GetInt64("first_record"), row.GetInt64("last_record")]),
         ids);
 
-    /// <summary>Saves a row that this transaction has read, and counts the references to its records.</summary>
+    /// <summary>Saves a row that this transaction has read, and updates the reference counts of its records.</summary>
     public static async Task SaveLockAsync(this SqlSession db, LockRow before, LockRow after)
     {
         await db.RetainAsync(ReferencesOf(after));

@@ -52,7 +52,7 @@ internal static class ObjectTable
     /// <summary>Finds an access key, a bucket and an object in one round trip. An empty name finds nothing.</summary>
     public static async Task<Lookup> LookUpAsync(this SqlSession db, string accessKey, string bucket, string key, bool withExtent = false)
     {
-        // A join on NULL reads no page, and after a commit every page has to be read again.
+        // A join on NULL reads no pages, which matters because each commit invalidates the page cache.
         const string Query = $"""
             SELECT {LookupColumns}
             FROM (SELECT 1) one
@@ -87,7 +87,7 @@ internal static class ObjectTable
             Read, bucket.Id, key.ToUtf8(), RowOf(version) ?? 0, version);
     }
 
-    /// <summary>Versions of any age by their rows' ids, with their parts.</summary>
+    /// <summary>Finds current and noncurrent versions by row id, including their parts.</summary>
     public static Task<List<StoredObject>> FindVersionsAsync(this SqlSession db, IEnumerable<long> ids) => db.QueryAsync(
         $"SELECT {OfCurrent} FROM object o WHERE o.id {db.InList} UNION ALL SELECT {OfOld} FROM object_version o WHERE o.id {db.InList}",
         Read, ids.ToArray());
@@ -112,7 +112,7 @@ internal static class ObjectTable
             ? id
             : null;
 
-    /// <summary>Makes an object or a delete marker the latest version. The caller has counted its references to extents.</summary>
+    /// <summary>Makes an object or a delete marker the latest version. The caller must already have added its extent references.</summary>
     public static async Task<ObjectSummary> PutObjectAsync(this SqlSession db, KeyState state, StoredObject stored)
     {
         (Bucket bucket, ObjectSummary summary) = (state.Bucket, stored.Summary);
@@ -195,7 +195,7 @@ internal static class ObjectTable
         }
     }
 
-    /// <summary>Writes a version's attributes and parts. The caller has counted the references of parts that are new.</summary>
+    /// <summary>Updates a version's attributes and parts. The caller must already have added the extent references of new parts.</summary>
     public static async Task UpdateVersionAsync(this SqlSession db, Bucket bucket, StoredObject version)
     {
         db.Execute(
@@ -224,7 +224,7 @@ internal static class ObjectTable
         await db.NoteIfExposedAsync(bucket, summary);
     }
 
-    /// <summary>The row of a recorded version, under its own name or under the one that an earlier restore gave it.</summary>
+    /// <summary>Finds the row of a recorded version, under its original name or the name that an earlier restore gave it.</summary>
     private static async Task<StoredObject?> FindRestoredAsync(this SqlSession db, Bucket bucket, ObjectSummary recorded)
     {
         StoredObject? named = await db.FindVersionAsync(bucket, recorded.Key, recorded.Version ?? NullVersion);

@@ -134,7 +134,9 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
             await copy.CompleteAsync();
         }
 
-        /// <summary>A commit that times out while it waits for a standby succeeds with a warning, although the standby lacks it.</summary>
+        /// <summary>
+        /// Commits, and checks for warnings. A commit that times out waiting for a standby only warns, although the standby lacks the data.
+        /// </summary>
         public override async Task CommitAsync()
         {
             string? warning = null;

@@ -12,7 +12,7 @@ internal sealed class ProgressTable(CatalogDatabase catalog, ISqlEngine engine)
 
     public static void Forget(SqlSession db, long bucket) => db.Execute("DELETE FROM progress WHERE bucket = $1", bucket);
 
-    /// <summary>The value is null if the work has to start over. Pass the stamp to <see cref="SaveAsync"/>.</summary>
+    /// <summary>Reads the saved progress, which is null if the work must start over. Pass the stamp to <see cref="SaveAsync"/>.</summary>
     public Task<(T? Value, long Stamp)> ReadAsync<T>(long bucket) where T : class => catalog.QueryAsync(db => db.FindAsync(
         $"SELECT (SELECT document FROM progress WHERE bucket = $1 AND stamp = {engine.LoadStamp}), {engine.LoadStamp}",
         static row => (row[0] is string document ? JsonSerializer.Deserialize<T>(document) : null, row.GetInt64(1)), bucket));

@@ -49,7 +49,9 @@ internal static class SnapshotFormat
         return rows.Count;
     }
 
-    /// <summary>Replaces all rows with those of a chain, and leaves no changes to save. The chain's names of tables are trusted.</summary>
+    /// <summary>
+    /// Replaces all rows with those of a snapshot chain, and clears the tracked changes. The table names in the chain are trusted.
+    /// </summary>
     public static async Task LoadAsync(SqlSession db, Stream source, Action<long>? progress = null)
     {
         db.AllowLongStatements();
@@ -65,7 +67,7 @@ internal static class SnapshotFormat
             await db.RunScriptAsync(LockTable.AddMissingRows);
     }
 
-    /// <summary>The rows of some tables in a chain, including those that a later part of it replaces or deletes.</summary>
+    /// <summary>Reads the rows of the given tables from a chain, including rows that a later snapshot replaces or deletes.</summary>
     public static IEnumerable<SavedRow> ReadTables(Stream source, params string[] wanted)
     {
         GZipStream compressed = new(source, CompressionMode.Decompress, leaveOpen: true);

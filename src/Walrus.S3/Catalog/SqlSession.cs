@@ -65,7 +65,7 @@ internal abstract class SqlSession : IAsyncDisposable
     /// <summary>The highest id in use. A write loads it with its first round trip.</summary>
     public long? LastId { get; set; }
 
-    /// <summary>The test whether a column is one of the <c>long[]</c> in <c>$1</c>.</summary>
+    /// <summary>The SQL fragment that tests whether a column is in the <c>long[]</c> parameter <c>$1</c>.</summary>
     public abstract string InList { get; }
 
     public async ValueTask<long> NewIdAsync()
@@ -112,7 +112,7 @@ internal abstract class SqlSession : IAsyncDisposable
     /// <summary>Deletes all rows of a table without visiting them, provided that its triggers are suspended.</summary>
     public abstract Task TruncateAsync(string table);
 
-    /// <summary>Inserts many rows in the fastest way that the database has. <paramref name="columns"/> is a comma list.</summary>
+    /// <summary>Inserts rows with the database's fastest bulk method. <paramref name="columns"/> is a comma-separated list.</summary>
     public abstract Task InsertRowsAsync(string table, string columns, IEnumerable<object?[]> rows);
 
     /// <summary>Returns when the transaction is as durable as the database promises.</summary>

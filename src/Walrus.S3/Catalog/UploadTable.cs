@@ -38,7 +38,7 @@ internal static class UploadTable
             $"SELECT {PartColumns} FROM part WHERE upload = $1 AND number > $2 ORDER BY number LIMIT $3",
             Parts.Read, upload, after, limit);
 
-    /// <summary>Adds or replaces a part. The caller has counted its references to extents.</summary>
+    /// <summary>Adds or replaces a part. The caller must already have added its extent references.</summary>
     public static async Task PutPartAsync(this SqlSession db, long upload, Part part, DateTimeOffset modified)
     {
         const string Delete = "DELETE FROM part WHERE upload = $1 AND number = $2 RETURNING content";

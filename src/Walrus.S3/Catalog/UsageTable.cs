@@ -3,7 +3,7 @@ using System.Data.Common;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>The blobs of a bucket that are alive, the storage units that they cost, and its files that wait for a quilt.</summary>
+/// <summary>A bucket's live blobs, the storage units that they cost, and its files that are waiting to be packed.</summary>
 internal sealed record BucketUsage(long Blobs = 0, long Units = 0, long LostBlobs = 0, long PendingFiles = 0, long PendingBytes = 0)
 {
     public static BucketUsage Sum(IEnumerable<BucketUsage> all) => all.Aggregate(new BucketUsage(), static (sum, next) => new BucketUsage(
@@ -43,7 +43,7 @@ internal static class UsageTable
     public static async Task<bool> IsUsageStaleAsync(this SqlSession db, ISqlEngine engine) =>
         await db.NumberAsync($"SELECT count(*) FROM usage_stamp WHERE stamp = {engine.LoadStamp}") == 0;
 
-    /// <summary>Visits every blob and name if rows were loaded since the last count. The session holds the write lock.</summary>
+    /// <summary>Recounts all blobs and objects if rows were loaded since the last count. The session must hold the write lock.</summary>
     public static async Task RecountIfStaleAsync(this SqlSession db, ISqlEngine engine)
     {
         if (!await db.IsUsageStaleAsync(engine))

@@ -26,7 +26,7 @@ internal sealed partial class BlobAccount(
 
     public RenewalPayer Payer => new("S3", setup.Key.Account);
 
-    /// <summary>The longest lifetime that the ledger sells.</summary>
+    /// <summary>The maximum lifetime that the ledger allows, in epochs.</summary>
     public uint MaxEpochs => founding.Genesis.MaxEpochsAhead;
 
     public TimeSpan EpochDuration => TimeSpan.FromMilliseconds(founding.Genesis.EpochDurationMs);
@@ -35,7 +35,7 @@ internal sealed partial class BlobAccount(
 
     public ulong Balance => BalanceOf(Address);
 
-    /// <summary>The balance of the development account, if that tops this one up.</summary>
+    /// <summary>The balance of the development account that funds this account, or 0 if there is none.</summary>
     public ulong SponsorBalance => setup.Sponsor is { } sponsor ? BalanceOf(sponsor.Address) : 0;
 
     /// <summary>The number of the account's transactions.</summary>
@@ -78,7 +78,9 @@ internal sealed partial class BlobAccount(
     public LedgerObject[] ListObjects(ObjectId? after, int limit) =>
         replica.Read(machine => machine.OwnedObjects(Address, after).Take(limit).Select(id => machine.FindObject(id)!).ToArray());
 
-    /// <summary>The blob objects that claim to be part of a snapshot. It reads pages, so the replica is never locked for long.</summary>
+    /// <summary>
+    /// Lists the blob objects that are labeled as snapshots. They are read in pages, so the replica is never locked for long.
+    /// </summary>
     public IEnumerable<ObjectId> ListSnapshotBlobs()
     {
         ObjectId? after = null;
@@ -95,7 +97,7 @@ internal sealed partial class BlobAccount(
         machine =>
             machine.OwnedReservations(Address).Where(space => space.Size > 0 && space.Covers(machine.Epoch)).Take(PageSize).ToList());
 
-    /// <summary>The reservations that <see cref="ListSpareSpace"/> meets first, including expired ones.</summary>
+    /// <summary>Lists the first reservations that <see cref="ListSpareSpace"/> scans, including expired ones.</summary>
     public List<StorageReservation> ListFirstReservations() =>
         replica.Read(machine => machine.OwnedReservations(Address).Take(2 * PageSize).ToList());
 

@@ -19,7 +19,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
-/// <summary>Frees space when the network has none left. Maintenance does this, since it knows which blobs may go.</summary>
+/// <summary>Frees space when the network is full. Maintenance implements this, because it knows which blobs can be deleted.</summary>
 internal interface ISpaceReclaimer
 {
     /// <summary>Returns false if there is nothing left to free.</summary>
@@ -93,7 +93,7 @@ internal sealed class BlobNetwork
     /// <summary>The storage units that a body of this length needs.</summary>
     public long UnitsFor(long length) => length / ExtentBytes * UnitsOfBlob(ExtentBytes) + UnitsOfBlob(length % ExtentBytes);
 
-    /// <summary>Cuts files into groups, in their order, each of which makes a quilt with little padding.</summary>
+    /// <summary>Splits files, in order, into groups that each form a quilt with little padding.</summary>
     public IEnumerable<List<T>> GroupIntoQuilts<T>(IEnumerable<T> files, Func<T, long> lengthOf)
     {
         List<T> group = [];
@@ -259,7 +259,7 @@ internal sealed class BlobNetwork
                 if (!retries)
                     throw S3Exception.QuotaExceeded("The network has no free space left.");
 
-                // Only the account's spare space may be left, or only the first epochs.
+                // Retry with the default request, because only spare space or only the earliest epochs may be available.
                 request = request with { Epochs = _request.Epochs, Space = _request.Space };
             }
         }

@@ -56,7 +56,7 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
             await DecryptAsync(extent, rest, CopyStoredAsync, sink, cancellationToken);
     }
 
-    /// <summary>Reads whole extents as they are stored. The result has null for those whose blob the network cannot deliver.</summary>
+    /// <summary>Reads whole extents without decrypting them. An entry is null if the extent's blob is unavailable.</summary>
     public async Task<byte[]?[]> TryReadStoredAsync(IReadOnlyList<Extent> extents, CancellationToken cancellationToken)
     {
         byte[]?[] results = new byte[extents.Count][];
@@ -82,7 +82,7 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
         return results;
     }
 
-    /// <summary>Copies bytes as they are stored.</summary>
+    /// <summary>Copies stored bytes without decrypting them.</summary>
     public async Task CopyStoredAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)
     {
         bool lacksBytes = extent is { Location: null, Data: null };

@@ -170,7 +170,7 @@ internal sealed class ExtentBuffer : IAsyncDisposable
             (_cipher, _sealedKey) = FrameCipher.CreateEncryptor(key, bytes => _spool.WriteAsync(bytes));
     }
 
-    /// <summary>The plain bytes written so far.</summary>
+    /// <summary>The number of plaintext bytes written so far.</summary>
     public long Length { get; private set; }
 
     /// <summary>The bytes to store, once the buffer is closed.</summary>

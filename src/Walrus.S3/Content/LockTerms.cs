@@ -10,7 +10,7 @@ namespace Walrus.S3.Content;
 /// </summary>
 internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
 {
-    /// <summary>The epochs that a permanent blob always has left, while the server runs and has funds.</summary>
+    /// <summary>The minimum number of epochs that a permanent blob has left, as long as the server runs and has funds.</summary>
     public uint Margin => MarginFor(account.EpochDuration, account.MaxEpochs);
 
     /// <summary>The <see cref="Margin"/> on a network with these epochs.</summary>
@@ -20,7 +20,7 @@ internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
     /// <summary>The first epoch in which a lock with this date has certainly ended. The current epoch may end at any moment.</summary>
     public long EpochAfter(DateTimeOffset until) => account.Epoch.Value + EpochsIn(until - clock.Underlying.GetUtcNow()) + 1;
 
-    /// <summary>The epochs to buy now for a blob whose locks end in this epoch.</summary>
+    /// <summary>The number of epochs to buy now for a blob whose locks end in the given epoch.</summary>
     public uint LifetimeFor(long lockedEpoch) => (uint)Math.Min(Math.Max(lockedEpoch - account.Epoch.Value, 2 * Margin), account.MaxEpochs);
 
     /// <summary>The end epoch that a blob should have now if its locks end in the given epoch.</summary>

@@ -14,7 +14,7 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.S3.Content;
 
-/// <summary>Makes blobs that the network already has permanent, and pays for them up to a lock's date.</summary>
+/// <summary>Makes existing blobs permanent, and pays for them until a lock expires.</summary>
 internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, LockTerms terms, SpoolSpace space)
 {
     // Versions that share a quilt are often locked at the same time, and must not each pay for it.
@@ -47,7 +47,7 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, L
         return BlobNetwork.Place(owned, (long)owned.Size) with { LockedEpoch = lockedEpoch };
     }
 
-    /// <summary>Extends the account's blob objects, each up to its locks' epoch or as far as the network sells.</summary>
+    /// <summary>Extends each of the account's blob objects until its locks end, or as far as the ledger allows.</summary>
     public async Task ExtendAsync(IReadOnlyDictionary<ObjectId, long> lockedEpochs, CancellationToken cancellationToken)
     {
         if (!lockedEpochs.Any(blob => FindExtension(blob.Key, blob.Value) is not null))

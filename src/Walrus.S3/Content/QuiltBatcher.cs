@@ -40,7 +40,7 @@ internal abstract class Batcher<TItem, TResult>
         public TaskCompletionSource<TResult> Stored { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
-    /// <summary>Cannot be cancelled, because the batch reads the item until it is done.</summary>
+    /// <summary>Stores an item. This cannot be canceled, because the batch reads the item until it completes.</summary>
     public Task<TResult> StoreAsync(TItem item)
     {
         Waiting waiting = new(item);

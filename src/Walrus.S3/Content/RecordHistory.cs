@@ -22,7 +22,7 @@ internal sealed class RecordHistory
     /// <summary>The size of each blob.</summary>
     public Dictionary<BlobId, long> Registered { get; } = [];
 
-    /// <summary>The quilts with lock records, in the order of their certification and with its time.</summary>
+    /// <summary>The quilts with lock records and their certification times, in chronological order.</summary>
     public OrderedDictionary<BlobId, DateTimeOffset> Records { get; } = [];
 
     public static async Task<RecordHistory> ReadAsync(ILedgerJournal journal, Address account, CancellationToken cancellationToken)

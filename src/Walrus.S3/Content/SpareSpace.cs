@@ -11,15 +11,15 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// Registers new blobs in the reservations that deleted ones have left. The ledger never takes capacity back, so this is what makes
-/// capacity and cost follow the bytes that are alive. Only the missing bytes and epochs are bought.
+/// Registers new blobs in the reservations that deleted blobs leave behind. The ledger never takes capacity back, so this reuse keeps
+/// capacity and cost proportional to live data. Only the missing bytes and epochs are bought.
 /// </summary>
 /// <remarks>
 /// A transaction consumes every reservation that it touches. If another gateway takes one first, it aborts for free and is planned again.
 /// </remarks>
 internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
 {
-    // A piece takes up to five commands, and a transaction has 64.
+    // Each piece needs up to five commands, and a transaction allows 64.
     private const int MaxPieces = 10, MaxConflicts = 20;
 
     private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
@@ -67,7 +67,9 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
         return pieces;
     }
 
-    /// <summary>Commands that make one reservation of exactly this size, from now for as long as possible.</summary>
+    /// <summary>
+    /// Builds the commands that create one reservation of exactly this size, starting now and lasting as long as possible.
+    /// </summary>
     private TransactionBuilder Assemble(List<StorageReservation> pieces, ulong size, out ObjectArgument whole)
     {
         TransactionBuilder commands = new();
@@ -130,7 +132,7 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
 
     private static ulong SizeOf(IEnumerable<StorageReservation> pieces) => pieces.Aggregate(0UL, static (sum, piece) => sum + piece.Size);
 
-    /// <summary>A piece was taken by another gateway, or the epoch has changed.</summary>
+    /// <summary>Whether the transaction aborted because another gateway took a piece or the epoch changed.</summary>
     private static bool IsStalePlan(string reason) => reason
         is Reason.EObjectNotFound or Reason.EResourceSize or Reason.EResourceBounds or Reason.EIncompatibleAmount
         or Reason.EIncompatibleEpochs or Reason.EInvalidEpoch or Reason.EInvalidEpochsAhead;

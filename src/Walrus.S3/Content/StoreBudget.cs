@@ -11,7 +11,7 @@ internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAc
 {
     public static readonly TimeSpan Reserve = TimeSpan.FromDays(14);
 
-    // The rows and index entries of a small file.
+    // The approximate size of a small file's rows and index entries.
     private const long RowBytes = 256;
 
     private readonly Lock _lock = new();

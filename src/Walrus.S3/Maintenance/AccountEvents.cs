@@ -25,7 +25,7 @@ internal sealed class AccountEvents(BlobAccount account, LedgerReplica replica, 
         return new EventCursor(end, end > 0 && await TryReadAsync(end - 1, limit: 1, cancellationToken) is [var last] ? Hash(last) : null);
     }
 
-    /// <summary>Whether the cursor is from this ledger's history. The caller has let the replica catch up.</summary>
+    /// <summary>Whether the cursor belongs to this ledger's history. The replica must be up to date.</summary>
     public async Task<bool> IsValidAsync(EventCursor cursor, CancellationToken cancellationToken)
     {
         if (cursor.LastHash is null)

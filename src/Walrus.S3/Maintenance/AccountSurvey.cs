@@ -18,7 +18,7 @@ internal sealed record AccountBlobs
     /// <summary>The first epoch in which one of the stored blobs is overdue.</summary>
     public long FirstOverdue { get; init; } = long.MaxValue;
 
-    /// <summary>The storage units of the stored blobs, except for likely gifts.</summary>
+    /// <summary>The storage units of the stored blobs, excluding those that were probably sent by other accounts.</summary>
     public long Units { get; init; }
 
     public long Expired { get; init; }
@@ -28,8 +28,8 @@ internal sealed record AccountBlobs
 }
 
 /// <summary>
-/// Finds out from the ledger alone whether anything renews the blobs of S3's account. A process uses it while it has no database that
-/// would know. It is not thread-safe.
+/// Determines from the ledger alone whether the blobs of S3's account are being renewed. A process uses this while it has no usable
+/// database. This class is not thread-safe.
 /// </summary>
 /// <remarks>
 /// A blob is overdue once half of the margin at which S3 renews it has passed. A working database renews or deletes such a blob within
@@ -38,7 +38,7 @@ internal sealed record AccountBlobs
 /// </remarks>
 internal sealed class AccountSurvey(Address account, LedgerReplica replica, NetworkClock clock)
 {
-    /// <summary>A likely gift is overdue with at most this many epochs left.</summary>
+    /// <summary>The number of remaining epochs at which a gift, which is a blob sent by another account, counts as overdue.</summary>
     public const uint GiftMargin = 2;
 
     private const int PageSize = 1000, PagesPerStep = 10;

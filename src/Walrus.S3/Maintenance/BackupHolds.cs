@@ -42,7 +42,9 @@ internal sealed class BackupHolds(CatalogDatabase catalog, CatalogSnapshots snap
         return due.Count;
     }
 
-    /// <summary>Quilts that are stored meanwhile may be missed. The backup copies their files.</summary>
+    /// <summary>
+    /// Adds the existing quilts to a hold. Quilts that are stored concurrently may be missed, so the backup copies their files.
+    /// </summary>
     private async Task HoldQuiltsAsync(long number, CancellationToken cancellationToken)
     {
         long newest = await catalog.QueryAsync(HoldTable.FindLastBlobAsync);

@@ -17,7 +17,7 @@ using Walrus.Storage.Spooling;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// The tasks that pack, rewrite and delete blobs. Each handles one bounded batch and returns its size. Times are the network's.
+/// The tasks that pack, rewrite and delete blobs. Each processes one bounded batch and returns its size. They use the network's clock.
 /// </summary>
 internal sealed partial class BlobMaintenance(
     CatalogDatabase catalog, BlobAccount account, BlobNetwork network, ContentReader reader, SpoolSpace space, S3Metrics metrics,
@@ -67,7 +67,7 @@ internal sealed partial class BlobMaintenance(
     {
         (List<ExtentSummary> files, DateTimeOffset now) = await catalog.ReadAsync(async db =>
         {
-            // The walk will encrypt the files of a closed bucket. They must not reach the network before that.
+            // Maintenance will encrypt the files of a bucket that became private. They must not reach the network before that.
             bool onlyEncrypted = await db.FindBucketAsync(bucket) is { IsOpen: false, Settings.HasExposedObjects: true };
             int limit = QuiltsPerBatch * network.FilesPerQuilt;
             return (await db.ListPendingAsync(bucket, db.Now - SettlingTime, onlyEncrypted, limit), db.Now);
@@ -104,7 +104,7 @@ internal sealed partial class BlobMaintenance(
     public Task<int> DeleteReleasedAsync(bool evenInSnapshot, CancellationToken cancellationToken) =>
         DeleteAsync(db => db.FindReleasedBlobsAsync(evenInSnapshot, BlobsPerBatch), TimeSpan.Zero, cancellationToken);
 
-    /// <summary>A deleted blob leaves its reservation to the account, for the next store.</summary>
+    /// <summary>Deletes a batch of blobs. The account keeps their reservations for later uploads.</summary>
     private async Task<int> DeleteAsync(Func<SqlSession, Task<List<long>>> find, TimeSpan grace, CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await _deleting.AcquireAsync(1, cancellationToken);

@@ -57,7 +57,7 @@ internal sealed class BlobRenewals(
         long units = await catalog.QueryAsync(UsageTable.CountUnitsAsync);
         await account.TopUpAsync(account.CostPerEpoch(units * 2 * terms.Margin));
 
-        // When money is short, all blobs get a few epochs instead of a few blobs getting all.
+        // When funds are low, extend all blobs by a few epochs instead of extending a few blobs fully.
         uint affordable = (uint)Math.Clamp(account.EpochsCovered(units) / 2 ?? ulong.MaxValue, 1, account.MaxEpochs);
         List<DueBlob> due = [];
         foreach (EndingBlob row in page.Where(MatchesLedger))

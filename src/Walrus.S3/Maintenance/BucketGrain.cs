@@ -57,7 +57,7 @@ internal sealed class BucketGrain(
         return done + await RunAsync("delete", () => blobs.DeleteAsync(bucket, stopping), TimeSpan.Zero) > 0;
     }
 
-    /// <summary>The next activation may be in another process, which reports its own failures.</summary>
+    /// <summary>Clears the reported failures, because the next activation may be in another process, which reports its own.</summary>
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
         foreach (string task in _failures.Keys)
@@ -67,7 +67,7 @@ internal sealed class BucketGrain(
         return Task.CompletedTask;
     }
 
-    /// <summary>A task that fails does not hold up the others.</summary>
+    /// <summary>Runs a task and catches its failure, so that it does not block the other tasks.</summary>
     private async Task<int> RunAsync(string task, Func<Task<int>> run, TimeSpan retryPause)
     {
         (int failures, DateTimeOffset retryAt, string cause) = _failures.GetValueOrDefault(task);

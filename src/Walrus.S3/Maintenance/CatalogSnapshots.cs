@@ -121,7 +121,7 @@ internal sealed partial class CatalogSnapshots(
         return HasMissedRestore(await catalog.QueryAsync(SnapshotState.ReadAsync), newest);
     }
 
-    /// <summary>Lets the database serve as it is, because the newest snapshot can no longer be restored.</summary>
+    /// <summary>Accepts the database as it is, because the newest snapshot can no longer be restored.</summary>
     public async Task DiscardAsync(CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
@@ -166,7 +166,9 @@ internal sealed partial class CatalogSnapshots(
     /// <summary>A process of release 1.1 leaves the holds out of its snapshots.</summary>
     private bool LacksHolds(SnapshotState state) => state.LastHold > 0 && index.Find(state.Head) is { Label.LastHold: null };
 
-    /// <summary>After the ledger or the catalog has been restored, the network has no snapshot that fits.</summary>
+    /// <summary>
+    /// Whether the network lacks a snapshot that matches the catalog, such as after the ledger or the catalog was restored.
+    /// </summary>
     private bool IsMissing(SnapshotState state) =>
         state.IsRestored || (state.Head is { } head && !account.Holds(head)) || LacksHolds(state);
 
@@ -199,7 +201,7 @@ internal sealed partial class CatalogSnapshots(
         if (newest.Label.Token is not { } token || token == state.Token)
             return true;
 
-        // A head that this replica lacks is newer than all that it has: the replica lags, or the ledger was restored.
+        // If this replica lacks the head, the head is newer than any it knows: the replica is behind, or the ledger was restored.
         return state.Head is not null && (index.Find(state.Head) is not { } head || head.Rank.CompareTo(newest.Rank) >= 0);
     }
 

@@ -14,7 +14,7 @@ namespace Walrus.S3.Maintenance;
 /// <summary>The disks on which the nodes of this process keep their slivers.</summary>
 internal interface ISliverDisks
 {
-    /// <summary>Whether a folder is on the same file system as one of them.</summary>
+    /// <summary>Whether a folder is on the same file system as one of these disks.</summary>
     bool ShareSpaceWith(string folder);
 }
 

@@ -122,7 +122,7 @@ internal sealed class LockedRestore(
         Segment Renumber(Segment segment) => segment with { Extent = extents[segment.Extent].Extent };
     }
 
-    /// <summary>A missing bucket comes back private, without its other settings.</summary>
+    /// <summary>Prepares the record's bucket. A missing bucket is recreated as private, without its other settings.</summary>
     private async Task<Bucket> PrepareBucketAsync(SqlSession db, LockRecord record)
     {
         Bucket? bucket = await db.FindBucketAsync(record.BucketName);

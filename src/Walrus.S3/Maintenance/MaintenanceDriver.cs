@@ -43,10 +43,10 @@ internal sealed partial class MaintenanceDriver(
 
     public static TimeSpan PeriodFor(TimeSpan epoch) => epoch < MaxPeriod ? epoch : MaxPeriod;
 
-    /// <summary>One round. It does not wait for a bucket with long work, which must not hold up snapshots or other buckets.</summary>
+    /// <summary>Runs one round without waiting for slow buckets, so that they do not delay snapshots or other buckets.</summary>
     public Task<StepResult> StepAsync(CancellationToken cancellationToken) => StepAsync(KeepBrieflyAsync, cancellationToken);
 
-    /// <summary>One round that waits for every bucket.</summary>
+    /// <summary>Runs one round and waits for every bucket.</summary>
     public Task<StepResult> SettleAsync(CancellationToken cancellationToken) => StepAsync(KeepAsync, cancellationToken);
 
     public bool IsOutage(Exception failure) => failure is S3Exception;

@@ -7,8 +7,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Walks through the versions of a bucket, resuming after a restart. It applies the lifecycle rules, and encrypts objects
-/// that are no longer public. Ages go by the machine's clock, as the times of objects do.
+/// Walks through the versions of a bucket, resuming after a restart. It applies the lifecycle rules, and encrypts objects that are no
+/// longer public. Ages are measured with the machine's clock, like object timestamps.
 /// </summary>
 internal sealed class ObjectMaintenance(
     S3Setup setup, CatalogDatabase catalog, ProgressTable saved, ContentStore store, ContentReader reader, NetworkClock clock)
@@ -21,7 +21,7 @@ internal sealed class ObjectMaintenance(
     // Every overwrite in a public versioned bucket requests a walk, and a large bucket must not be walked continuously.
     private static readonly TimeSpan RestPerPage = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>A walk that started under this revision of the settings. Without a position it has ended.</summary>
+    /// <summary>A walk that started under this settings revision. The position is null once the walk has finished.</summary>
     private sealed record Walk(long Revision, DateTimeOffset Started, VersionPosition? Position)
     {
         /// <summary>The reason why an object could not be stored again.</summary>

@@ -20,7 +20,7 @@ internal sealed class SweepProgress
 
     public byte[]? Object { get; set; }
 
-    /// <summary>The audits, including the current one, that run at full speed because events were missed.</summary>
+    /// <summary>The number of audits, including the current one, that run at full speed because events were missed.</summary>
     public int UrgentAudits { get; set; }
 }
 
@@ -44,13 +44,13 @@ internal sealed partial class Reconciler(
 
     public int PageSize { get; set; } = 1000;
 
-    // Blobs are renewed at half of their lifetime, so a mistake that is found within a quarter does no harm.
+    // Blobs are renewed halfway through their lifetime, so an error that is found within a quarter of it is harmless.
     private uint SafeEpochs => Math.Max(account.MaxEpochs / 4, 1);
 
     /// <summary>Returns the number of blobs and reservations that it corrected or deleted.</summary>
     public async Task<int> SweepAsync(CancellationToken cancellationToken)
     {
-        // With short epochs, a snapshot has to be found before it ends. After a failure, the database may be another one.
+        // With short epochs, a snapshot must be found before it expires. After a failure, the database may have been replaced.
         long failures = catalog.Failures;
         if (clock.GetUtcNow() < _due.Time && account.Epoch < _due.Epoch && failures == _due.Failures)
             return 0;

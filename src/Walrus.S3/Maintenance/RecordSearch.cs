@@ -28,13 +28,13 @@ internal sealed class RecordSearch(
     {
         public QuiltIndex? Index { get; init; }
 
-        /// <summary>A record that is not valid is null.</summary>
+        /// <summary>The quilt's records, with null for each invalid record.</summary>
         public LockRecord?[] Records { get; init; } = [];
 
         public string? Failure { get; init; }
     }
 
-    /// <summary>The earliest record of a version, with the latest date. Without placements, some of its bytes are gone.</summary>
+    /// <summary>The earliest record of a version, with the latest date. The placements are null if some of its bytes are gone.</summary>
     private sealed record Candidate(LockRecord Record, Placement[]? Placements);
 
     /// <summary>The certification times of records that are invalid or contradict an earlier record.</summary>

@@ -27,7 +27,7 @@ internal sealed class RecordWriter(
     S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobNetwork network, PermanentBlobs permanent, LockTerms terms,
     IHostApplicationLifetime lifetime) : Batcher<NewRecord, bool>
 {
-    // The seal and the brackets of the list.
+    // The bytes added by encryption and by the brackets of the JSON array.
     private const int FileOverhead = 64;
 
     protected override bool BelongTogether(NewRecord first, NewRecord other) => first.Bucket == other.Bucket;

@@ -7,7 +7,7 @@ using Walrus.S3.Content;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Starts renewals when blobs are due. It shares neither its loop nor its grain, so no other task can delay them.</summary>
+/// <summary>Starts renewals when blobs are due. It has its own loop and grain, so no other task can delay renewals.</summary>
 internal sealed class RenewalDriver(
     IServiceProvider services, BlobAccount account, LockTerms terms, RenewalService renewals, RescueRenewals rescue,
     BlobExpiryOutlook outlook, IGrainFactory grains) : IJob

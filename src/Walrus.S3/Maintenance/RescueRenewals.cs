@@ -66,7 +66,7 @@ internal sealed class RescueRenewals(
         ulong reserve = account.CostPerEpoch(pass.Units * 2 * terms.Margin);
         await account.TopUpAsync(reserve);
 
-        // When money is short, all blobs get a few epochs instead of a few blobs getting all.
+        // When funds are low, extend all blobs by a few epochs instead of extending a few blobs fully.
         pass.Affordable ??= (uint)Math.Clamp(account.EpochsCovered(pass.Units) / 2 ?? ulong.MaxValue, 1, account.MaxEpochs);
         long started = clock.Underlying.GetTimestamp();
         while (clock.Underlying.GetElapsedTime(started) < RoundTime)
@@ -114,7 +114,7 @@ internal sealed class RescueRenewals(
     {
         public ObjectId? After { get; set; }
 
-        /// <summary>The epochs that the balance buys for every blob.</summary>
+        /// <summary>The number of epochs by which the balance can extend every blob.</summary>
         public uint? Affordable { get; set; }
 
         public RenewalResult Result { get; set; } = RenewalResult.None;

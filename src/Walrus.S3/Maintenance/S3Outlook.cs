@@ -6,7 +6,7 @@ using Walrus.S3.Content;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Says how long S3's account can pay for its blobs at today's price, counting its refills.</summary>
+/// <summary>Reports how long S3's account can pay for its blobs at the current price, including refills.</summary>
 internal sealed class S3Outlook(BlobAccount account, AccountRefill refill) : IOutlookSource
 {
     /// <summary>The latest measurement; null while S3 is unused.</summary>

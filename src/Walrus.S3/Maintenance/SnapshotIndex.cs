@@ -93,7 +93,7 @@ internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
     public bool HasExpiredSnapshot() =>
         account.ListSnapshotBlobs().Select(account.Find).Any(blob => blob?.End <= account.Epoch && Read(blob) is not null);
 
-    /// <summary>The links up to a head, oldest first; none if one is missing.</summary>
+    /// <summary>Returns the chain that ends at a head, oldest first. The result is empty if a link is missing.</summary>
     public List<SnapshotLink> ChainOf(ObjectId? head)
     {
         Stack<SnapshotLink> chain = [];
@@ -108,7 +108,7 @@ internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
         return [.. chain];
     }
 
-    /// <summary>Labels a blob. The last one of a snapshot also becomes the successor of the newest, in the same transaction.</summary>
+    /// <summary>Labels a blob. A snapshot's last blob also becomes the successor of the newest snapshot, in the same transaction.</summary>
     public async Task<SnapshotLink> AddAsync(ObjectId blob, SnapshotLabel label, CancellationToken cancellationToken)
     {
         string value = Convert.ToBase64String(setup.Key.Seal(PurposeOf(blob), JsonSerializer.SerializeToUtf8Bytes(label)));
@@ -132,7 +132,7 @@ internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
         }
         catch (Exception forged) when (forged is CryptographicException or FormatException or JsonException)
         {
-            // Any account can send this one a blob object with any attributes.
+            // Any account can transfer a blob object with arbitrary attributes to this account.
             return null;
         }
     }

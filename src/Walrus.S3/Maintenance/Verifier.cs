@@ -21,7 +21,7 @@ internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalo
     /// <summary>The extents of a version or of an open upload. A missing extent is null.</summary>
     private sealed record Entry(string Key, string? Version, string? Upload, Extent?[] Extents)
     {
-        /// <summary>The files with the records of its lock.</summary>
+        /// <summary>The files that contain the version's lock records.</summary>
         public Extent?[] Records { get; init; } = [];
 
         public bool LacksRecord { get; init; }

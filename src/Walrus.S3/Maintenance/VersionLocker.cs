@@ -17,13 +17,13 @@ internal sealed class VersionLocker(
     CatalogDatabase catalog, BlobAccount account, BlobNetwork network, PermanentBlobs permanent, LockTerms terms, RecordWriter records,
     BlobMaintenance blobs, ObjectMaintenance objects, ContentReader reader, NetworkClock clock)
 {
-    /// <summary>A batch of this size fills the quilts of its locks.</summary>
+    /// <summary>The number of locks per batch, which is enough to fill their quilts.</summary>
     public const int LocksAtOnce = 200;
 
     // Encrypting, moving and recording are one step each. More are needed only if others change the version at the same time.
     private const int MaxSteps = 8;
 
-    // The record of a small file, with the most metadata and tags.
+    // The size of a small file's lock record with the maximum metadata and tags.
     private const int SmallRecordBytes = 16 << 10;
 
     /// <summary>A lock that is pending or has ended, with the extents of its version and of its records so far.</summary>
@@ -82,7 +82,7 @@ internal sealed class VersionLocker(
 
     private bool IsLocked([NotNullWhen(true)] StoredObject? version) => version?.Summary.Attributes.CompliantUntil > Now;
 
-    /// <summary>A version that a restore has brought back after its date still needs blobs that the account can extend.</summary>
+    /// <summary>Ends a lock. A version that was restored after its lock expired still needs blobs that the account can extend.</summary>
     private async Task EndLockAsync(Work work, CancellationToken cancellationToken)
     {
         IEnumerable<Extent> unowned = work.Extents.Where(

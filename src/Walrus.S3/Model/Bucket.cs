@@ -8,7 +8,7 @@ internal sealed record Bucket(long Id, string Name, string Owner, bool IsPublic,
 
     public BucketSettings Settings { get; init; } = BucketSettings.Initial(IsPublic);
 
-    /// <summary>The bytes that count against its quota, if it has one.</summary>
+    /// <summary>The number of bytes that count against the bucket's quota, if it has one.</summary>
     public long Used { get; init; }
 
     /// <summary>Whether the bucket was created public and everyone may still read it.</summary>

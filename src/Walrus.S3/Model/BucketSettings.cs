@@ -84,7 +84,7 @@ internal sealed record BucketSettings
     /// <summary>New objects are encrypted even while the bucket is open.</summary>
     public bool EncryptsAll { get; init; }
 
-    /// <summary>Some objects are no longer public, but their bytes on the network still are.</summary>
+    /// <summary>Whether some objects are no longer public but are still stored unencrypted on the network.</summary>
     public bool HasExposedObjects { get; init; }
 
     /// <summary>The maximum total size of all versions and incomplete uploads, in bytes.</summary>

@@ -32,7 +32,7 @@ internal sealed record DeclaredBucket(string Name, bool HasPublicReads, bool Has
 
     public BucketSettings ApplyTo(BucketSettings settings)
     {
-        // A page needs the ETag of each part to complete a multipart upload.
+        // A browser application needs the ETag of each part to complete a multipart upload.
         CorsRule[] own = Origins is [] ? [] : [new(Label, Origins, ["GET", "HEAD", "PUT", "POST", "DELETE"], ["*"], ["ETag"], null)];
         CorsRule[] rules = [.. (settings.Cors ?? []).Where(static rule => rule.Id != Label), .. own];
         return settings with

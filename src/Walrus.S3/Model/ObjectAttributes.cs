@@ -11,7 +11,7 @@ internal enum Permission { Read, Write, ReadAcp, WriteAcp, FullControl }
 /// <summary>One entry of an access control list. Only a grant to a single user has <c>User</c>.</summary>
 internal sealed record Grant(Grantee Grantee, Permission Permission, string? User = null)
 {
-    /// <summary>Amazon counts "everyone with a key" as public too.</summary>
+    /// <summary>Whether the grant is public. As on Amazon S3, that includes grants to all authenticated users.</summary>
     public bool IsPublic => Grantee is Grantee.AllUsers or Grantee.AuthenticatedUsers;
 
     public bool LetsAllRead => Grantee == Grantee.AllUsers && Gives(Permission.Read);

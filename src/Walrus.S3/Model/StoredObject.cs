@@ -59,7 +59,7 @@ internal sealed record StoredObject(
     public static StoredObject Marker(string key, DateTimeOffset modified, string? version = null) =>
         new(new ObjectSummary(key, modified, Size: 0, ETag: "", ChecksumAlgorithm.Default, Checksum: "") { Version = version }, [], []);
 
-    /// <summary>Each part with its position in the object.</summary>
+    /// <summary>Returns each part with its byte range in the object.</summary>
     public IEnumerable<(Part Part, ByteRange Range)> LocateParts()
     {
         long offset = 0;

@@ -12,7 +12,9 @@ namespace Walrus.S3.Protocol.Admission;
 /// </summary>
 internal sealed class RequestBudget : IDisposable
 {
-    /// <summary>Room for 10,000 parts with checksums, or for 1000 keys in which every character is escaped.</summary>
+    /// <summary>
+    /// The maximum size of a list. It fits 10,000 parts with checksums, or 1000 keys in which every character is escaped.
+    /// </summary>
     public const int MaxListBytes = 8 << 20;
 
     public const int MaxSettingBytes = 256 << 10;

@@ -29,7 +29,7 @@ internal sealed class FormPolicy
         }
     }
 
-    /// <summary>The lengths that the file may have.</summary>
+    /// <summary>The allowed range of file sizes.</summary>
     public (long Min, long Max) Length { get; private set; } = (0, long.MaxValue);
 
     /// <summary>Rejects fields that violate a condition or that no condition mentions. Field names must be in lower case.</summary>
@@ -39,7 +39,7 @@ internal sealed class FormPolicy
             throw S3Exception.AccessDenied("The form's policy has expired.");
         foreach ((string field, string wanted, bool isPrefix) in _conditions)
         {
-            // A browser takes the last of several content types.
+            // A browser uses the last of several content types, so each must be checked.
             string value = fields.GetValueOrDefault(field, "");
             string[] values = isPrefix && field == "content-type" ? value.Split(',', StringSplitOptions.TrimEntries) : [value];
             if (!values.All(one => isPrefix ? one.StartsWith(wanted, StringComparison.Ordinal) : one == wanted))

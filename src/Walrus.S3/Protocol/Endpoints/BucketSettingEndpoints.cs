@@ -201,7 +201,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
     private static S3Exception Missing(S3Request request, string name, string code) =>
         S3Exception.OfBucket(404, code, request.BucketName, $"The bucket has no {name} configuration.");
 
-    /// <summary>A feature that this server lacks. Provisioning tools still read its setting, and write an empty one.</summary>
+    /// <summary>Creates the setting of an unsupported feature. Provisioning tools still read it and write an empty value.</summary>
     private static BucketSetting AlwaysEmpty(string root, string feature, S3Action get, S3Action put) =>
         new(get, request => request.AnswerAsync(root))
         {
@@ -262,7 +262,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         };
     }
 
-    /// <summary>Editors on Windows add a byte order mark, and PowerShell writes UTF-16.</summary>
+    /// <summary>Decodes a policy. Windows editors add a byte order mark, and PowerShell writes UTF-16.</summary>
     private static string DecodePolicy(byte[] document) => TextFile.ToUtf8(document) is var text && Utf8.IsValid(text.Span)
         ? Encoding.UTF8.GetString(text.Span)
         : throw BucketPolicy.Malformed("A policy must be UTF-8 or UTF-16.");

@@ -14,7 +14,7 @@ using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
-/// <summary>The calls behind <c>walrus s3 receipt</c> and <c>walrus s3 restore --locked</c>.</summary>
+/// <summary>The endpoints for <c>walrus s3 receipt</c> and <c>walrus s3 restore --locked</c>.</summary>
 internal sealed class LockEndpoints(
     CatalogDatabase catalog, BlobAccount account, VersionLocker locker, LockedRestore restore, AvailabilityProver prover)
 {

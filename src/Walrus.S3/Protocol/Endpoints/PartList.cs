@@ -5,7 +5,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
-/// <summary>The document of CompleteMultipartUpload: the parts that make the object.</summary>
+/// <summary>The body of CompleteMultipartUpload, which lists the parts of the object.</summary>
 internal sealed class PartList
 {
     private const long MinPartBytes = 5 << 20;

@@ -90,7 +90,9 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
 
     private static StoredObject Find(S3Request request) => request.RequireObject(request.Found.Object);
 
-    /// <summary>The object may have been replaced by one that the caller may not read.</summary>
+    /// <summary>
+    /// Reloads the object and rechecks the permit, because it may have been replaced by one that the caller may not read.
+    /// </summary>
     private static async Task<StoredObject> FindAgainAsync(SqlSession db, S3Request request)
     {
         StoredObject? found = await db.FindVersionAsync(request.Bucket, request.Key, request.Version);

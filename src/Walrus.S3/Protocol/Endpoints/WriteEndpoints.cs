@@ -16,7 +16,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 internal sealed class WriteEndpoints(
     S3Setup setup, CatalogDatabase catalog, PartReceiver parts, VersionLocker locker, NetworkClock clock)
 {
-    // A copy gets an MD5 as its ETag, for which a multipart source must be read. Amazon copies nothing larger than this.
+    // A copy's ETag is an MD5, so a multipart source must be read to compute it. This is Amazon's size limit for a copy.
     private const long MaxHashedCopy = 5L << 30;
 
     // Use the machine's clock, because clients compare this time with the timestamps of their files.

@@ -192,7 +192,7 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
         HashSet<string> names = new(signed.Length + 1, StringComparer.OrdinalIgnoreCase);
         signed = Array.FindAll(signed, names.Add);
 
-        // The payload's hash is signed in any case.
+        // The payload hash is always covered by the signature.
         names.Add(RequestBody.PayloadHeader);
         foreach ((string name, _) in request.Http.Request.Headers)
         {

@@ -23,7 +23,7 @@ internal sealed record CopyName(string Bucket, string Key, string? Version)
     }
 }
 
-/// <summary>A source that the caller may read, if it exists. <c>Tags</c> are those that the caller may read.</summary>
+/// <summary>A copy source that the caller may read, if it exists. <c>Tags</c> contains only the tags that the caller may read.</summary>
 internal sealed record CopySource(CopyName Name, Bucket Bucket, StoredObject? Found, Tag[]? Tags)
 {
     public StoredObject Object => Found switch

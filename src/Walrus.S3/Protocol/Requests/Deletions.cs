@@ -2,7 +2,7 @@ using Walrus.S3.Access;
 
 namespace Walrus.S3.Protocol.Requests;
 
-/// <summary>The document of DeleteObjects.</summary>
+/// <summary>The body of a DeleteObjects request.</summary>
 internal sealed record Deletions(Deletion[] Entries, bool IsQuiet);
 
 /// <summary>A key or version to delete. After authorization, it has either a permit or an error.</summary>

@@ -86,7 +86,7 @@ internal static class ObjectHeaders
     private static string WithoutChunking(string encodings) =>
         string.Join(',', encodings.Split(',').Where(static encoding => encoding.Trim() != "aws-chunked")).Trim();
 
-    /// <summary>A header that cannot be sent back would make its object unreadable.</summary>
+    /// <summary>Rejects a header that is not valid in a response, because it would make the object unreadable.</summary>
     private static string RequireSendable(string name, string value) =>
         IsName(name) && !value.Any(static letter => letter is (< ' ' and not '\t') or '\x7f')
             ? value

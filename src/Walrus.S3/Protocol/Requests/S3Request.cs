@@ -127,7 +127,7 @@ internal sealed class S3Request
 
     public int PageSize(string parameter) => (int)Math.Min(Number(parameter) ?? MaxPageSize, MaxPageSize);
 
-    /// <summary>Refuses a version that does not exist, or that is a delete marker.</summary>
+    /// <summary>Throws if the version does not exist or is a delete marker.</summary>
     public StoredObject RequireObject(StoredObject? found)
     {
         if (found is { Summary.IsMarker: false })
@@ -192,7 +192,7 @@ internal sealed class S3Request
     public static (string Bucket, string Key) Split(string path) =>
         path.Split('/', 2) is [string bucket, string key] ? (bucket, key) : (path, "");
 
-    /// <summary>Decodes percent escapes once. A plus stays a plus.</summary>
+    /// <summary>Decodes percent-encoding once. Plus signs are left unchanged.</summary>
     public static string Decode(string text)
     {
         byte[] escaped = Encoding.UTF8.GetBytes(text.Replace("+", "%2B", StringComparison.Ordinal));
