@@ -9,53 +9,53 @@ using Walrus.Node.Migration;
 namespace Walrus.Node;
 
 /// <summary>
-/// The operations of a storage node behind its HTTP API. Bodies are the BCS bytes of the wire.
-/// Every operation refuses by throwing <see cref="StorageNodeRefusalException"/>. Pair indices are below the number of
-/// shards: the API refuses others with <see cref="StorageNodeReason.IndexOutOfRange"/>. Byte ranges passed in are valid until the returned
-/// task has completed; memory handed out belongs to the caller and has the exact length of the body.
+/// The operations behind a storage node's HTTP API. Bodies are in the BCS wire format. Every operation rejects a request by throwing
+/// <see cref="StorageNodeRefusalException"/>. Pair indices must be less than the number of shards, and the API rejects others with
+/// <see cref="StorageNodeReason.IndexOutOfRange"/>. Input memory is valid until the returned task completes. Returned memory is owned by
+/// the caller and has exactly the length of the body.
 /// </summary>
 public interface IStorageNode
 {
-    /// <summary>Encoding parameters of the network; they bound the bodies that are read.</summary>
+    /// <summary>The network's encoding parameters, which determine the size limits for request bodies.</summary>
     RedStuffParameters Parameters { get; }
 
-    /// <summary>Blob id and metadata: BCS of BlobMetadataWithId.</summary>
+    /// <summary>Returns the blob id and metadata as a BCS-encoded BlobMetadataWithId.</summary>
     /// <exception cref="StorageNodeRefusalException">MetadataNotFound (also: not registered, expired), ForbiddenBlob.</exception>
     ValueTask<IMemoryOwner<byte>> GetMetadataAsync(BlobId blob, CancellationToken cancellation);
 
-    /// <summary>Verifies metadata against the blob id and makes them durable.</summary>
-    /// <param name="blob">The blob they must hash to.</param>
-    /// <param name="metadata">BCS of BlobMetadata, without the id.</param>
-    /// <param name="cancellation">Gives up; what is durable by then stays.</param>
+    /// <summary>Verifies the metadata against the blob id and stores it durably.</summary>
+    /// <param name="blob">The blob id that the metadata must hash to.</param>
+    /// <param name="metadata">The BCS-encoded BlobMetadata, without the id.</param>
+    /// <param name="cancellation">Cancels the call. Data that is already durable is kept.</param>
     /// <exception cref="StorageNodeRefusalException">NotRegistered, InvalidMetadata, InvalidBlob, UnsupportedEncodingType;
     /// InvalidContentType when the bytes do not decode.</exception>
     ValueTask<StoreOutcome> PutMetadataAsync(BlobId blob, ReadOnlyMemory<byte> metadata, CancellationToken cancellation);
 
-    /// <summary>As <see cref="PutMetadataAsync"/>; metadata of a blob that is not registered yet may be kept until it is.</summary>
-    /// <exception cref="StorageNodeRefusalException">As there, and CacheSaturated.</exception>
+    /// <summary>Works like <see cref="PutMetadataAsync"/>, but may buffer the metadata until the blob is registered.</summary>
+    /// <exception cref="StorageNodeRefusalException">The same reasons as for an ordinary upload, and CacheSaturated.</exception>
     ValueTask<StoreOutcome> PutPendingMetadataAsync(BlobId blob, ReadOnlyMemory<byte> metadata, CancellationToken cancellation) =>
         PutMetadataAsync(blob, metadata, cancellation);
 
-    /// <summary>Whether the metadata are held.</summary>
+    /// <summary>Returns whether the node holds the metadata.</summary>
     ValueTask<StoredStatus> MetadataStatusAsync(BlobId blob, CancellationToken cancellation);
 
-    /// <summary>A sliver: BCS of SliverData.</summary>
+    /// <summary>Returns a sliver as a BCS-encoded SliverData.</summary>
     /// <exception cref="StorageNodeRefusalException">SliverNotFound, ForbiddenBlob, ShardNotAssigned.</exception>
     ValueTask<IMemoryOwner<byte>> GetSliverAsync(BlobId blob, SliverPairIndex pair, Axis axis, CancellationToken cancellation);
 
     /// <summary>Verifies a sliver against the stored metadata and makes it durable.</summary>
     /// <param name="blob">The blob it belongs to.</param>
-    /// <param name="pair">Pair of the path.</param>
-    /// <param name="axis">Axis of the path.</param>
-    /// <param name="sliver">BCS of SliverData.</param>
-    /// <param name="cancellation">Gives up; what is durable by then stays.</param>
+    /// <param name="pair">The pair index from the request path.</param>
+    /// <param name="axis">The axis from the request path.</param>
+    /// <param name="sliver">The BCS-encoded SliverData.</param>
+    /// <param name="cancellation">Cancels the call. Data that is already durable is kept.</param>
     /// <exception cref="StorageNodeRefusalException">NotRegistered, MetadataNotFound, InvalidSliver (also: bytes that do not decode),
     /// SliverIndexMismatch, ShardNotAssigned.</exception>
     ValueTask<StoreOutcome> PutSliverAsync(
         BlobId blob, SliverPairIndex pair, Axis axis, ReadOnlyMemory<byte> sliver, CancellationToken cancellation);
 
-    /// <summary>As <see cref="PutSliverAsync"/>; a sliver of a blob that is not registered yet may be kept until it is.</summary>
-    /// <exception cref="StorageNodeRefusalException">As there, and CacheSaturated, SliverTooLarge.</exception>
+    /// <summary>Works like <see cref="PutSliverAsync"/>, but may buffer the sliver until the blob is registered.</summary>
+    /// <exception cref="StorageNodeRefusalException">The reasons for an ordinary upload, CacheSaturated, SliverTooLarge.</exception>
     ValueTask<StoreOutcome> PutPendingSliverAsync(
         BlobId blob, SliverPairIndex pair, Axis axis, ReadOnlyMemory<byte> sliver, CancellationToken cancellation) =>
         PutSliverAsync(blob, pair, axis, sliver, cancellation);
@@ -64,10 +64,10 @@ public interface IStorageNode
     /// <exception cref="StorageNodeRefusalException">ShardNotAssigned.</exception>
     ValueTask<StoredStatus> SliverStatusAsync(BlobId blob, SliverPairIndex pair, Axis axis, CancellationToken cancellation);
 
-    /// <summary>Signs that every shard of the node durably holds its pair of the blob.</summary>
+    /// <summary>Signs a confirmation that every shard of the node durably holds its sliver pair of the blob.</summary>
     /// <param name="blob">The blob.</param>
     /// <param name="persistence">Permanent, or the deletable blob object.</param>
-    /// <param name="wait">How long to wait for the registration; zero: not at all.</param>
+    /// <param name="wait">How long to wait for the registration, or zero not to wait.</param>
     /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusalException">
     /// NotRegistered (also: the object is of another blob or kind), MissingSlivers.
@@ -78,7 +78,7 @@ public interface IStorageNode
     ValueTask<BlobStatus> BlobStatusAsync(BlobId blob, CancellationToken cancellation);
 
     /// <summary>
-    /// Recovery symbols with their proofs: BCS vector of GeneralRecoverySymbol; those of the asked ones that the node has.
+    /// Returns the requested recovery symbols that the node has, with their proofs, as a BCS vector of GeneralRecoverySymbol.
     /// </summary>
     /// <exception cref="StorageNodeRefusalException">
     /// MetadataNotFound, SliverNotFound, ForbiddenBlob, SymbolNotPresentAtShards, InvalidFilter, NoSymbolsSpecified,
@@ -86,20 +86,20 @@ public interface IStorageNode
     /// </exception>
     ValueTask<IMemoryOwner<byte>> GetRecoverySymbolsAsync(BlobId blob, SymbolFilter filter, CancellationToken cancellation);
 
-    /// <summary>Symbols without proofs for systematic slivers: BCS map from sliver to symbols.</summary>
+    /// <summary>Returns symbols without proofs for systematic slivers, as a BCS map from sliver to symbols.</summary>
     /// <exception cref="StorageNodeRefusalException">
     /// MetadataNotFound, SliverNotFound, ForbiddenBlob, InvalidFilter, NoTargetSliversSpecified, RecoverySymbolOutOfRange.
     /// </exception>
     ValueTask<IMemoryOwner<byte>> GetDecodingSymbolsAsync(
         BlobId blob, Axis axis, IReadOnlyList<SliverIndex> targets, CancellationToken cancellation);
 
-    /// <summary>Verifies a proof that the blob is inconsistent, in its untagged form, and signs that it is.</summary>
+    /// <summary>Verifies an inconsistency proof in its untagged form, and signs an attestation that the blob is invalid.</summary>
     /// <exception cref="StorageNodeRefusalException">MetadataNotFound, InvalidProof.</exception>
     ValueTask<SignedMessage> JudgeProofAsync(BlobId blob, Axis axis, ReadOnlyMemory<byte> proof, CancellationToken cancellation);
 
-    /// <summary>Slivers of a shard for its owner in the current committee.</summary>
+    /// <summary>Returns the slivers of a shard to its owner in the current committee.</summary>
     /// <param name="request">The signed request.</param>
-    /// <param name="sender">The key it is said to be signed with.</param>
+    /// <param name="sender">The public key that the sender claims to have signed with.</param>
     /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusalException">
     /// RequestUnauthorized, MessageVerificationFailed, InvalidEpoch, SliverCountExceedsLimit, ShardNotAssigned.

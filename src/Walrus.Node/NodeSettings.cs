@@ -3,10 +3,12 @@ using Walrus.Node.Pending;
 
 namespace Walrus.Node;
 
-/// <summary>The operator's choices for the storage nodes of a process. They travel whole from the command line into its services.</summary>
+/// <summary>
+/// The operator's settings for the storage nodes of a process. They are passed unchanged from the command line to the services.
+/// </summary>
 public sealed record NodeSettings
 {
-    /// <summary>The pace at which nodes look for damage; null: they notice it only when they read.</summary>
+    /// <summary>The plan for finding damage in the background. If null, nodes notice damage only when they read the data.</summary>
     public ScrubPlan? Scrub { get; init; }
 
     /// <summary>Limits on uploads whose blob is not registered yet.</summary>

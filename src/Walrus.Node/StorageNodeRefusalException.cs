@@ -3,7 +3,7 @@ using Walrus.Client.StorageNodes;
 
 namespace Walrus.Node;
 
-/// <summary>A storage node declines a request for a reason of the protocol.</summary>
+/// <summary>Thrown when a storage node rejects a request for a reason that the protocol defines.</summary>
 public sealed class StorageNodeRefusalException : Exception
 {
     /// <summary>Creates a refusal with a message.</summary>
@@ -12,6 +12,6 @@ public sealed class StorageNodeRefusalException : Exception
     /// <summary>The machine-readable reason.</summary>
     public StorageNodeReason Reason { get; }
 
-    /// <summary>Details by name, as <c>INVALID_EPOCH</c> has them.</summary>
+    /// <summary>Named details, such as the epochs of an <c>INVALID_EPOCH</c> error.</summary>
     public ImmutableSortedDictionary<string, string> Metadata { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 }

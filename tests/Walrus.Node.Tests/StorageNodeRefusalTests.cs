@@ -12,7 +12,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests;
 
-/// <summary>The service gives every reason of the protocol, with its status, domain and words (HTTP API 2.1, 7).</summary>
+/// <summary>Tests the status, domain and message of every error reason in the protocol (HTTP API 2.1, 7).</summary>
 [Collection(NodeCollection.Name)]
 public sealed class StorageNodeRefusalTests(NodeFixture fixture)
 {
@@ -78,7 +78,7 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
         StorageNodeReason.InternalError => InternalErrorAsync(),
         StorageNodeReason.CacheSaturated => CacheSaturatedAsync(),
         StorageNodeReason.SliverTooLarge => SliverTooLargeAsync(),
-        // What clients make of a reason that they do not know.
+        // Clients map an unknown reason to this value.
         StorageNodeReason.Other => Task.Run(() => Assert.Equal(StorageNodeReason.Other, StorageNodeReasons.Parse("A_REASON_OF_TOMORROW"))),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "No refusal shows this reason."),
     };
@@ -191,7 +191,7 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
             $"this node does not have all of its slivers of blob {blob.Id} yet");
     }
 
-    /// <summary>A query that names nothing is refused before the service, so this reason is for those who call it in the process.</summary>
+    /// <summary>An empty query is rejected before it reaches the service, so only in-process callers can get this reason.</summary>
     private async Task NoSymbolsSpecifiedAsync()
     {
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member));

@@ -18,14 +18,14 @@ public sealed class AnswerComparison(
     private const int MembersAtOnce = 4;
     private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(5);
 
-    // Shards that agree or are disputed, and own ones whose slivers turned out to be damaged.
+    // The shards that agree or are already disputed, and this node's shards whose slivers turned out to be damaged.
     private readonly HashSet<ShardIndex> _settled = [];
     private readonly HashSet<ShardIndex> _distrusted = [];
     private readonly Lock _lock = new();
     private Epoch _epoch;
 
     /// <summary>Checks the shards that have no verdict yet in this epoch.</summary>
-    /// <returns>Shards to dispute, and when to ask those again that did not answer; null when none is left.</returns>
+    /// <returns>The shards to dispute, and the delay before retrying unresponsive nodes (null if there are none).</returns>
     internal async Task<(IReadOnlyList<ShardIndex> Wrong, TimeSpan? Again)> CompareAsync(ChallengeDuty duty)
     {
         if (_epoch != duty.Epoch)
@@ -70,7 +70,7 @@ public sealed class AnswerComparison(
             return _settled.Contains(shard);
     }
 
-    /// <summary>The verdict on a shard; null when its node does not show its answers.</summary>
+    /// <summary>Returns the verdict on a shard, or null if its node does not provide its answers.</summary>
     private async Task<PairVerdict?> JudgeAsync(
         CommitteeSnapshot committee, CommitteeMember holder, ShardIndex shard, Bytes32 commitment, RoundAnswers own)
     {
@@ -100,7 +100,7 @@ public sealed class AnswerComparison(
             _distrusted.Add(own);
     }
 
-    /// <summary>The answers behind a commitment; null when the shard's node does not show them now.</summary>
+    /// <summary>Fetches the answers that match a commitment. Returns null if the shard's node does not provide them.</summary>
     private async Task<ShardAnswers?> FindAnswersAsync(Epoch epoch, CommitteeMember holder, ShardIndex shard, Bytes32 commitment)
     {
         try
@@ -110,7 +110,7 @@ public sealed class AnswerComparison(
         }
         catch (StorageNodeException)
         {
-            // The node may come back before it counts as wrong.
+            // The node may recover before its silence counts as a wrong answer.
             return null;
         }
     }

@@ -7,7 +7,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Challenges;
 
-/// <summary>The challenged blocks of one blob in a node's shards, between reading and computing.</summary>
+/// <summary>Holds the challenged blocks of one blob for a node's shards, from when they are read until they are hashed.</summary>
 internal sealed class BlobBlocks : IDisposable
 {
     private readonly NativeMemoryBlock _memory;
@@ -31,7 +31,7 @@ internal sealed class BlobBlocks : IDisposable
     /// <summary>The primary and the secondary sliver of each shard in turn.</summary>
     public SliverBlocks[] Slivers { get; }
 
-    /// <summary>The symbols that so many shards hold of any blob.</summary>
+    /// <summary>Returns the number of symbols that the given number of shards hold for one blob.</summary>
     public static long CountSymbols(RedStuffParameters parameters, int shards) =>
         (long)shards * (parameters.PrimarySymbols + parameters.SecondarySymbols);
 
@@ -48,7 +48,7 @@ internal sealed class BlobBlocks : IDisposable
     }
 }
 
-/// <summary>Where the challenged blocks lie in a sliver, and the memory for them.</summary>
+/// <summary>The location of the challenged blocks in a sliver, and the buffer that receives them.</summary>
 internal sealed record SliverBlocks(SliverKey Key, SliverPieces Pieces, Memory<byte> Target)
 {
     public bool IsRead { get; set; }

@@ -6,11 +6,9 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Challenges;
 
 /// <summary>
-/// Reads challenged blocks with few seeks. A blob's slivers lie together, so each disk reads one blob after the other, in long runs.
+/// Reads challenged blocks with few seeks. A blob's slivers are stored together, so each disk reads one blob at a time, in long runs. If
+/// <c>pace</c> is null, the read rate is unlimited.
 /// </summary>
-/// <param name="store">The node's slivers.</param>
-/// <param name="parameters">The network's parameters.</param>
-/// <param name="pace">Limits the rate; null for no limit.</param>
 internal sealed class BlockReader(ISliverStore store, RedStuffParameters parameters, ReadPace? pace)
 {
     private const int BytesAtOnce = 16 << 20;
@@ -26,7 +24,7 @@ internal sealed class BlockReader(ISliverStore store, RedStuffParameters paramet
     /// </summary>
     public bool ReadsWholeSlivers { get; init; }
 
-    /// <summary>Slivers that are missing or damaged stay unread.</summary>
+    /// <summary>Reads the blocks of the given blobs. Missing or damaged slivers are left unread.</summary>
     public Task ReadAsync(IEnumerable<BlobBlocks> blobs, CancellationToken cancellationToken)
     {
         IReadOnlyList<ISliverStore> disks = store.ListParts();
@@ -46,7 +44,7 @@ internal sealed class BlockReader(ISliverStore store, RedStuffParameters paramet
 
     private async Task ReadRunsAsync(BlobBlocks blob, CancellationToken cancellationToken)
     {
-        // Uploads arrive in the order of pairs, so neighbors in that order are neighbors on the disk.
+        // Uploads arrive in pair order, so adjacent pairs are also adjacent on disk.
         IEnumerable<SliverBlocks> ordered = blob.Slivers.OrderBy(sliver => parameters.PairOf(sliver.Key.Shard, sliver.Key.Blob).Value);
         long pairBytes = BlobBlocks.CountSymbols(parameters, shards: 1) * blob.Blob.SymbolSize;
         int sliversAtOnce = (int)Math.Clamp(2 * (BytesAtOnce / pairBytes), 1, blob.Slivers.Length);

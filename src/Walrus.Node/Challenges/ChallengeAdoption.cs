@@ -42,7 +42,7 @@ internal sealed partial class ChallengeAdoption(
         }
     }
 
-    /// <summary>The committee, if it is all in this process.</summary>
+    /// <summary>Returns the committee's nodes if all of them run in this process, and null otherwise.</summary>
     private Dictionary<ObjectId, LocalNode>? FindVoters(LedgerMachine machine)
     {
         Dictionary<ObjectId, LocalNode> voters = machine.CurrentCommittee.Members

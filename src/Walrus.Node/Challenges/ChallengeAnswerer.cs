@@ -11,27 +11,27 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Challenges;
 
 /// <summary>
-/// Computes what the shards of a node answer to a challenge, from the slivers in its store.
-/// Its memory does not depend on how many blobs are challenged.
+/// Computes the answers of a node's shards to a challenge, from the slivers in its store. Memory use does not depend on the number of
+/// challenged blobs.
 /// </summary>
 /// <param name="store">The node's slivers.</param>
 /// <param name="parameters">The network's parameters.</param>
-/// <param name="work">Where the computing is done.</param>
-/// <param name="pace">How fast the store is read. By default, answers have no limit.</param>
+/// <param name="work">The pool that runs the computation.</param>
+/// <param name="pace">Limits the read rate. By default, computing answers is not throttled.</param>
 public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters parameters, BoundedWork work, ScrubOptions? pace = null)
 {
-    // Anybody may ask for values, and they have no tight deadline.
+    // Reads for values are throttled, because anyone can request them and they have no tight deadline.
     private static readonly ScrubOptions ValuesPace = new() { BytesPerSecond = 256 << 20 };
 
-    /// <summary>The question for a seed. Symbol sizes are taken from the slivers in the store.</summary>
-    /// <param name="seed">R.</param>
-    /// <param name="challenged">C, ascending.</param>
-    /// <param name="findLength">Bytes of a blob of which the store has no sliver, as the ledger says.</param>
+    /// <summary>Creates the question for a seed. Symbol sizes are taken from the slivers in the store.</summary>
+    /// <param name="seed">The challenge seed (R in the specification).</param>
+    /// <param name="challenged">The challenged blobs in ascending order (C in the specification).</param>
+    /// <param name="findLength">Returns a blob's length from the ledger. It is used if the store has no sliver of the blob.</param>
     public ChallengeQuestion Ask(Bytes32 seed, IEnumerable<BlobId> challenged, Func<BlobId, long> findLength) =>
         new(parameters, seed, challenged.Select(blob => (blob, FindSymbolSize(blob) ?? parameters.SymbolSize(findLength(blob)))));
 
-    /// <summary>Answers for some shards; one that lacks a sliver is left out.</summary>
-    /// <param name="question">What is asked.</param>
+    /// <summary>Computes the answers of the given shards. A shard that lacks a sliver is omitted.</summary>
+    /// <param name="question">The challenge to answer.</param>
     /// <param name="shards">The node's shards.</param>
     /// <param name="isExcused">
     /// Whether a blob's missing slivers count as zeros: it is on the node's certified deny list, or cannot be recovered.
@@ -49,7 +49,7 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
         return new NodeAnswering(question, shards, isExcused, reader, work).RunAsync(sink: null, cancellationToken);
     }
 
-    /// <summary>Writes the values of one shard with all shards to <paramref name="sink"/>; null if it lacks a sliver.</summary>
+    /// <summary>Writes a shard's values for every shard to <paramref name="sink"/>. Returns null if the shard lacks a sliver.</summary>
     internal async Task<ShardAnswers?> WriteValuesAsync(
         ChallengeQuestion question, ShardIndex shard, Func<BlobId, bool> isExcused,
         IPairValuesSink sink, CancellationToken cancellationToken)
@@ -72,10 +72,10 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
 }
 
 /// <summary>A node's answers to a challenge.</summary>
-/// <param name="Shards">Answers of the shards that can answer, in the order in which they were asked for.</param>
-/// <param name="Lacking">Slivers that the other shards lack, ordered by shard and blob: they are to be recovered.</param>
+/// <param name="Shards">The answers of the shards that can answer, in the requested order.</param>
+/// <param name="Lacking">The slivers that the remaining shards lack and must recover, ordered by shard and blob.</param>
 public sealed record NodeAnswers(ImmutableArray<ShardAnswers> Shards, ImmutableArray<SliverKey> Lacking)
 {
-    /// <summary>Shards that cannot answer, ascending.</summary>
+    /// <summary>The shards that cannot answer, in ascending order.</summary>
     public IEnumerable<ShardIndex> ShardsLeftOut => Lacking.Select(static sliver => sliver.Shard).Distinct();
 }

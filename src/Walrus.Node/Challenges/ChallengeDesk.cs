@@ -8,12 +8,13 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Node.Challenges;
 
 /// <summary>
-/// Shows what a node's shards answered in the current epoch, once no round runs any more: earlier it would help those who lack the data.
+/// Serves the answers of a node's shards for the current epoch. It refuses while a round is running, because the answers would help nodes
+/// that lack the data.
 /// </summary>
 public sealed class ChallengeDesk(
     LocalNode node, LedgerReplica replica, CommitteeDirectory committees, EpochAnswers answers, ReadPause pause)
 {
-    /// <summary>The answers of a shard with all shards.</summary>
+    /// <summary>Returns a shard's answers, one for each shard of the network.</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable, InvalidEpoch, ShardNotAssigned, SliverNotFound.</exception>
     public async ValueTask<ReadOnlyMemory<byte>> ShowAnswersAsync(Epoch epoch, ShardIndex shard, CancellationToken cancellation)
     {
@@ -24,7 +25,7 @@ public sealed class ChallengeDesk(
         return bytes;
     }
 
-    /// <summary>The values behind the answer for a pair of shards.</summary>
+    /// <summary>Returns the values from which the answer for a pair of shards was computed.</summary>
     /// <exception cref="StorageNodeRefusalException">
     /// Unavailable, InvalidEpoch, ShardNotAssigned, IndexOutOfRange, SliverNotFound.
     /// </exception>

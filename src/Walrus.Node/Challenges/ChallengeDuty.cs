@@ -8,16 +8,16 @@ namespace Walrus.Node.Challenges;
 /// <summary>A member's next step in an epoch's storage challenge.</summary>
 internal enum ChallengeStep
 {
-    /// <summary>Nothing, until the ledger moves or it is time.</summary>
+    /// <summary>Wait until the ledger advances or the next step is due.</summary>
     Wait,
 
-    /// <summary>Reveal its nonce.</summary>
+    /// <summary>Reveal the member's nonce.</summary>
     Reveal,
 
-    /// <summary>Compute its answers and commit to them.</summary>
+    /// <summary>Compute the answers and commit to them.</summary>
     Answer,
 
-    /// <summary>Compare the answers of others with its own.</summary>
+    /// <summary>Compare the other members' answers with this member's.</summary>
     Compare,
 }
 
@@ -25,16 +25,16 @@ internal enum ChallengeStep
 /// <param name="Step">The step to take.</param>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="Member">The member.</param>
-/// <param name="Schedule">Times of the epoch's rounds.</param>
+/// <param name="Schedule">The times of the epoch's rounds.</param>
 internal sealed record ChallengeDuty(ChallengeStep Step, Epoch Epoch, CommitteeMember Member, ChallengeSchedule Schedule)
 {
-    /// <summary>The round that runs, for <see cref="ChallengeStep.Reveal"/> and <see cref="ChallengeStep.Answer"/>.</summary>
+    /// <summary>The running round, for <see cref="ChallengeStep.Reveal"/> and <see cref="ChallengeStep.Answer"/>.</summary>
     public ChallengeRound? Round { get; private init; }
 
-    /// <summary>When there is more to do though the ledger does not move, in milliseconds since 1970.</summary>
+    /// <summary>The time at which the next step is due even if the ledger does not advance, in Unix milliseconds.</summary>
     public ulong? DueMs { get; private init; }
 
-    /// <summary>The duty of a node at a time; null when it has no part in the challenge, or there is none.</summary>
+    /// <summary>Returns a node's duty at the given time, or null if there is no challenge or the node does not take part.</summary>
     public static ChallengeDuty? Of(LedgerMachine machine, string node, ulong nowMs)
     {
         if (machine.ChallengeSchedule is not { } schedule

@@ -17,8 +17,8 @@ using Walrus.Node.Challenges;
 namespace Walrus.Grains.Challenges;
 
 /// <summary>
-/// One storage node's part in the epoch's storage challenge: it reveals its nonce, commits to its answers, and compares those of others.
-/// Its grain wakes it when the ledger moves; the work is done outside the grain's turns.
+/// Takes part in the epoch's storage challenge for one node: it reveals the nonce, commits to the answers, and compares them with those of
+/// other nodes. The node's grain wakes it when the ledger advances, but the work runs outside the grain's turns.
 /// </summary>
 public sealed partial class ChallengeMember(
     LocalNode node, LedgerReplica replica, AccountSubmitters submitters,
@@ -29,7 +29,7 @@ public sealed partial class ChallengeMember(
     private static readonly TimeSpan SettlePause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
 
-    // Timers refuse spans beyond 49 days, and a clock that is wrong or was just moved can put a duty further away than that.
+    // Timers reject delays of more than 49 days, and a wrong or recently adjusted clock can make a duty appear further away than that.
     private static readonly TimeSpan MaxWait = TimeSpan.FromHours(1);
 
     // The development clock stops waiting for a step that has taken this long, for example because a disk hangs.
@@ -38,18 +38,18 @@ public sealed partial class ChallengeMember(
     private readonly RefusalBackoff<(Epoch, byte?, ChallengeStep)> _backoff = new(clock, RetryPause, FailurePause);
     private int _state = State.Idle;
 
-    // Up to where it knew the ledger, and with it the clock, when it began to wait for time; -1 while it does not.
+    // The ledger position (which also determines the clock) at which the member began to wait for a timer, or -1 if it is not waiting.
     private long _waitingAt = -1;
 
     // The timestamp at which the running step began; null between steps.
     private volatile StrongBox<long>? _stepStart;
 
-    /// <summary>Its answers in this epoch.</summary>
+    /// <summary>The node's answers in the current epoch.</summary>
     public EpochAnswers Answers => answers;
 
     private bool IsStuck => _stepStart is { } start && clock.Underlying.GetElapsedTime(start.Value) > StepPatience;
 
-    /// <summary>Makes the node check what is due. Returns at once.</summary>
+    /// <summary>Signals the node to check for due steps, and returns immediately.</summary>
     public void Wake()
     {
         if (Interlocked.Exchange(ref _state, State.Woken) == State.Idle)
@@ -57,8 +57,8 @@ public sealed partial class ChallengeMember(
     }
 
     /// <summary>
-    /// Makes the node do what is due, and completes when only time or the ledger can bring more. Returns whether it waits for time.
-    /// It also completes when a single step has taken more than a minute.
+    /// Runs all due steps, and completes when the node has to wait for a timer or the ledger. Returns true if it is waiting for a timer. It
+    /// also completes when a single step has taken more than a minute.
     /// </summary>
     public Task<bool> SettleAsync() => SettleAsync(CancellationToken.None);
 
@@ -95,7 +95,7 @@ public sealed partial class ChallengeMember(
         while (Interlocked.CompareExchange(ref _state, State.Idle, State.Busy) != State.Busy);
     }
 
-    /// <summary>Does what is due, until only the ledger can bring more.</summary>
+    /// <summary>Runs the due steps until further progress depends on the ledger.</summary>
     private async Task FollowAsync()
     {
         while (!node.Stopped)
@@ -132,10 +132,10 @@ public sealed partial class ChallengeMember(
         }
     }
 
-    /// <summary>Takes one step, and says when to look again; null: when the ledger moves.</summary>
+    /// <summary>Takes one step, and returns the delay before the next check, or null to wait until the ledger advances.</summary>
     private async Task<(TimeSpan Wait, TimeProvider Clock)?> StepAsync()
     {
-        // The challenges that a catching-up process replays are over.
+        // A process that is catching up replays only challenges that have already ended.
         if (replica.IsBehind)
             return (FailurePause, clock);
         if (replica.Read(FindDuty) is not ({ } duty, ulong now))
@@ -173,7 +173,7 @@ public sealed partial class ChallengeMember(
         }
         catch (LedgerRefusedException refused)
         {
-            // The ledger's clock is behind this one, or the round is over: the next look shows which.
+            // Either the ledger's clock is behind this node's, or the round is over. The next check handles both cases.
             Log.Refused(logger, node.Name, duty.Step, duty.Epoch, refused.Reason);
             _backoff.NoteRefusal();
             return TimeSpan.Zero;
@@ -219,7 +219,9 @@ public sealed partial class ChallengeMember(
         return again;
     }
 
-    /// <summary>A step may take minutes. A node that was stopped meanwhile takes it again when it resumes.</summary>
+    /// <summary>
+    /// Submits a command unless the node was stopped during the step, which can take minutes. A resumed node repeats the step.
+    /// </summary>
     private Task SubmitAsync(Command command) =>
         node.Stopped ? Task.CompletedTask : submitters.For(node.Account).SubmitAsync(new TransactionBuilder().Add(command));
 
@@ -255,14 +257,14 @@ public sealed partial class ChallengeMember(
     }
 }
 
-/// <summary>The part of each storage node of this process in storage challenges.</summary>
+/// <summary>Provides the challenge member for each storage node of this process.</summary>
 public sealed class ChallengeMembers(
     LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, StorageNodeClients clients, NodeHealers healers,
     IGrainFactory grains, BoundedWork work, NetworkClock clock, ILogger<ChallengeMember> logger)
 {
     private readonly ConcurrentDictionary<string, ChallengeMember> _members = new(StringComparer.Ordinal);
 
-    /// <summary>The part of one node.</summary>
+    /// <summary>Gets or creates the challenge member for a node.</summary>
     public ChallengeMember For(LocalNode node) => _members.GetOrAdd(node.Name, _ => Create(node));
 
     private ChallengeMember Create(LocalNode node)

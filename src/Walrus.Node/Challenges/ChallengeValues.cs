@@ -6,20 +6,20 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Grains.Challenges;
 
 /// <summary>
-/// The values behind a node's answers to one challenge, for members that found others. Those of a shard are
-/// written to a file when they are first asked for; from then on, a request costs one read. The files go with this object.
+/// Provides the values from which a node computed its answers to one challenge, for members whose answers differ. A shard's values are
+/// written to a file on the first request, so each later request costs one read. Disposing this object deletes the files.
 /// </summary>
-/// <param name="answerer">Computes them.</param>
-/// <param name="question">What was asked.</param>
-/// <param name="isExcused">As the answers were computed.</param>
-/// <param name="files">Where the files are, and how their names begin.</param>
+/// <param name="answerer">Computes the values.</param>
+/// <param name="question">The challenge that was answered.</param>
+/// <param name="isExcused">The predicate that was used to compute the answers.</param>
+/// <param name="files">The path prefix of the files.</param>
 public sealed class ChallengeValues(
     ChallengeAnswerer answerer, ChallengeQuestion question, Func<BlobId, bool> isExcused, string files) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ShardIndex, Lazy<Task<SafeFileHandle?>>> _files = new();
     private readonly CancellationTokenSource _disposing = new();
 
-    /// <summary>The values of an own shard with another; null when the shard lacks a sliver.</summary>
+    /// <summary>Returns the values of one of the node's shards for another shard, or null if the node's shard lacks a sliver.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such shard.</exception>
     /// <exception cref="IOException">The file cannot be written or read; a later request tries again.</exception>
     public async ValueTask<byte[]?> FindAsync(ShardIndex own, ShardIndex other, CancellationToken cancellation)
@@ -28,7 +28,7 @@ public sealed class ChallengeValues(
         Lazy<Task<SafeFileHandle?>> file = _files.GetOrAdd(own, shard => new Lazy<Task<SafeFileHandle?>>(() => WriteAsync(shard)));
         try
         {
-            // Others may wait for the same file: writing continues if this request is cancelled.
+            // Other requests may be waiting for the same file, so writing continues if this request is cancelled.
             if (await file.Value.WaitAsync(cancellation) is { } handle)
                 return await ReadAsync(handle, other, cancellation);
         }
@@ -38,12 +38,12 @@ public sealed class ChallengeValues(
             throw;
         }
 
-        // The sliver may be recovered by the next request.
+        // The result is not cached, because the sliver may be recovered before the next request.
         _files.TryRemove(KeyValuePair.Create(own, file));
         return null;
     }
 
-    /// <summary>Stops what is being written, and deletes the files.</summary>
+    /// <summary>Cancels pending writes and deletes the files.</summary>
     public async ValueTask DisposeAsync()
     {
         await _disposing.CancelAsync();
@@ -88,7 +88,7 @@ public sealed class ChallengeValues(
         }
     }
 
-    /// <summary>The values with shard 0, then those with shard 1, and so on.</summary>
+    /// <summary>Writes the values for each shard to a file, in shard order.</summary>
     private sealed class ValuesFile(SafeFileHandle file, int length) : IPairValuesSink
     {
         public void Write(ShardIndex other, int offset, ReadOnlySpan<byte> values) =>

@@ -24,7 +24,7 @@ public sealed class EpochAnswers(
 {
     private const int MaxReportedBlobs = 1000;
 
-    // The disks work in real time, however the network's clock is moved.
+    // Disk reads are measured in real time, regardless of changes to the network's clock.
     private static readonly TimeProvider Time = TimeProvider.System;
 
     private readonly ChallengeAnswerer _answerer = new(node.Store, committees.Current.Parameters, work);
@@ -36,7 +36,7 @@ public sealed class EpochAnswers(
     /// <summary>How long the latest round or rehearsal took; null before the first.</summary>
     internal ChallengeTiming? LastTiming { get; private set; }
 
-    /// <summary>The answers to a round of the current epoch; null when it was not opened, or a later round needs the disks.</summary>
+    /// <summary>Returns the answers to a round of the current epoch, or null if the round was not opened or was superseded.</summary>
     public Task<RoundAnswers?> FindAsync(byte round)
     {
         lock (_lock)
@@ -50,7 +50,7 @@ public sealed class EpochAnswers(
         }
     }
 
-    /// <summary>Answers a seed of its own, as if a round were opened now. Nothing is committed, and reads are not paused.</summary>
+    /// <summary>Answers a random seed as if a round had just opened. Nothing is committed, and reads are not paused.</summary>
     public async Task<RehearsalReport> RehearseAsync(CancellationToken cancellation)
     {
         long started = Time.GetTimestamp();
@@ -71,7 +71,7 @@ public sealed class EpochAnswers(
         };
     }
 
-    /// <summary>Answers are of use for one epoch.</summary>
+    /// <summary>Discards the answers of earlier epochs, which are no longer needed.</summary>
     private void ForgetPast()
     {
         Epoch now = replica.Read(static machine => machine.Epoch);
@@ -93,7 +93,7 @@ public sealed class EpochAnswers(
     /// <summary>The question of a round, once the node has read its blobs; null until then.</summary>
     internal RoundQuestion? FindQuestion(Epoch epoch, byte round) => _questions.GetValueOrDefault((epoch, round));
 
-    /// <summary>Reads a round's blobs once for all shards. Null if the round was not opened, or has been overtaken.</summary>
+    /// <summary>Reads a round's blobs once for all shards. Returns null if the round was not opened or was superseded.</summary>
     private async Task<RoundQuestion?> ReadAsync(Epoch epoch, byte round, ImmutableArray<ShardIndex> shards)
     {
         long started = Time.GetTimestamp();
@@ -123,7 +123,7 @@ public sealed class EpochAnswers(
         bool IsOvertaken(LedgerMachine machine) => machine.Epoch != epoch || machine.RunningRound?.Number > round;
     }
 
-    /// <summary>Only sized challenges leave the time to read large slivers whole.</summary>
+    /// <summary>Computes the answers. Large slivers are read whole only in sized challenges, which allow enough time for that.</summary>
     private Task<NodeAnswers> AnswerAsync(ChallengeQuestion question, ImmutableArray<ShardIndex> shards, CancellationToken stopping)
     {
         bool readsWholeSlivers = replica.Read(static machine => machine.IsActive(Feature.SizedChallenges));
@@ -145,7 +145,7 @@ public sealed class EpochAnswers(
         NodeAnswers own = new(
             [.. responses.Select(static response => response.Answers).OfType<ShardAnswers>()],
             [.. responses.SelectMany(static response => response.Lacking)]);
-        // Shards recover their own slivers; metadata belong to the node.
+        // Each shard recovers its own slivers, but the node is responsible for the metadata.
         foreach (ChallengedBlob blob in question.Blobs.Where(blob => !node.Store.ContainsMetadata(blob.Id)))
             healer.Add(blob.Id);
         string files = Path.Combine(Path.GetTempPath(), $"walrus-challenge-{Environment.ProcessId}-{node.Name}");
@@ -159,7 +159,7 @@ public sealed class EpochAnswers(
     private bool IsExcused(BlobId blob) => replica.Read(machine => machine.FindBlob(blob)?.Invalid is not null);
 }
 
-/// <summary>The question of one round, and what the node's slivers give for it. Each shard's grain takes its part.</summary>
+/// <summary>The question of one round and the node's answers to it. Each shard's grain takes its own answers from here.</summary>
 internal sealed record RoundQuestion(ChallengeQuestion Question, NodeAnswers Found)
 {
     public Task<NodeAnswers> AnswerAsync(ShardIndex shard) => Task.FromResult(new NodeAnswers(
@@ -170,14 +170,14 @@ internal sealed record RoundQuestion(ChallengeQuestion Question, NodeAnswers Fou
 /// <summary>The time that a node needed for a sample, and the time that the ledger allows.</summary>
 internal sealed record ChallengeTiming(int Blobs, TimeSpan Needed, TimeSpan Allowed)
 {
-    /// <summary>Whether the epoch had no room for the usual minimum of windows.</summary>
+    /// <summary>Whether the epoch was too short for the usual minimum number of windows.</summary>
     public bool IsCutShort { get; init; }
 }
 
 /// <summary>A node's answers to one round.</summary>
-/// <param name="Question">What was asked.</param>
-/// <param name="Own">Answers of its shards.</param>
-/// <param name="Values">What they were computed from.</param>
+/// <param name="Question">The challenge that was answered.</param>
+/// <param name="Own">The answers of the node's shards.</param>
+/// <param name="Values">The values from which the answers were computed.</param>
 public sealed record RoundAnswers(ChallengeQuestion Question, NodeAnswers Own, ChallengeValues Values) : IAsyncDisposable
 {
     /// <inheritdoc/>

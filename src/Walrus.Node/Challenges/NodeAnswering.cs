@@ -6,7 +6,9 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Challenges;
 
-/// <summary>One pass over the challenged blobs. It reads a few of them for all shards, and then lets each shard hash its blocks.</summary>
+/// <summary>
+/// Makes one pass over the challenged blobs. It reads them in batches for all shards, and then hashes each shard's blocks.
+/// </summary>
 internal sealed class NodeAnswering(
     ChallengeQuestion question, IReadOnlyList<ShardIndex> shards, Func<BlobId, bool> isExcused, BlockReader reader, BoundedWork work)
 {
@@ -33,7 +35,7 @@ internal sealed class NodeAnswering(
         }
     }
 
-    /// <summary>As many blobs as one run of the erasure code takes, if their blocks fit in memory.</summary>
+    /// <summary>Splits the blobs into batches that fit both one run of the erasure code and the memory limit.</summary>
     private IEnumerable<List<ChallengedBlob>> ListBatches()
     {
         long capacity = Math.Min(ChallengeBlockBatch.Capacity, MaxBatchBytes / BlobBlocks.CountSymbols(question.Parameters, shards.Count));
@@ -59,7 +61,7 @@ internal sealed class NodeAnswering(
         List<BlobBlocks> blobs = batch.ConvertAll(blob => new BlobBlocks(question.Parameters, blob, shards));
         try
         {
-            // Shards that are left out are read all the same, to find whatever else is damaged.
+            // Shards that cannot answer are still read, in order to find any further damage.
             await reader.ReadAsync(blobs, cancellationToken);
             blobs.ForEach(NoteLacking);
             ParallelOptions options = new() { MaxDegreeOfParallelism = work.Slots, CancellationToken = cancellationToken };
@@ -87,7 +89,7 @@ internal sealed class NodeAnswering(
         _leftOut.UnionWith(unread.Select(static key => key.Shard));
     }
 
-    /// <summary>The positions of the shards that have lacked nothing so far.</summary>
+    /// <summary>Returns the positions of the shards that have no missing slivers so far.</summary>
     private IEnumerable<int> ListAnswering() => Enumerable.Range(0, shards.Count).Where(position => !_leftOut.Contains(shards[position]));
 
     private NodeAnswers Finish(ShardAnswering[] answerings) => new(

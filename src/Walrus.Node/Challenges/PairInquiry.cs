@@ -16,17 +16,18 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Challenges;
 
 /// <summary>
-/// Finds out which of two shards is right whose answers differ: has the other show its values, and prove those that differ.
+/// Determines which of two shards with different answers is correct. It requests the other shard's values, and a proof for each value that
+/// differs.
 /// </summary>
 public sealed class PairInquiry(LocalNode node, LedgerReplica replica, StorageNodeClients clients, NodeHealer healer)
 {
     /// <summary>
-    /// The verdict; null when the other node does not answer now. An own sliver that is proven wrong is dropped and recovered.
+    /// Returns the verdict, or null if the other node is unavailable. A local sliver that is proven wrong is deleted and recovered.
     /// </summary>
     /// <param name="own">The node's answers to the round.</param>
-    /// <param name="mine">Those of the own shard.</param>
-    /// <param name="theirs">Those of the other.</param>
-    /// <param name="holder">Who holds the other.</param>
+    /// <param name="mine">The answers of this node's shard.</param>
+    /// <param name="theirs">The answers of the other shard.</param>
+    /// <param name="holder">The member that holds the other shard.</param>
     public async Task<PairVerdict?> JudgeAsync(RoundAnswers own, ShardAnswers mine, ShardAnswers theirs, CommitteeMember holder)
     {
         PairComparison comparison = new(own.Question, mine.Shard, theirs.Shard, IsExcused);
@@ -60,7 +61,7 @@ public sealed class PairInquiry(LocalNode node, LedgerReplica replica, StorageNo
         }
         catch (StorageNodeException)
         {
-            // The node answers, but with nothing valid.
+            // The node responded, but its response is invalid.
             return PairVerdict.Dispute;
         }
     }

@@ -2,14 +2,14 @@ using Walrus.OpenApi;
 
 namespace Walrus.Node.Documents;
 
-/// <summary>Parts that the calls of a storage node share.</summary>
+/// <summary>Shared building blocks for describing the operations of a storage node.</summary>
 internal static class Calls
 {
     private const string Envelope =
         """{"type":"object","required":["success"],"properties":{"success":"""
         + """{"type":"object","required":["code","data"],"properties":{"code":{"type":"integer"},"data":DATA}}}}""";
 
-    // Whatever is asked, it may fail so.
+    // Any request can fail with these responses.
     private static readonly Answer[] Common =
     [
         new(400, "The path or query is malformed.", Content.Text),
@@ -28,29 +28,29 @@ internal static class Calls
 
     public static Answer TooManyBodies { get; } = new(429, "There is no memory for the body at the moment.", Content.Text);
 
-    /// <summary>A call with <c>GET</c>.</summary>
+    /// <summary>Describes a <c>GET</c> operation.</summary>
     public static Operation Get(string path, string id, string summary, Parameter[] parameters, params Answer[] own) =>
         Call("GET", path, id, summary, parameters, own);
 
-    /// <summary>A call with <c>GET</c>, and the same with <c>HEAD</c>.</summary>
+    /// <summary>Describes a <c>GET</c> operation and its <c>HEAD</c> counterpart.</summary>
     public static Operation[] Read(string path, string id, string summary, Parameter[] parameters, params Answer[] own)
     {
         Operation read = Get(path, id, summary, parameters, own);
         return [read, read.AsHead("Get only the headers")];
     }
 
-    /// <summary>A call with a body of BCS.</summary>
+    /// <summary>Describes an operation with a BCS request body.</summary>
     public static Operation Send(string method, string path, string id, string summary, Parameter[] parameters, params Answer[] own) =>
         Call(method, path, id, summary, parameters, [.. own, TooLarge, TooManyBodies]) with { Body = [Content.Bytes] };
 
-    /// <summary>A successful answer in BCS.</summary>
+    /// <summary>Describes a successful response with a BCS body.</summary>
     public static Answer Bytes(string description) => new(200, description, Content.Bytes);
 
-    /// <summary>JSON in the envelope of successes (HTTP API 7).</summary>
+    /// <summary>Describes a JSON response in the success envelope (HTTP API 7).</summary>
     public static Answer Success(int status, string description, Schema data) =>
         new(status, description, Content.Json(new Schema(Envelope.Replace("DATA", data.Json, StringComparison.Ordinal))));
 
-    /// <summary>A refusal with these reasons.</summary>
+    /// <summary>Describes an error response.</summary>
     public static Answer Refused(int status, string description) =>
         new(status, description, status == 400 ? [Content.Text, Content.Error] : [Content.Error]);
 

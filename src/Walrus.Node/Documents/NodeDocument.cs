@@ -7,13 +7,13 @@ using static Walrus.Node.Documents.Calls;
 
 namespace Walrus.Node.Documents;
 
-/// <summary>The HTTP API of a storage node. A test holds it against the routes, and all answers against it.</summary>
+/// <summary>Describes the HTTP API of a storage node. Tests check the description against the routes and all responses.</summary>
 public static class NodeDocument
 {
     private const string Description = "The API of a Walrus storage node, for clients and other nodes. Binary bodies are BCS. "
         + "Errors carry one JSON envelope; those raised before a handler runs are plain text. HEAD returns the headers alone.";
 
-    /// <summary>Describes it.</summary>
+    /// <summary>Creates the API document.</summary>
     public static ApiDocument Create() => new(
         "Walrus.Cloud storage node",
         Description,
@@ -86,7 +86,7 @@ internal static class RecoveryCalls
     ];
 }
 
-/// <summary>Health (HTTP API 7.7), and what nodes of Walrus.Cloud ask each other beside the protocol of Walrus.</summary>
+/// <summary>Health (HTTP API 7.7), and the node-to-node operations that Walrus.Cloud adds to the Walrus protocol.</summary>
 internal static class ServiceCalls
 {
     private static readonly Parameter Epoch = Parameter.InPath("epoch", "The epoch.", 5, Schema.Number),

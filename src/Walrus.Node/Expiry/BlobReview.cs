@@ -7,15 +7,16 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Expiry;
 
 /// <summary>
-/// Decides about nominated blobs (control plane 5.6). The index, an event or the audit only nominates a blob: a ledger that has caught up
-/// confirms each deletion. A blob that the ledger does not know may belong to a ledger that comes back, and is kept for two epochs.
+/// Decides whether to delete nominated blobs (control plane 5.6). The index, an event or the audit only nominates a blob, and each deletion
+/// is confirmed against an up-to-date ledger. A blob that is unknown to the ledger is kept for two epochs, because a newer ledger that
+/// contains it may be restored.
 /// </summary>
 internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, ILogger logger)
 {
-    /// <summary>Blobs between two flushes. Uploads wait while the store erases so many, with a seek for each.</summary>
+    /// <summary>The number of blobs between flushes. Uploads wait while the store erases a page, which takes one seek per blob.</summary>
     public const int PageSize = 64;
 
-    /// <summary>The number of epochs for which a blob is kept that the ledger does not know.</summary>
+    /// <summary>The number of epochs to keep a blob that is unknown to the ledger.</summary>
     public const uint EpochsUnknown = 2;
 
     private const int MaxWaiting = 32 << 10;
@@ -23,22 +24,24 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
     private int _unknown;
     private bool _hasWritten;
 
-    /// <summary>The epoch in which the ledger was last restored, or zero. The noted ends may be older than what it has lost.</summary>
+    /// <summary>
+    /// The epoch in which the ledger was last restored, or zero. Recorded end epochs may predate changes that the restore lost.
+    /// </summary>
     public Epoch Restored { get; set; }
 
-    /// <summary>The network time at which the grace after that restore ends. The restored epoch itself may be over at once.</summary>
+    /// <summary>The network time at which the grace period after the restore ends. The restored epoch itself may end immediately.</summary>
     public ulong GraceEndMs { get; set; }
 
     /// <summary>Whether a full or read-only disk has refused a change, which was skipped.</summary>
     public bool HasSkipped { get; set; }
 
-    /// <summary>Whether so many blobs wait for their deletion that no more should be nominated.</summary>
+    /// <summary>Whether so many blobs are awaiting deletion that no more should be nominated.</summary>
     public bool IsFull => node.Ended.Count >= MaxWaiting;
 
-    /// <summary>Deletes those of the blobs that have ended, and corrects the noted ends of the others.</summary>
+    /// <summary>Deletes the nominated blobs that have ended, and corrects the recorded end epochs of the others.</summary>
     /// <param name="store">The node's store, or the part of it that holds them.</param>
     /// <param name="blobs">The nominated blobs.</param>
-    /// <param name="wereClosed">Whether events name them, so that the ledger is known to have had them.</param>
+    /// <param name="wereClosed">Whether the blobs come from events, which proves that the ledger once contained them.</param>
     /// <param name="cancellationToken">Stops waiting for the ledger.</param>
     /// <exception cref="LedgerBehindException">Nothing was deleted.</exception>
     public async Task ReviewAsync(ISliverStore store, IEnumerable<BlobId> blobs, bool wereClosed, CancellationToken cancellationToken)
@@ -50,7 +53,7 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
                 absent.Add(blob);
         }
 
-        // With a retention they only join the waiting list, and the ledger has to catch up when they are due.
+        // With a retention policy, the blobs are only queued here, and the ledger must catch up when their deletion is due.
         if (absent.Count > 0 && replica.Retention is null)
             await replica.RequireCaughtUpAsync(cancellationToken);
         foreach (BlobId blob in absent)
@@ -97,14 +100,16 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
         if (replica.Read(machine => (machine.FindEnd(blob), machine.Epoch)) is not ({ } end, var now))
             return false;
         node.Ended.TryRemove(blob, out _);
-        // An end that is too early does no harm, so a renewal is noted only when the old end has come.
+        // An early end epoch is harmless, so a renewal is recorded only when the old end epoch is reached.
         Epoch? noted = store.FindEnd(blob);
         if (noted is null || noted <= now || noted > end)
             await WriteAsync(() => store.SetEndAsync(blob, end));
         return true;
     }
 
-    /// <summary>The noted end is the ledger's own word, or that of an earlier review that did not find the blob on it.</summary>
+    /// <summary>
+    /// Keeps an unknown blob until its recorded end epoch, which came from the ledger or from an earlier review that did not find it.
+    /// </summary>
     private async ValueTask<bool> KeepIfUnknownAsync(ISliverStore store, BlobId blob)
     {
         (Epoch now, bool isBanned) = replica.Read(machine => (machine.Epoch, EndedBlobs.IsBanned(machine, blob)));

@@ -16,7 +16,7 @@ internal sealed class ClosedBlobs(LocalNode node, LedgerReplica replica, LedgerH
     /// <summary>The position of the next event.</summary>
     public ulong Cursor { get; set; }
 
-    /// <summary>Deals with one page of events, and returns whether there are more.</summary>
+    /// <summary>Processes one page of events, and returns whether there are more.</summary>
     public async Task<bool> StepAsync(CancellationToken cancellationToken)
     {
         (ulong retained, ulong head) = replica.Read(static machine => (machine.FirstRetainedEvent, machine.NextEventPosition));

@@ -7,8 +7,9 @@ using Walrus.Ledger;
 namespace Walrus.Node.Expiry;
 
 /// <summary>
-/// The one place where a node deletes a blob. A blob waits while a storage challenge may still ask for it, and, if others order the
-/// ledger, until <see cref="LedgerRetention"/> allows it. The waiting list is in memory: after a start, the index nominates them again.
+/// The only place where a node deletes a blob. Deletion is deferred while a storage challenge may still need the blob and, if other
+/// operators order the ledger, until <see cref="LedgerRetention"/> allows it. The queue is kept in memory, so after a restart the index
+/// nominates the blobs again.
 /// </summary>
 internal static class EndedBlobs
 {
@@ -27,14 +28,14 @@ internal static class EndedBlobs
             await node.Store.SetEndAsync(blob, now);
     }
 
-    /// <summary>The blobs that have waited long enough.</summary>
+    /// <summary>Lists the blobs whose deferred deletion is due.</summary>
     public static IEnumerable<BlobId> ListDue(this LocalNode node, LedgerReplica replica) =>
         from waiting in node.Ended
         where replica.Retention?.Allows(waiting.Value.Height, waiting.Value.Epoch) ?? true
         where !replica.Read(machine => machine.IsShown(waiting.Key))
         select waiting.Key;
 
-    /// <summary>Asks the ledger a last time, and deletes the blob.</summary>
+    /// <summary>Checks the ledger one last time, and deletes the blob unless it is live.</summary>
     public static async ValueTask DeleteUnlessLiveAsync(this LocalNode node, LedgerReplica replica, BlobId blob)
     {
         node.Deletions.Add(blob);
@@ -54,6 +55,8 @@ internal static class EndedBlobs
         replica.Retention is { } retention && replica.Read(machine => !IsBanned(machine, blob)
             && retention.IsEarly(node.Ended.TryGetValue(blob, out var ended) ? ended.Epoch : machine.Epoch));
 
-    /// <summary>Invalid and denied blobs go whatever the time: that takes the signatures of the committee.</summary>
+    /// <summary>
+    /// Whether the blob is invalid or denied. Such a blob is deleted regardless of the time, because the committee signed for it.
+    /// </summary>
     public static bool IsBanned(LedgerMachine machine, BlobId blob) => machine.FindBlob(blob)?.IsClosed == true;
 }

@@ -6,8 +6,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Expiry;
 
 /// <summary>
-/// Nominates the blobs whose noted end has come, once an epoch for each disk. It saves no cursor, because a reviewed blob is deleted or
-/// gets a later end.
+/// Nominates the blobs whose recorded end epoch has been reached, once per epoch for each disk. It needs no saved cursor, because a
+/// reviewed blob is either deleted or given a later end epoch.
 /// </summary>
 internal sealed class ExpiredBlobs(LocalNode node, LedgerReplica replica, BlobReview review)
 {
@@ -15,14 +15,14 @@ internal sealed class ExpiredBlobs(LocalNode node, LedgerReplica replica, BlobRe
     private readonly HashSet<Guid> _finished = [];
     private Epoch _epoch;
 
-    /// <summary>Starts again at the earliest end.</summary>
+    /// <summary>Restarts the scan at the earliest end epoch.</summary>
     public void Restart()
     {
         _cursors.Clear();
         _finished.Clear();
     }
 
-    /// <summary>Deals with one page of each disk, and returns whether there are more.</summary>
+    /// <summary>Processes one page from each disk, and returns whether there are more.</summary>
     public async Task<bool> StepAsync(CancellationToken cancellationToken)
     {
         Epoch now = replica.Read(static machine => machine.Epoch);

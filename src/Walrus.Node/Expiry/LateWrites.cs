@@ -5,12 +5,12 @@ using Walrus.Node.Expiry;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// A blob may end, or be declared invalid, while the node writes something of it. So every write looks at the ledger once more when it is
-/// done: it drops what has ended, and notes the end of what has not, so that the index nominates it then.
+/// Handles blobs that end or are declared invalid during a write. Every write checks the ledger again when it completes. If the blob has
+/// ended, it is deleted. Otherwise its end epoch is recorded, so that the index nominates it in that epoch.
 /// </summary>
 public static class LateWrites
 {
-    /// <summary>Deletes what was written of the blob if no live object of it is left. Returns whether that was so.</summary>
+    /// <summary>Deletes the blob's data if the blob has no live object left. Returns true in that case.</summary>
     public static async ValueTask<bool> DropIfEndedAsync(this LocalNode node, LedgerReplica replica, BlobId blob)
     {
         ArgumentNullException.ThrowIfNull(node);

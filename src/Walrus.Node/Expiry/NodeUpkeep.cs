@@ -8,12 +8,12 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Expiry;
 
-/// <summary>Where a node's upkeep continues after a start.</summary>
+/// <summary>The position at which a node's maintenance resumes after a restart.</summary>
 internal sealed record UpkeepCursor(ulong NextEvent, AuditCursor Held, AuditCursor Owed);
 
 /// <summary>
-/// Deletes what has ended at one node, and audits its store. It works in short steps, one at a time, outside the node's grain. The
-/// follower takes a step when the ledger moves, and <see cref="ExpiryJob"/> and <see cref="AuditJob"/> take the rest.
+/// Deletes a node's ended blobs and audits its store. It runs in short sequential steps outside the node's grain. The follower runs one
+/// step when the ledger advances, and <see cref="ExpiryJob"/> and <see cref="AuditJob"/> run the rest.
 /// </summary>
 internal sealed class NodeUpkeep : IDisposable
 {
@@ -37,10 +37,10 @@ internal sealed class NodeUpkeep : IDisposable
 
     public LocalNode Node { get; }
 
-    /// <summary>Null until the follower has made sure of the ledger. Nothing is deleted before that.</summary>
+    /// <summary>The current position, or null until the follower has verified the ledger. Nothing is deleted before then.</summary>
     public UpkeepCursor? Cursor => _cursor;
 
-    /// <summary>Whether the last step left work, which the follower leaves to the job.</summary>
+    /// <summary>Whether work remained after the last step. The follower leaves that work to the job.</summary>
     public bool HasMore { get; private set; }
 
     public bool IsAuditing => _audit.IsRunning;
@@ -48,14 +48,16 @@ internal sealed class NodeUpkeep : IDisposable
     /// <summary>Whether the ledger was restored so recently that a newer one may still come back.</summary>
     public bool IsInGrace => _replica.Read(static machine => machine.Head.Header.TimestampMs) < _review.GraceEndMs;
 
-    /// <summary>Whether the follower has something to do although the ledger has not moved. The follower sets this.</summary>
+    /// <summary>
+    /// A callback, set by the follower, that reports whether the follower has work even though the ledger has not advanced.
+    /// </summary>
     public Func<bool> NeedsWake { get; set; } = static () => false;
 
-    /// <summary>Starts from a saved cursor, or else with an audit.</summary>
+    /// <summary>Resumes from a saved cursor, or starts with an audit if there is none.</summary>
     public Task ResumeAsync(UpkeepCursor? saved, Epoch restored, ulong graceEndMs = 0) => ChangeAsync(() =>
     {
         (ulong head, Epoch now) = _replica.Read(static machine => (machine.NextEventPosition, machine.Epoch));
-        // Without a cursor, the repair checks what the node owes.
+        // Without a saved cursor, the repair already checks for missing blobs, so that half of the audit can wait.
         AuditCursor later = new(now.Plus(StoreAudit.EpochsBetweenPasses));
         (_closed.Cursor, _audit.Held, _audit.Owed) = saved ?? new UpkeepCursor(head, Held: new(now), Owed: later);
         (_review.Restored, _review.GraceEndMs) = (restored, graceEndMs);
@@ -64,10 +66,10 @@ internal sealed class NodeUpkeep : IDisposable
     /// <summary>Checks everything that the store holds, after a disk or an index has changed.</summary>
     public Task RecheckAsync() => ChangeAsync(Recheck);
 
-    /// <summary>Deals with one page of ended blobs. With nothing else to do, it begins an audit that is due.</summary>
+    /// <summary>Processes one page of ended blobs. If there is no other work, it starts an audit that is due.</summary>
     public Task ExpireAsync(CancellationToken cancellationToken) => StepAsync(continuesAudit: false, cancellationToken);
 
-    /// <summary>The same, but it also continues a running audit.</summary>
+    /// <summary>Processes one page of ended blobs, and also continues a running audit.</summary>
     public Task AuditAsync(CancellationToken cancellationToken) => StepAsync(continuesAudit: true, cancellationToken);
 
     public void Dispose() => _lock.Dispose();
@@ -139,7 +141,7 @@ internal sealed class NodeUpkeep : IDisposable
     }
 }
 
-/// <summary>One upkeep for each storage node of this process.</summary>
+/// <summary>Provides the maintenance worker for each storage node of this process.</summary>
 internal sealed class NodeUpkeeps(
     NodeHealers healers, LedgerReplica replica, LedgerHistory history, ReadPause pause, ILogger<NodeUpkeep> logger) : IDisposable
 {

@@ -10,8 +10,8 @@ namespace Walrus.Node.Expiry;
 internal sealed record AuditCursor(Epoch Due, BlobId? After = null);
 
 /// <summary>
-/// Compares a node's store with the ledger, a page at a time, to find what the index and the events have missed: blobs that it holds
-/// for nothing, and blobs that it lacks. Both go in the order of blob ids, in which both sides are stored.
+/// Compares a node's store with the ledger, one page at a time, to find unneeded and missing blobs that the index and the events did not
+/// reveal. Both passes run in blob id order, which is the order of both the store and the ledger.
 /// </summary>
 internal sealed class StoreAudit(LocalNode node, LedgerReplica replica, NodeHealer healer, BlobReview review)
 {
@@ -19,15 +19,15 @@ internal sealed class StoreAudit(LocalNode node, LedgerReplica replica, NodeHeal
 
     private const int PageSize = 256;
 
-    /// <summary>The pass over what the store holds.</summary>
+    /// <summary>The pass over the blobs in the store.</summary>
     public AuditCursor Held { get; set; } = new(Due: default);
 
-    /// <summary>The pass over what the ledger has certified.</summary>
+    /// <summary>The pass over the certified blobs on the ledger.</summary>
     public AuditCursor Owed { get; set; } = new(Due: default);
 
     public bool IsRunning => (Held.After ?? Owed.After) is not null;
 
-    /// <summary>Has the store's blobs checked now, or after the running pass.</summary>
+    /// <summary>Requests a check of the store's blobs, which starts now or after the running pass.</summary>
     public void Request() => Held = Held with { Due = default };
 
     /// <summary>Checks one page, if a pass is running or due.</summary>
@@ -49,7 +49,7 @@ internal sealed class StoreAudit(LocalNode node, LedgerReplica replica, NodeHeal
             await review.ReviewAsync(node.Store, blobs, wereClosed: false, cancellationToken);
         bool isLast = page.Count == 0 || node.Store.ListBlobs(page[^1], limit: 1).Count == 0;
 
-        // A store that fits on one page is cheap enough for every epoch.
+        // A store that fits on one page is cheap enough to check in every epoch.
         Held = isLast && Held.After is null ? new AuditCursor(now.Plus(1)) : Advance(Held, now, isLast ? null : page[^1]);
         if (isLast)
             review.ReportUnknown();

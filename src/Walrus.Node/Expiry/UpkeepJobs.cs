@@ -5,7 +5,7 @@ using Walrus.Grains.Time;
 
 namespace Walrus.Node.Expiry;
 
-/// <summary>Works off the ended blobs of this process's nodes. It leaves half of the time to users.</summary>
+/// <summary>Deletes the ended blobs of this process's nodes. It pauses half of the time to leave capacity for user requests.</summary>
 internal sealed class ExpiryJob(NodeUpkeeps upkeeps, NetworkClock clock) : IJob
 {
     public JobOptions Options { get; } = new("node_expiry");
@@ -24,7 +24,7 @@ internal sealed class ExpiryJob(NodeUpkeeps upkeeps, NetworkClock clock) : IJob
     }
 }
 
-/// <summary>Sets the pace of audits, and wakes a node that has a cursor to save or a changed disk to look at.</summary>
+/// <summary>Paces the audits, and wakes any node that must save a cursor or check a changed disk.</summary>
 internal sealed class AuditJob(NodeUpkeeps upkeeps, IGrainFactory grains, ILogger<AuditJob> logger) : IJob
 {
     public JobOptions Options { get; } = new("node_audit");

@@ -13,19 +13,19 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Nodes;
 
-/// <summary>Too few nodes confirm now that a blob is inconsistent; it can be tried again.</summary>
+/// <summary>Thrown when too few nodes confirm that a blob is inconsistent. The report can be retried.</summary>
 public sealed class InconsistencyNotCertifiedException(BlobId blob, int weight, int shards)
     : Exception($"Nodes with {weight} of {shards} shards confirm that blob {blob} is inconsistent; that is too few.");
 
 /// <summary>
-/// Gets a blob declared invalid: shows the proof to the other nodes, collects their attestations until a correct one must be
-/// among them, and submits the certificate.
+/// Reports an inconsistent blob to the ledger. It sends the proof to the other nodes, collects attestations until at least one must come
+/// from an honest node, and submits the certificate.
 /// </summary>
 public sealed partial class InconsistencyReporter(
     StorageNodeClients clients, CommitteeDirectory committees, AccountSubmitters submitters, LedgerReplica replica, BoundedWork work,
     ILogger<InconsistencyReporter> logger)
 {
-    /// <summary>Returns when the ledger knows that the blob is invalid.</summary>
+    /// <summary>Reports the blob, and completes when the ledger has marked it as invalid.</summary>
     /// <exception cref="InconsistencyNotCertifiedException">Too few nodes confirm it.</exception>
     /// <exception cref="LedgerRefusedException">The epoch ended before the certificate was submitted.</exception>
     /// <exception cref="NodeUnavailableException">The node has been stopped.</exception>
@@ -43,7 +43,7 @@ public sealed partial class InconsistencyReporter(
 
     private bool IsInvalid(BlobId blob) => replica.Read(machine => machine.FindBlob(blob)?.Invalid is not null);
 
-    /// <summary>The certificate, or null when another node was faster.</summary>
+    /// <summary>Collects the certificate. Returns null if another node has already invalidated the blob.</summary>
     private async Task<Certificate?> CollectAsync(
         LocalNode node, BlobId blob, InconsistencyProof proof, CommitteeSnapshot committee, CancellationToken cancellationToken)
     {

@@ -10,21 +10,21 @@ using Walrus.Node.Healing;
 
 namespace Walrus.Grains.Nodes;
 
-/// <summary>One healer per storage node of this process.</summary>
+/// <summary>Provides the healer for each storage node of this process.</summary>
 public sealed class NodeHealers(
     IGrainFactory grains, LedgerReplica replica, CommitteeDirectory committees,
     BlobRebuilder rebuilder, NetworkClock clock, ILogger<NodeHealer> logger)
 {
     private readonly ConcurrentDictionary<string, NodeHealer> _healers = new(StringComparer.Ordinal);
 
-    /// <summary>The healer of a node.</summary>
+    /// <summary>Gets or creates the healer for a node.</summary>
     public NodeHealer For(LocalNode node) =>
         _healers.GetOrAdd(node.Name, _ => new NodeHealer(node, grains, replica, committees, rebuilder, clock, logger));
 }
 
 /// <summary>
-/// A bounded queue of single blobs that a node lacks, after a missed upload or damage. They are healed outside the actors' turns, and
-/// retried with growing pauses. Whatever does not fit is left to the passes of the node's <see cref="NodeRepair"/>.
+/// A bounded queue of individual blobs that a node lacks because of a missed upload or damage. They are healed outside the grains' turns,
+/// and retried with backoff. Blobs that do not fit in the queue are left to the node's <see cref="NodeRepair"/>.
 /// </summary>
 public sealed partial class NodeHealer(
     LocalNode node, IGrainFactory grains, LedgerReplica replica, CommitteeDirectory committees,
@@ -35,25 +35,27 @@ public sealed partial class NodeHealer(
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(10);
 
-    // A blob is usually certified before the publisher is done with this node: its own slivers are on their way.
+    // A blob is usually certified while the publisher is still uploading this node's slivers.
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(3);
 
     private static readonly ParallelOptions Concurrency = new() { MaxDegreeOfParallelism = RepairBudget.MaxBlobs };
 
     private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(1);
 
-    // Later than any due time, so a blob that is added again during its recovery gets another turn.
+    // This is later than any due time, so a blob that is added again during its recovery is processed again.
     private const long InProgress = long.MaxValue;
 
     private readonly Lock _lock = new();
 
-    // Each blob with the timestamp at which it is due.
+    // Maps each blob to the timestamp at which it is due.
     private readonly Dictionary<BlobId, long> _backlog = [];
     private TaskCompletionSource _added = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private NodeRepair? _repair;
     private bool _running;
 
-    /// <summary>How many blobs are still to be healed. During a repair, this includes those that it has yet to check.</summary>
+    /// <summary>
+    /// The number of blobs that remain to be healed. During a repair, this includes the blobs that have not been checked yet.
+    /// </summary>
     public int Backlog
     {
         get
@@ -68,16 +70,20 @@ public sealed partial class NodeHealer(
     internal NodeRepair Repair =>
         LazyInitializer.EnsureInitialized(ref _repair, () => new(node, this, rebuilder, replica, grains, clock.Underlying, logger));
 
-    /// <summary>Takes on a blob that was certified just now.</summary>
+    /// <summary>Queues a newly certified blob for healing after the grace period.</summary>
     public void AddFresh(BlobId blob) => Add(blob, GracePeriod);
 
-    /// <summary>Takes on a blob at once.</summary>
+    /// <summary>Queues a blob for immediate healing.</summary>
     public void Add(BlobId blob) => Add(blob, TimeSpan.Zero);
 
-    /// <summary>Takes on a blob at once if it is from an earlier epoch, and after the grace period otherwise.</summary>
+    /// <summary>
+    /// Queues a blob for immediate healing if it is from an earlier epoch, and for healing after the grace period otherwise.
+    /// </summary>
     internal void AddByAge(BlobId blob) => Add(blob, replica.Read(machine => machine.MovesWithShards(blob)) ? TimeSpan.Zero : GracePeriod);
 
-    /// <summary>Takes on a blob at once. Returns false if the queue is full, so that it is left to a later pass.</summary>
+    /// <summary>
+    /// Queues a blob for immediate healing. Returns false if the queue is full, in which case a later pass heals the blob.
+    /// </summary>
     internal bool TryQueue(BlobId blob) => Add(blob, TimeSpan.Zero);
 
     /// <summary>Records that a user has uploaded a blob in full, which ends its grace period.</summary>
@@ -95,14 +101,16 @@ public sealed partial class NodeHealer(
         }
     }
 
-    /// <summary>Records that somebody reads from this node. Reads from the process's other nodes may be the repair's own.</summary>
+    /// <summary>
+    /// Counts a read as user traffic if this node is under repair. Reads at other local nodes may come from the repair itself.
+    /// </summary>
     internal void NoteRead()
     {
         if (node.Shards.Repair.BlobsLeft > 0)
             rebuilder.Budget.NoteUser();
     }
 
-    /// <summary>The certified blobs of the queue.</summary>
+    /// <summary>Lists the certified blobs in the queue.</summary>
     internal IEnumerable<RepairRange> ListQueued()
     {
         BlobId[] queued;
@@ -151,7 +159,7 @@ public sealed partial class NodeHealer(
             });
             if (healed > 0)
             {
-                // The node saves its cursor.
+                // Wake the node so that it saves its cursor.
                 await NodeDriver.TryWakeAsync(grains, node, logger);
                 backoff.Reset();
                 continue;
@@ -162,7 +170,9 @@ public sealed partial class NodeHealer(
         }
     }
 
-    /// <summary>The blobs that are due, and the time until the next one is; null, once, when nothing is left.</summary>
+    /// <summary>
+    /// Returns the due blobs and the delay until the next one. Returns null, which ends the loop, when the queue is empty.
+    /// </summary>
     private Turn? NextTurn()
     {
         lock (_lock)
@@ -178,7 +188,7 @@ public sealed partial class NodeHealer(
         }
     }
 
-    /// <summary>True when there was nothing left to do: it is healed, or no longer owed.</summary>
+    /// <summary>Returns true if the blob is healed or the node no longer has to hold it.</summary>
     private async Task<bool> TryHealAsync(BlobId blob)
     {
         if (node.Stopped)

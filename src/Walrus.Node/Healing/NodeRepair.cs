@@ -12,9 +12,9 @@ using Walrus.Node.Lifecycle;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Keeps a node's <see cref="RepairCursor"/>. It checks newly certified blobs as they come, and runs passes in the background over the
-/// ranges that may lack something: after a lost disk, an absence or the gain of a shard. Safe for concurrent use, but only the node's
-/// follower calls <see cref="Enter"/>, <see cref="StartOver"/> and <see cref="FollowAsync"/>.
+/// Maintains a node's <see cref="RepairCursor"/>. It checks blobs as they are certified, and runs background passes over the ranges that
+/// may be incomplete after a disk loss, downtime or a new shard assignment. It is thread-safe, but only the node's follower calls
+/// <see cref="Enter"/>, <see cref="StartOver"/> and <see cref="FollowAsync"/>.
 /// </summary>
 internal sealed partial class NodeRepair(
     LocalNode node, NodeHealer healer, BlobRebuilder rebuilder, LedgerReplica replica, IGrainFactory grains, TimeProvider time,
@@ -28,7 +28,7 @@ internal sealed partial class NodeRepair(
     private readonly Lock _lock = new();
     private volatile RepairCursor _cursor = new();
     private volatile bool _isKnown;
-    // The outcomes of any other pass come too late, and are ignored.
+    // The current pass. Results from any other pass are stale and are ignored.
     private RepairPass? _pass;
     private TaskCompletionSource _newWork = new();
     private volatile bool _hasFollowed;
@@ -46,18 +46,18 @@ internal sealed partial class NodeRepair(
     /// <summary>The node's shards in the epoch that it entered last.</summary>
     public ShardPlan Plan { get; private set; } = NodeEpoch.None.Plan;
 
-    /// <summary>Whether it has not completed a blob for longer than any storage challenge lasts.</summary>
+    /// <summary>Whether the repair has made no progress for longer than any storage challenge lasts.</summary>
     public bool IsStalled => _cursor.Left > 0 && time.GetElapsedTime(Volatile.Read(ref _progressAt)) > StallTime;
 
-    /// <summary>The next blob that it will try; null if there is none.</summary>
+    /// <summary>The next blob to repair, or null if there is none.</summary>
     public BlobId? NextBlob => _cursor is { Left: > 0 } cursor && cursor.BeginPass().Current is { } range
         ? replica.ListCertified(range.From, range.Until).Select(static blob => (BlobId?)blob.BlobId).FirstOrDefault()
         : null;
 
-    /// <summary>Whether the node holds everything that an attestation speaks for. Single missed uploads do not count.</summary>
+    /// <summary>Whether the node holds everything that an attestation covers. Individual missed uploads are ignored.</summary>
     public bool IsComplete => _isKnown && _cursor.OwedUntil == 0;
 
-    /// <summary>The time that the repair still needs at its speed so far; null until that is known.</summary>
+    /// <summary>The estimated remaining time at the repair's speed so far, or null if it is unknown.</summary>
     public TimeSpan? TimeLeft
     {
         get
@@ -73,7 +73,9 @@ internal sealed partial class NodeRepair(
         }
     }
 
-    /// <summary>Continues from what <see cref="Save"/> returned. Without that, the next epoch entered checks every blob.</summary>
+    /// <summary>
+    /// Resumes from the result of <see cref="Save"/>. Without saved state, every blob is checked when the next epoch is entered.
+    /// </summary>
     public void Resume(byte[]? saved)
     {
         RepairCursor? cursor = RepairCursor.FromBytes(saved);
@@ -81,7 +83,7 @@ internal sealed partial class NodeRepair(
         (_isKnown, _wasAbsent) = (cursor is not null, true);
     }
 
-    /// <summary>The cursor, with the healer's queue. Flush the store after this call, and only then persist the result.</summary>
+    /// <summary>Serializes the cursor and the healer's queue. Flush the store after this call, and only then persist the result.</summary>
     public byte[]? Save()
     {
         // The cursor is read first: it passes a blob only after that blob is in the queue.
@@ -89,9 +91,9 @@ internal sealed partial class NodeRepair(
         return _isKnown ? healer.ListQueued().Aggregate(cursor, static (saved, blob) => saved.Postpone(blob)).ToBytes() : null;
     }
 
-    /// <summary>Takes on the shards of an epoch.</summary>
+    /// <summary>Applies the node's shard assignment for an epoch.</summary>
     /// <param name="epoch">The epoch.</param>
-    /// <param name="isRecovering">Whether the node's status says so. It matters only without a cursor.</param>
+    /// <param name="isRecovering">Whether the node's status is "recovery in progress". This is used only if there is no cursor.</param>
     public void Enter(NodeEpoch epoch, bool isRecovering)
     {
         ImmutableSortedSet<ShardIndex> owned = epoch.Plan.Owned;
@@ -126,23 +128,23 @@ internal sealed partial class NodeRepair(
         RepairCursor Assign(RepairCursor cursor) => cursor with { Epoch = epoch.Epoch, Shards = owned };
     }
 
-    /// <summary>Data was lost: checks every blob, and heals those that the store lacks. The node does not attest until then.</summary>
+    /// <summary>Checks every blob after a data loss, and heals the missing ones. The node does not attest until this is done.</summary>
     public void StartOver() => Restart(static cursor => cursor with { Lacking = cursor.Shards }, owes: true);
 
-    /// <summary>Checks every blob, because some may be missing unnoticed. That does not hold up an attestation.</summary>
+    /// <summary>Checks every blob, because some may be missing without having been noticed. This does not delay the attestation.</summary>
     public void Recheck() => Restart(static cursor => cursor, owes: false);
 
-    /// <summary>Records that the node is stopped, and misses the writes of this time.</summary>
+    /// <summary>Records that the node is stopped and is therefore missing writes.</summary>
     public void NoteAbsence() => _wasAbsent = true;
 
-    /// <summary>Leaves a blob to a later pass.</summary>
+    /// <summary>Defers a blob to a later pass.</summary>
     public void Postpone(ulong position)
     {
         Update(cursor => cursor.Postpone(RepairRange.Of(position)));
         EnsureRunning();
     }
 
-    /// <summary>Deals with the blobs that were certified since the last call.</summary>
+    /// <summary>Processes the blobs that were certified since the last call.</summary>
     public async Task FollowAsync()
     {
         if (node.Stopped)
@@ -161,7 +163,9 @@ internal sealed partial class NodeRepair(
         EnsureRunning();
     }
 
-    /// <summary>Right after a start, a lower bound of the blobs that were certified while the node was away. Later, zero.</summary>
+    /// <summary>
+    /// Returns a lower bound on the number of blobs certified while the node was down, or zero once it has followed the ledger.
+    /// </summary>
     public int CountUnseen() => _hasFollowed || node.HasForeignSlivers || _cursor.Shards.IsEmpty
         ? 0
         : replica.ListCertified(_cursor.Followed, ulong.MaxValue).Take(RepairPass.Window).Count();
@@ -190,7 +194,7 @@ internal sealed partial class NodeRepair(
         });
     }
 
-    /// <summary>Leaves the blobs that the node has not seen to a pass.</summary>
+    /// <summary>Schedules a repair pass for the blobs that the node missed.</summary>
     private void CoverAbsence(bool owes)
     {
         ulong from = _cursor.Followed, head = replica.Read(static machine => machine.NextEventPosition);
@@ -231,7 +235,7 @@ internal sealed partial class NodeRepair(
     {
         lock (_lock)
         {
-            // Until the follower has looked at the ledger, the replica may lack blobs of the saved ranges.
+            // Until the follower has read the ledger, the replica may not contain all blobs of the saved ranges.
             if (_isRunning || _wasAbsent || _cursor.Left == 0)
                 return;
             _isRunning = true;
@@ -259,7 +263,7 @@ internal sealed partial class NodeRepair(
         }
     }
 
-    /// <summary>Null, once, when nothing is left or the node is stopped.</summary>
+    /// <summary>Starts the next pass. Returns null, which ends the loop, when no work remains or the node is stopped.</summary>
     private (RepairPass Pass, Task NewWork)? BeginPass()
     {
         lock (_lock)
@@ -285,7 +289,7 @@ internal sealed partial class NodeRepair(
         }
         catch (Exception unreadable)
         {
-            // The ledger could not be read. The next pass continues where this one was.
+            // The ledger could not be read. The next pass continues where this one stopped.
             return unreadable;
         }
     }
@@ -296,7 +300,7 @@ internal sealed partial class NodeRepair(
         if (time.GetElapsedTime(_wokenAt) < WakeInterval)
             return;
 
-        // The follower saves the cursor.
+        // Wake the follower so that it saves the cursor.
         _wokenAt = time.GetTimestamp();
         NodeDriver.TryWakeAsync(grains, node, logger).Ignore();
     }

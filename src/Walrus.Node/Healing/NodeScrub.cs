@@ -9,8 +9,8 @@ namespace Walrus.Hosting.Nodes;
 
 /// <summary>A node's store on one disk, with its scrub.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Budget">Names the disk or the node whose rate it shares.</param>
-/// <param name="Scrub">Its scrub.</param>
+/// <param name="Budget">The name of the disk or node whose rate limit this scrub shares.</param>
+/// <param name="Scrub">The scrub of the store.</param>
 internal sealed record ScrubbedPart(LocalNode Node, string Budget, StoreScrub Scrub);
 
 /// <summary>The scrubs of one node, one for each of its disks.</summary>
@@ -18,10 +18,10 @@ internal sealed class NodeScrub(LocalNode node, ScrubPlan plan, TimeProvider tim
 {
     private readonly ConcurrentDictionary<ISliverStore, ScrubbedPart> _parts = new();
 
-    /// <summary>Those of the disks that are in service.</summary>
+    /// <summary>The scrubs of the disks that are in service.</summary>
     public ScrubbedPart[] Parts => [.. node.Store.ListParts().Select(store => _parts.GetOrAdd(store, Create))];
 
-    /// <summary>The sum of its disks. The disk whose last pass is oldest gives the date.</summary>
+    /// <summary>The combined state of all disks. The end date is that of the disk whose last pass is oldest.</summary>
     public ScrubState State
     {
         get

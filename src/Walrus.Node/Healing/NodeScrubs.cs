@@ -14,8 +14,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Hosting.Nodes;
 
 /// <summary>
-/// Runs the scrubs of this process's nodes, and has damage healed. Stores that share a budget take turns, a segment at a time. Each
-/// budget has a task of its own, so that a slow disk holds up no other. A step of the job starts these tasks and reports failures.
+/// Runs the scrubs of this process's nodes, and queues damaged blobs for healing. Stores that share a budget take turns, one segment at a
+/// time. Each budget has its own task, so a slow disk does not delay the others. Each job step starts these tasks and reports failures.
 /// </summary>
 internal sealed partial class NodeScrubs(
     ScrubPlan plan, LocalNodes nodes, NodeHealers healers, ReadPause pause, NetworkClock clock, IMeterFactory meters,
@@ -59,7 +59,7 @@ internal sealed partial class NodeScrubs(
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>The runner has cancelled the tasks. They must end before the stores are closed.</summary>
+    /// <summary>Waits for the tasks, which the job runner has already cancelled. They must end before the stores are closed.</summary>
     public async Task StopAsync(CancellationToken cancellationToken) =>
         await Task.WhenAll(_running.Values).WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 

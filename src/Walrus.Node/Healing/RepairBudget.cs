@@ -3,8 +3,8 @@ using Walrus.Client.Work;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Admits the repairs of all nodes of a process, in order. They share a fixed amount of memory, slow down for users and for a slow
-/// network, and wait while a storage challenge runs.
+/// Admits the repairs of all nodes in a process in FIFO order. Repairs share a fixed amount of memory, are throttled during user traffic or
+/// on a slow network, and pause during a storage challenge.
 /// </summary>
 internal sealed class RepairBudget(Func<bool> isPaused, TimeProvider time) : IDisposable
 {
@@ -40,7 +40,9 @@ internal sealed class RepairBudget(Func<bool> isPaused, TimeProvider time) : IDi
     public void NoteUser() =>
         Volatile.Write(ref _usersUntil, time.GetTimestamp() + (long)(UserMemory.TotalSeconds * time.TimestampFrequency));
 
-    /// <summary>Runs one step of a blob's repair, and tells it where to compute. A step that exceeds the budget runs alone.</summary>
+    /// <summary>
+    /// Runs one step of a blob's repair, and passes it the pool to compute on. A step that exceeds the budget runs alone.
+    /// </summary>
     /// <param name="bytes">The memory that the step needs.</param>
     /// <param name="step">The step.</param>
     public async Task RunAsync(long bytes, Func<BoundedWork, Task> step)
@@ -65,7 +67,9 @@ internal sealed class RepairBudget(Func<bool> isPaused, TimeProvider time) : IDi
         }
     }
 
-    /// <summary>A check of millions of complete blobs needs no budget. It must not hold a thread, or compete with a challenge.</summary>
+    /// <summary>
+    /// Yields during a long check of complete blobs. Such a check needs no budget, but must not block a thread or compete with a challenge.
+    /// </summary>
     public async Task GiveWayAsync()
     {
         await Task.Yield();
@@ -115,7 +119,7 @@ internal sealed class RepairBudget(Func<bool> isPaused, TimeProvider time) : IDi
             if (IsStopped)
                 return;
 
-            // Nothing announces the end of a pause.
+            // The end of a pause is not signaled, so a timer polls for it.
             _timer ??= time.CreateTimer(_ => Task.Run(Admit).Ignore(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
             _timer.Change(_waiting.Count > 0 ? Recheck : Timeout.InfiniteTimeSpan, Recheck);
         }

@@ -5,8 +5,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// What a node knows about the completeness of its shards, in a size that does not depend on the number of blobs. Blobs are identified
-/// by the position of the event that certified them. Every blob before <see cref="Followed"/> is complete, unless it lies in a range.
+/// Tracks the completeness of a node's shards, in a size that does not depend on the number of blobs. Blobs are identified by the position
+/// of the event that certified them. Every blob before <see cref="Followed"/> is complete, unless it is in one of the ranges.
 /// </summary>
 internal sealed record RepairCursor
 {
@@ -17,10 +17,10 @@ internal sealed record RepairCursor
     /// <summary>The last epoch that the node entered.</summary>
     public Epoch Epoch { get; init; }
 
-    /// <summary>The shards that the cursor speaks for.</summary>
+    /// <summary>The shards that the cursor covers.</summary>
     public ImmutableSortedSet<ShardIndex> Shards { get; init; } = [];
 
-    /// <summary>The shards that were gained, and are still being filled.</summary>
+    /// <summary>The newly assigned shards that are still being filled.</summary>
     public ImmutableSortedSet<ShardIndex> Incoming { get; init; } = [];
 
     /// <summary>The shards that had to be rebuilt from other shards during this repair.</summary>
@@ -29,27 +29,27 @@ internal sealed record RepairCursor
     /// <summary>The first position that the node has not seen.</summary>
     public ulong Followed { get; init; }
 
-    /// <summary>What is left of the running pass.</summary>
+    /// <summary>The remaining range of the running pass.</summary>
     public RepairRange? Current { get; init; }
 
-    /// <summary>The next passes: blobs that failed, were missed, or did not fit into the healer's queue.</summary>
+    /// <summary>The ranges for later passes. They contain blobs that failed, were missed, or did not fit in the healer's queue.</summary>
     public ImmutableList<RepairRange> Later { get; init; } = [];
 
     /// <summary>The node attests only when it holds all blobs before this position. Zero once it does.</summary>
     public ulong OwedUntil { get; init; }
 
-    /// <summary>The blobs that this repair has dealt with.</summary>
+    /// <summary>The number of blobs that this repair has processed.</summary>
     public long Done { get; init; }
 
-    /// <summary>An estimate of the blobs that are left. Zero only if none are.</summary>
+    /// <summary>The estimated number of remaining blobs. It is zero only if none remain.</summary>
     public long Left => (Current?.Blobs ?? 0) + Later.Sum(static range => range.Blobs);
 
-    /// <summary>Whether anything is left that another node may have.</summary>
+    /// <summary>Whether any remaining blob may be available from another node.</summary>
     public bool CanProgress => Obtainable.Any();
 
     private IEnumerable<RepairRange> Obtainable => (Current is null ? Later : Later.Add(Current)).Where(static range => !range.IsLost);
 
-    /// <summary>Adds a later pass. If there are too many, the two nearest become one.</summary>
+    /// <summary>Adds a range for a later pass. If there are too many ranges, the two closest are merged.</summary>
     public RepairCursor Postpone(RepairRange range)
     {
         ImmutableList<RepairRange> later = Later.Contains(range) ? Later : Later.Add(range);
@@ -78,7 +78,7 @@ internal sealed record RepairCursor
             : next.Postpone(RepairRange.Of(blob.Position) with { IsLost = blob.IsLost });
     }
 
-    /// <summary>Forgets what the ranges no longer hold up.</summary>
+    /// <summary>Clears the state that no longer applies to the remaining ranges.</summary>
     public RepairCursor Settle()
     {
         bool owes = Obtainable.Any(range => range.From < OwedUntil);
@@ -101,7 +101,7 @@ internal sealed record RepairCursor
         return writer.ToArray();
     }
 
-    /// <summary>Null if another release has written it.</summary>
+    /// <summary>Parses a saved cursor. Returns null if it has a different format version.</summary>
     public static RepairCursor? FromBytes(ReadOnlySpan<byte> bytes)
     {
         if (bytes is not [Version, ..])
@@ -129,12 +129,12 @@ internal sealed record RepairCursor
 /// <param name="From">The first position.</param>
 /// <param name="Until">The position after the last.</param>
 /// <param name="Blobs">An estimate of their number, at least one.</param>
-/// <param name="IsSparse">Whether that number leaves out the blobs that are complete.</param>
+/// <param name="IsSparse">Whether the estimate excludes the blobs that are already complete.</param>
 internal sealed record RepairRange(ulong From, ulong Until, long Blobs, bool IsSparse = false)
 {
     private const byte SparseFlag = 1, LostFlag = 2;
 
-    /// <summary>Whether it lacks only blobs that no node has. They are retried, but hold up no attestation.</summary>
+    /// <summary>Whether the range is missing only blobs that no node has. They are retried, but do not delay an attestation.</summary>
     public bool IsLost { get; init; }
 
     public static RepairRange Of(ulong position) => new(position, position + 1, Blobs: 1);
@@ -162,7 +162,7 @@ internal sealed record RepairRange(ulong From, ulong Until, long Blobs, bool IsS
     }
 }
 
-/// <summary>What a pass found at one blob.</summary>
+/// <summary>The result of a repair pass for one blob.</summary>
 internal sealed record BlobOutcome(ulong Position)
 {
     /// <summary>Whether there was nothing to do.</summary>
@@ -171,7 +171,7 @@ internal sealed record BlobOutcome(ulong Position)
     /// <summary>The shards that lacked slivers which no former owner supplied.</summary>
     public IReadOnlyList<ShardIndex> Lacking { get; init; } = [];
 
-    /// <summary>Why the blob is still incomplete; null if it is not.</summary>
+    /// <summary>The reason that the blob is still incomplete, or null if it is complete.</summary>
     public Exception? Failure { get; init; }
 
     /// <summary>Whether the failure shows that no node has the blob.</summary>

@@ -61,7 +61,7 @@ internal sealed partial class RepairDeclarer(
 
         _starts.TryAdd(node, new RepairStart(cursor.Epoch, clock.Underlying.GetTimestamp()));
 
-        // The shards of a node that cannot fill them are better off elsewhere.
+        // If a node cannot fill its shards, they should move to other nodes.
         if (node.Stopped || node.HasForeignSlivers || node.DiskFailure is not null || replica.IsBehind)
             return null;
         return replica.Read(machine =>
@@ -74,7 +74,9 @@ internal sealed partial class RepairDeclarer(
         });
     }
 
-    /// <summary>In the last quarter of a repair's first epoch, and in the second half of each later one.</summary>
+    /// <summary>
+    /// Whether a declaration is due, which is in the last quarter of a repair's first epoch and the second half of each later epoch.
+    /// </summary>
     private bool IsTime(LedgerMachine machine, StorageNode node, RepairStart start)
     {
         if (machine.NextCommittee is null)

@@ -8,7 +8,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Healing;
 
-/// <summary>Pooled memory for the slivers of some shards of a blob, which go to the store in bundles, as those of an upload do.</summary>
+/// <summary>Pooled memory for a blob's repaired slivers. They are written to the store in bundles, like uploaded slivers.</summary>
 internal sealed class RepairedSlivers : IDisposable
 {
     private readonly VerifiedBlobMetadata _metadata;
@@ -27,14 +27,14 @@ internal sealed class RepairedSlivers : IDisposable
     public static long BytesPerPair(VerifiedBlobMetadata metadata) =>
         SliverBatch.BytesPerPair(metadata.Parameters, metadata.UnencodedLength);
 
-    /// <summary>How many pairs fit into so many bytes; at least one.</summary>
+    /// <summary>Returns the number of pairs that fit in the given number of bytes, but at least one.</summary>
     public static int PairsIn(long bytes, VerifiedBlobMetadata metadata) => (int)Math.Max(1, bytes / BytesPerPair(metadata));
 
     public static int PairsPerBundle(VerifiedBlobMetadata metadata) => PairsIn(SliverBundle.MaxBytes, metadata);
 
     public Sliver Read(SliverSlot slot) => Sliver.FromBytes(Memory.Body(slot), slot.Axis);
 
-    /// <summary>Copies a sliver into its place.</summary>
+    /// <summary>Copies a sliver into its slot.</summary>
     public SliverSlot Add(Sliver sliver)
     {
         SliverSlot slot = new(_metadata.Parameters.PairOf(sliver.Index, sliver.Axis), sliver.Axis);
@@ -55,7 +55,7 @@ internal sealed class RepairedSlivers : IDisposable
 
     public void Dispose() => Memory.Dispose();
 
-    // Old blobs must not push what users read out of the page cache.
+    // Repaired blobs must not evict data that users are reading from the page cache.
     private SliverPayload PayloadOf(SliverSlot slot) =>
         new(_metadata.Parameters.ShardOf(slot.Pair, _metadata.BlobId), slot.Axis, Memory.Body(slot)) { IsRarelyRead = true };
 }

@@ -2,21 +2,21 @@ using Walrus.Storage;
 
 namespace Walrus.Node.Healing;
 
-/// <summary>Holds a scrub to its rate, and stops it during a storage challenge. For one caller at a time.</summary>
+/// <summary>Limits the rate of a scrub, and pauses it during a storage challenge. This class is not thread-safe.</summary>
 internal sealed class ScrubPace(ScrubOptions options, Func<bool> isPaused)
 {
     private static readonly TimeSpan PauseCheck = TimeSpan.FromMilliseconds(250);
 
     private ReadPace _pace = new(options);
 
-    /// <summary>Waits until the next read may follow one of this length.</summary>
+    /// <summary>Accounts for a read of the given length, and waits until the next read is allowed.</summary>
     public async ValueTask KeepAsync(long bytes, CancellationToken cancellationToken)
     {
         await _pace.KeepAsync(bytes, cancellationToken);
         while (isPaused())
         {
             await Task.Delay(PauseCheck, options.Time, cancellationToken);
-            // The lost time is not made up for with a burst.
+            // Reset the pace, so that the scrub does not catch up in a burst after the pause.
             _pace = new ReadPace(options);
         }
 

@@ -2,7 +2,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Healing;
 
-/// <summary>The scrub of one node's store on one disk: when it is due, and how far it is. One caller at a time takes steps.</summary>
+/// <summary>Tracks the schedule and progress of the scrub of one node's store on one disk. Steps must not run concurrently.</summary>
 internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvider time)
 {
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMinutes(1);
@@ -19,7 +19,7 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
 
     public ScrubCursor Cursor => _cursor ?? new ScrubCursor();
 
-    /// <summary>Why the last step failed, or a segment was left out; null if all is well.</summary>
+    /// <summary>The reason that the last step failed or a segment was skipped, or null if there is no problem.</summary>
     public string? Failure => _error ?? _cursor?.Pass?.Skipped ?? _cursor?.Skipped;
 
     public bool IsRunning => _isRequested || _cursor?.Pass is not null;
@@ -28,10 +28,10 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
 
     private bool IsScheduled => pause != Timeout.InfiniteTimeSpan;
 
-    // Damage that a read has found is rarely alone.
+    // If a read has found damage, there is probably more, so a pass is due.
     private bool IsDue => IsScheduled && (HasRested || store.GetStatistics().DamagedRecords > _knownDamage);
 
-    // A pass that ended far in the future was dated by a wrong clock.
+    // An end date far in the future comes from an incorrect clock.
     private bool HasRested => _cursor is not { Ended: { } ended } last
         || (time.GetUtcNow() - ended).Duration() >= (last.Skipped is null ? pause : PauseAfterSkipping);
 
@@ -57,7 +57,7 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
         }
     }
 
-    /// <summary>An operator who turns the scrub off does not want an interrupted pass to continue.</summary>
+    /// <summary>Loads the saved cursor. An interrupted pass is discarded if the operator has turned scrubbing off.</summary>
     private async Task<ScrubCursor> LoadAsync(CancellationToken cancellationToken)
     {
         ScrubCursor saved = await _walk.LoadAsync(cancellationToken);

@@ -15,15 +15,15 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// Gets lost slivers of a blob back from symbols: secondary ones first, which take half as many, and which then provide one symbol
-/// each of every primary sliver.
+/// Recovers the lost slivers of a blob from symbols. Secondary slivers are recovered first, because they need half as many symbols, and
+/// each then provides one symbol of every primary sliver.
 /// </summary>
 public sealed class SymbolRecovery(SliverRecoverer recoverer, CommitteeDirectory committees, BoundedWork work)
 {
     private const int ConcurrentSlivers = 4;
 
-    /// <summary>Stores these slivers.</summary>
-    /// <exception cref="Client.Reading.BlobUnavailableException">Too few other nodes give symbols.</exception>
+    /// <summary>Recovers and stores the given slivers.</summary>
+    /// <exception cref="Client.Reading.BlobUnavailableException">Too few other nodes provide symbols.</exception>
     /// <exception cref="InconsistentSliverException">The blob was written incorrectly; the exception has the proof.</exception>
     public async Task RecoverAsync(
         LocalNode node, VerifiedBlobMetadata metadata, IReadOnlyList<SliverKey> lost,
@@ -56,8 +56,8 @@ public sealed class SymbolRecovery(SliverRecoverer recoverer, CommitteeDirectory
     }
 
     /// <summary>
-    /// What a recovery counts against the <see cref="RepairBudget"/>. That is more than its memory, because the other nodes limit it too:
-    /// each serves 64 requests at a time, and caches a quarter of that budget in expanded slivers.
+    /// Returns the amount that a recovery is charged against the <see cref="RepairBudget"/>. It exceeds the memory used, because the other
+    /// nodes are also a limit: each serves 64 requests at a time, and caches a quarter of that budget in expanded slivers.
     /// </summary>
     internal static long CostOf(VerifiedBlobMetadata metadata, int shards)
     {
@@ -81,7 +81,7 @@ internal sealed class OwnSymbols
     public static long BytesPerExpansion(VerifiedBlobMetadata metadata) =>
         (long)metadata.Parameters.Shards * (metadata.SymbolSize + 2 * Bytes32.Length);
 
-    /// <summary>Expands what is held, as far as memory for it goes.</summary>
+    /// <summary>Expands the locally held slivers, up to the memory limit.</summary>
     public static async Task<OwnSymbols> OfAsync(
         ISliverStore store, VerifiedBlobMetadata metadata, Axis lostAxis, BoundedWork work, CancellationToken cancellationToken)
     {

@@ -7,8 +7,8 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Some of the blobs that a node of this process had to heal, but could not read from the network. If a blob is unreadable, most nodes
-/// lack it and try to heal it, so these examples appear without any request and without a search. Safe for concurrent use.
+/// A sample of the blobs that a node of this process had to heal but could not read from the network. Most nodes lack an unreadable blob
+/// and try to heal it, so examples are found without a user request or a search. This class is thread-safe.
 /// </summary>
 internal sealed class UnreadableBlobs
 {
@@ -16,10 +16,12 @@ internal sealed class UnreadableBlobs
 
     private readonly ConcurrentDictionary<BlobId, LocalNode> _examples = new();
 
-    /// <summary>Each blob with a node that lacks it.</summary>
+    /// <summary>The sampled blobs, each with a node that lacks it.</summary>
     public KeyValuePair<BlobId, LocalNode>[] Examples => _examples.ToArray();
 
-    /// <summary>Ignores a blob that nodes withhold on purpose: because it is blocked, or for the time of a storage challenge.</summary>
+    /// <summary>
+    /// Adds a blob, unless nodes are withholding it deliberately because it is blocked or a storage challenge is running.
+    /// </summary>
     public void Add(LocalNode node, BlobUnavailableException failure)
     {
         if (failure.NodesRefusing(StorageNodeReason.ForbiddenBlob).Any() || HeldRead.Explains(failure))

@@ -23,10 +23,10 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
     // A larger blob is streamed into a file.
     private const int MaxBlobInMemory = 64 << 20;
 
-    /// <summary>Stores the pairs of these shards.</summary>
-    /// <exception cref="BlobUnavailableException">Too few other nodes answer.</exception>
+    /// <summary>Rebuilds and stores the sliver pairs of the given shards.</summary>
+    /// <exception cref="BlobUnavailableException">Too few other nodes respond.</exception>
     /// <exception cref="InconsistentBlobException">The blob was written incorrectly.</exception>
-    /// <exception cref="InvalidSliverException">The same, but it only shows in a sliver of this node.</exception>
+    /// <exception cref="InvalidSliverException">The blob was written incorrectly, which only this node's slivers reveal.</exception>
     public Task RebuildAsync(
         LocalNode node, VerifiedBlobMetadata metadata, IReadOnlyList<ShardIndex> lacking, CancellationToken cancellation)
     {
@@ -35,7 +35,7 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
         return RebuildAsync(node, metadata, lacking, work, cancellation);
     }
 
-    /// <summary>The slivers that are read, the blob, and one group of the pairs that are encoded.</summary>
+    /// <summary>Returns the memory needed for the slivers that are read, the blob, and one group of encoded pairs.</summary>
     internal static long MemoryOf(VerifiedBlobMetadata metadata, int shards) =>
         Math.Min(BlobRebuild.MemoryOf(metadata), 2L * MaxBlobInMemory)
         + RepairedSlivers.BytesPerPair(metadata) * Math.Min(shards, RepairedSlivers.PairsIn(GroupBytes, metadata));
@@ -49,14 +49,14 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
         bool fitsInMemory = metadata.UnencodedLength <= MaxBlobInMemory;
         try
         {
-            // The slivers that come out are verified, so those that go in need not be.
+            // The re-encoded slivers are verified, so the fetched slivers do not have to be.
             await using BlobRead read = reader.CreateUnverified(metadata, committee, self, pool);
             await (fitsInMemory ? read.StartWholeAsync(cancellationToken) : read.StartAsync(cancellationToken));
             await EncodeAsync(read);
         }
         catch (Exception wrong) when (wrong is InvalidSliverException or InconsistentBlobException)
         {
-            // A node has lied, or the blob is inconsistent. A verified read tells which.
+            // Either a node sent wrong data, or the blob is inconsistent. A verified read distinguishes the two cases.
             await using BlobRead read = await reader.OpenAsync(metadata, committee, null, ConsistencyCheck.Default, cancellationToken);
             await EncodeAsync(read);
         }

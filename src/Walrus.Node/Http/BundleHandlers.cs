@@ -7,7 +7,9 @@ using Walrus.Core.Messages;
 
 namespace Walrus.Node.Http;
 
-/// <summary>A storage node that also takes and serves a <see cref="SliverBundle"/>. Other nodes get the official routes only.</summary>
+/// <summary>
+/// A storage node that also accepts and serves a <see cref="SliverBundle"/>. Other nodes expose only the official routes.
+/// </summary>
 internal interface IBundleNode : IStorageNode
 {
     /// <summary>
@@ -15,17 +17,17 @@ internal interface IBundleNode : IStorageNode
     /// (<paramref name="isOwn"/>) are checked only for their shape.
     /// </summary>
     /// <exception cref="StorageNodeRefusalException">
-    /// As for metadata and single slivers; InvalidSliver when the body does not decode.
+    /// The same reasons as for metadata and single slivers, and InvalidSliver if the body cannot be decoded.
     /// </exception>
     ValueTask<StoreOutcome> PutBundleAsync(BlobId blob, ReadOnlyMemory<byte> body, bool isOwn, CancellationToken cancellationToken);
 
-    /// <summary>A bundle with those of the slivers that the node holds, in the order of the pairs.</summary>
+    /// <summary>Returns a bundle of the requested slivers that the node holds, in the order of the pairs.</summary>
     /// <exception cref="StorageNodeRefusalException">SliverNotFound when it holds none; ForbiddenBlob, IndexOutOfRange,
     /// SliverCountExceedsLimit.</exception>
     ValueTask<IMemoryOwner<byte>> GetBundleAsync(
         BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken);
 
-    /// <summary>The symbols of those slivers that the node holds. Null if its store would have to read the slivers whole.</summary>
+    /// <summary>Returns symbols of the requested slivers that the node holds, or null if its store can only read whole slivers.</summary>
     /// <exception cref="StorageNodeRefusalException">As for slivers; RecoverySymbolOutOfRange.</exception>
     ValueTask<IMemoryOwner<byte>?> GetSymbolsAsync(SymbolBundle request, CancellationToken cancellationToken);
 }
@@ -33,7 +35,7 @@ internal interface IBundleNode : IStorageNode
 /// <summary>A feature of connections that start in this process. Only a transport can set it; a client cannot.</summary>
 internal interface IInProcessConnection;
 
-/// <summary>Several slivers of a blob in one request.</summary>
+/// <summary>Handles requests that transfer several slivers of a blob at once.</summary>
 internal sealed class BundleHandlers(IBundleNode node, RequestBodies bodies)
 {
     public async Task GetAsync(HttpContext context)
@@ -77,7 +79,7 @@ internal sealed class BundleHandlers(IBundleNode node, RequestBodies bodies)
     private static SliverPairIndex[] Pairs(HttpContext context) =>
         [.. Numbers(context, "pairs").Select(static pair => new SliverPairIndex(pair))];
 
-    /// <summary>The numbers of a list in the query, each once.</summary>
+    /// <summary>Parses a comma-separated list of numbers from the query, and removes duplicates.</summary>
     private static IEnumerable<ushort> Numbers(HttpContext context, string name)
     {
         string[] texts = context.Request.Query[name].ToString().Split(',');

@@ -9,14 +9,16 @@ using Walrus.Node.Challenges;
 
 namespace Walrus.Node.Http;
 
-/// <summary>A node's answers in the epoch's storage challenge, for others to compare. An addition to the storage-node API.</summary>
+/// <summary>
+/// Serves a node's answers to the storage challenge, so that other nodes can compare them. This extends the storage-node API.
+/// </summary>
 public static class ChallengeEndpoints
 {
     // Values are computed and written to disk when they are first asked for.
     private const int AnsweredAtOnce = 16;
     private static readonly string[] Methods = [HttpMethods.Get];
 
-    /// <summary>Maps <c>GET /v1/challenges/{epoch}/answers/{shard}</c> and <c>…/{other}</c>, which answer with plain bytes.</summary>
+    /// <summary>Maps <c>GET /v1/challenges/{epoch}/answers/{shard}</c> and <c>…/{other}</c>, which return raw bytes.</summary>
     public static IEndpointRouteBuilder MapChallengeApi(this IEndpointRouteBuilder routes, ChallengeDesk desk)
     {
         ArgumentNullException.ThrowIfNull(routes);

@@ -13,15 +13,17 @@ using Walrus.Grains.Contracts.Nodes;
 namespace Walrus.Node.Http;
 
 /// <summary>
-/// A node's signature under a block of the ledger, which others collect for a checkpoint: the committee may be spread over several clusters
-/// that reach each other's nodes by HTTP alone. An addition to the storage-node API.
+/// Serves a node's signature of a ledger block, which other nodes collect for a checkpoint. The committee may span several clusters that
+/// can reach each other's nodes only over HTTP. This extends the storage-node API.
 /// </summary>
 public static class CheckpointEndpoints
 {
     private const int SignedAtOnce = 4;
     private static readonly string[] Methods = [HttpMethods.Get];
 
-    /// <summary>Maps <c>GET /v1/checkpoints/{height}/signature</c>, which answers as the routes of confirmations do.</summary>
+    /// <summary>
+    /// Maps <c>GET /v1/checkpoints/{height}/signature</c>, which has the same response format as the confirmation routes.
+    /// </summary>
     public static IEndpointRouteBuilder MapCheckpointApi(this IEndpointRouteBuilder routes, INodeGrain node)
     {
         ArgumentNullException.ThrowIfNull(routes);

@@ -23,7 +23,7 @@ internal sealed class ConfirmationHandlers(IStorageNode node, StorageNodeApiOpti
         await WriteAsync(context, StatusCodes.Status200OK, signed);
     }
 
-    /// <summary>Answers with an object that holds the confirmation, if there is one.</summary>
+    /// <summary>Writes a JSON object that contains the confirmation, if there is one.</summary>
     public static Task WriteAsync(HttpContext context, int code, SignedMessage? signed) => context.SuccessAsync(code, writer =>
     {
         writer.WriteStartObject();

@@ -16,7 +16,7 @@ using Walrus.Grains.Nodes;
 
 namespace Walrus.Node.Http;
 
-/// <summary>The routes on which nodes order the ledger together (consensus 11). An addition to the storage-node API.</summary>
+/// <summary>The routes that nodes use to reach consensus on the ledger (consensus 11). They extend the storage-node API.</summary>
 internal static class ConsensusEndpoints
 {
     private const int StrangersAtOnce = 512;
@@ -24,10 +24,10 @@ internal static class ConsensusEndpoints
     // An honest member has four requests in flight on a route, and a few more that it has abandoned.
     private const int PerMemberAtOnce = 8;
 
-    // An answer has up to 3 MiB, and costs its asker nothing.
+    // A response can have up to 3 MiB, and costs the client nothing.
     private const int ReadsAtOnce = 4;
 
-    // A follower asks once for each block. All who wait are answered when a block is decided, which is when the node is busiest.
+    // A follower polls once per block. All waiting requests complete when a block is decided, which is when the node is busiest.
     private const int PollBurst = 32, PollsPerSecond = 40;
 
     private static readonly TimeSpan MemoryWait = TimeSpan.FromSeconds(1), ReadWait = TimeSpan.FromMilliseconds(100);
@@ -62,7 +62,7 @@ internal static class ConsensusEndpoints
         }
     }
 
-    /// <summary>Answers when the messages are handled, which slows down a member that floods.</summary>
+    /// <summary>Responds only after the messages are handled, which slows down a member that sends too many.</summary>
     private static async Task ReceiveMessagesAsync(HttpContext context, Caller caller)
     {
         PeerCredential member = caller.Member ?? throw new RefusalException(
@@ -83,13 +83,15 @@ internal static class ConsensusEndpoints
             return ValueTask.FromResult(StatusCodes.Status204NoContent);
         }));
 
-    /// <summary>Waiting takes no reader's slot. If too many wait, the answer comes at once.</summary>
+    /// <summary>
+    /// Serves decided blocks. A waiting request does not occupy a read slot. If too many are waiting, it responds immediately.
+    /// </summary>
     private static async Task ServeDecisionsAsync(HttpContext context, Caller caller, ClientBudget polls)
     {
         IPAddress? client = context.Connection.RemoteIpAddress;
         if (caller.Member is null && !ClientBudget.IsLocal(client) && !await polls.TryPayAsync(client, cost: 1, context.RequestAborted))
         {
-            // An exception would cost more than the answer that it refuses.
+            // Throwing an exception would cost more than serving the request.
             (context.Response.StatusCode, context.Response.Headers.RetryAfter) = (StatusCodes.Status429TooManyRequests, "1");
             return;
         }
@@ -120,7 +122,8 @@ internal static class ConsensusEndpoints
     private sealed record Caller(ConsensusInbox Inbox, PeerCredential? Member, Share Share);
 
     /// <summary>
-    /// What one member may occupy, or all strangers together. Nobody can use up another's share, and transactions cannot hold up votes.
+    /// The resource limits for one member, or for all non-members together. No caller can exhaust another's share, and transactions cannot
+    /// delay votes.
     /// </summary>
     private sealed class Share(int requests, int bytes, TimeProvider time)
     {

@@ -3,12 +3,12 @@ using Microsoft.AspNetCore.Http;
 
 namespace Walrus.Node.Http;
 
-/// <summary>Lets scripts of every origin use a storage node.</summary>
+/// <summary>Allows scripts from any origin to call a storage node.</summary>
 public static class CrossOrigin
 {
     /// <summary>
-    /// Adds the headers to every answer, and answers every OPTIONS request itself. Scripts may send any header: the
-    /// names they announce are echoed, because <c>*</c> does not cover <c>Authorization</c>.
+    /// Adds the CORS headers to every response, and handles all OPTIONS requests. Scripts may send any header. The requested header names
+    /// are echoed, because <c>*</c> does not cover <c>Authorization</c>.
     /// </summary>
     public static IApplicationBuilder UseStorageNodeCrossOrigin(this IApplicationBuilder app) => app.Use(static (context, next) =>
     {

@@ -101,7 +101,7 @@ internal sealed class MigrationHandlers(IStorageNode node, RequestBodies bodies,
         }
         catch (ProtocolException)
         {
-            // A point that is not a key is as malformed as text that is not base64.
+            // A curve point that is not a valid key is rejected in the same way as invalid Base64.
             throw NoKey();
         }
 

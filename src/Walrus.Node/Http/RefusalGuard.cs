@@ -10,7 +10,9 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Http;
 
-/// <summary>Turns what a handler throws into the answer of HTTP API 2; unexpected failures are logged and not shown.</summary>
+/// <summary>
+/// Converts a handler's exceptions to error responses (HTTP API 2). Unexpected exceptions are logged, and their details are hidden.
+/// </summary>
 internal sealed partial class RefusalGuard(ILogger logger)
 {
     private const string Silence = "part of this node is not responding; please try again later";
@@ -26,7 +28,7 @@ internal sealed partial class RefusalGuard(ILogger logger)
         catch (Exception e)
             when (e is OperationCanceledException or ConnectionAbortedException && context.RequestAborted.IsCancellationRequested)
         {
-            // The client is gone, so no answer is sent.
+            // The client has disconnected, so no response is sent.
             context.Abort();
         }
         catch (Exception e) when (!context.Response.HasStarted)
@@ -40,7 +42,7 @@ internal sealed partial class RefusalGuard(ILogger logger)
         }
         catch (Exception e)
         {
-            // An answer that broke off must not look complete.
+            // A truncated response must not look complete.
             LogFailure(logger, context.Request.Method, context.Request.Path, context.TraceIdentifier, e);
             context.Abort();
         }
@@ -57,7 +59,7 @@ internal sealed partial class RefusalGuard(ILogger logger)
             case BadHttpRequestException refusal:
                 return new(refusal.StatusCode, refusal.Message);
             case StoreUnwritableException unwritable:
-                // Readers are still served; writers find other nodes, or this one later. The health board logs the cause.
+                // Reads still work. Writers use other nodes or retry later. The health board logs the cause.
                 return new(unwritable.IsDiskFull ? StorageNodeReasons.DiskFull : StorageNodeReasons.Unwritable);
             case var silent when IsSilence(silent):
                 if (_outages.IsDue())
@@ -70,14 +72,14 @@ internal sealed partial class RefusalGuard(ILogger logger)
     }
 
     /// <summary>
-    /// Whether the store, the ledger or the node's actor does not answer at the moment: nothing is wrong with the request.
+    /// Whether the store, the ledger or the node's grain is temporarily unavailable, in which case the request is not at fault.
     /// </summary>
     private static bool IsSilence(Exception failure) =>
         failure is StoreUnreachableException or NodeUnavailableException or LedgerSilentException || LostActor.IsLost(failure);
 
     private static ErrorEnvelope EnvelopeOf(StorageNodeRefusalException refusal, string method)
     {
-        // Where something is to be stored or judged, metadata that are missing should have come first.
+        // For uploads and proofs, missing metadata is a failed precondition, because it should have been uploaded first.
         bool mustComeFirst = refusal.Reason == StorageNodeReason.MetadataNotFound
             && !HttpMethods.IsGet(method) && !HttpMethods.IsHead(method);
         ErrorStatus status = mustComeFirst ? ErrorStatus.FailedPrecondition : refusal.Reason.UsualStatus();

@@ -8,14 +8,16 @@ using Walrus.Core.Buffers;
 namespace Walrus.Node.Http;
 
 /// <summary>
-/// Reads request bodies into pooled buffers, within a limit for each and a budget for all; what came as one piece is used where it lies.
-/// The reserved memory is given back with the body.
+/// Reads request bodies into pooled buffers, with a limit per body and a shared memory budget. A body that arrives in a single segment is
+/// used without copying. The reserved memory is released together with the body.
 /// </summary>
 internal sealed class RequestBodies(MemoryBudget budget, TimeSpan budgetWait)
 {
     private const int FirstBuffer = 64 * 1024;
 
-    /// <summary>Reads the whole body and hands it to <paramref name="use"/>, which must be done with it when it completes.</summary>
+    /// <summary>
+    /// Reads the whole body and passes it to <paramref name="use"/>. The memory is valid only until that callback completes.
+    /// </summary>
     public async Task<T> UseAsync<T>(HttpContext context, int limit, Func<ReadOnlyMemory<byte>, ValueTask<T>> use)
     {
         Admit(context, limit);
@@ -23,7 +25,7 @@ internal sealed class RequestBodies(MemoryBudget budget, TimeSpan budgetWait)
         using MemoryLease lease = await TakeMemoryAsync(declared ?? limit, context.RequestAborted);
         PipeReader reader = context.Request.BodyReader;
         ReadResult first = await reader.ReadAsync(context.RequestAborted);
-        // A client of the same process may have sent all of it from where it lies.
+        // An in-process client may have passed the whole body as a single buffer.
         if (first.Buffer.IsSingleSegment && first.Buffer.Length == declared && declared <= limit)
             return await UseInPlaceAsync(reader, first.Buffer, use);
         if (declared is > FirstBuffer and int length)
@@ -44,7 +46,9 @@ internal sealed class RequestBodies(MemoryBudget budget, TimeSpan budgetWait)
         }
     }
 
-    /// <summary>The native pool has one limit for the process. The array pool would keep dozens of buffers of every size.</summary>
+    /// <summary>
+    /// Copies into the native pool, which has a process-wide limit. The array pool would retain dozens of buffers of every size.
+    /// </summary>
     private static async Task<T> CopyLargeAndUseAsync<T>(
         HttpContext context, ReadResult first, int declared, Func<ReadOnlyMemory<byte>, ValueTask<T>> use)
     {
@@ -87,7 +91,7 @@ internal sealed class RequestBodies(MemoryBudget budget, TimeSpan budgetWait)
 
     private static void Admit(HttpContext context, int limit)
     {
-        // A declared length is refused before the client is told to send it.
+        // An excessive Content-Length is rejected before the client is told to send the body.
         if (context.Request.ContentLength > limit)
             throw TooLarge(limit);
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } feature)
@@ -107,7 +111,7 @@ internal sealed class RequestBodies(MemoryBudget budget, TimeSpan budgetWait)
         }
     }
 
-    /// <summary>The buffer with the bytes behind its first ones, or a larger one in its place.</summary>
+    /// <summary>Appends the bytes to the buffer's contents. Returns the buffer, or a larger replacement if it was too small.</summary>
     private static PooledBytes Append(PooledBytes buffer, int length, ReadOnlySequence<byte> bytes, int limit)
     {
         long total = length + bytes.Length;

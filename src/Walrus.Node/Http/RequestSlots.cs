@@ -3,7 +3,7 @@ using Walrus.Client.StorageNodes;
 
 namespace Walrus.Node.Http;
 
-/// <summary>Limits how many costly requests of one kind run at a time; the next is refused at once (HTTP API 7.5).</summary>
+/// <summary>Limits the concurrency of one kind of expensive request. Excess requests are rejected immediately (HTTP API 7.5).</summary>
 internal sealed class RequestSlots(int count)
 {
     private readonly ConcurrencyLimiter _limiter = Limiters.Create(count);

@@ -7,7 +7,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Node.Http;
 
-/// <summary>Reads path segments and query parameters; what does not parse is refused in plain text.</summary>
+/// <summary>Parses path segments and query parameters. Malformed values are rejected with a plain-text response.</summary>
 internal static class RequestValues
 {
     public static BlobId Blob(this HttpContext context) =>
@@ -46,7 +46,7 @@ internal static class RequestValues
         _ => throw RefusalException.Malformed($"Failed to deserialize query string: {name} is neither primary nor secondary"),
     };
 
-    /// <summary>Sliver indices in the query, as often as the name occurs.</summary>
+    /// <summary>Parses the sliver indices from a query parameter that may be repeated.</summary>
     public static IEnumerable<SliverIndex> Indices(this HttpContext context, string name) => context.Request.Query[name].Select(text =>
         ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort index)
             ? new SliverIndex(index)

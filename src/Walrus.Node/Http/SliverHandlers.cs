@@ -38,7 +38,7 @@ internal sealed class SliverHandlers(IStorageNode node, RequestBodies bodies)
 
     private readonly record struct SliverPath(BlobId Blob, SliverPairIndex Pair, Axis Axis)
     {
-        // The type is read before the pair: text that does not parse goes before an index that is out of range.
+        // The type is parsed before the pair, so that a malformed value is reported before an out-of-range index.
         public static SliverPath Of(HttpContext context, IStorageNode node)
         {
             BlobId blob = context.Blob();

@@ -3,7 +3,7 @@ using Walrus.Client.StorageNodes;
 
 namespace Walrus.Node.Http;
 
-/// <summary>The node's view of a blob, and of itself (HTTP API 7.4, 7.7).</summary>
+/// <summary>Handles requests for a blob's status and the node's health (HTTP API 7.4, 7.7).</summary>
 internal sealed class StatusHandlers(IStorageNode node)
 {
     public async Task BlobAsync(HttpContext context)

@@ -15,10 +15,11 @@ public static class StorageNodeEndpoints
     private static readonly string[] Asking = [HttpMethods.Post];
 
     /// <summary>
-    /// Maps the API of one node; metrics name the routes by their templates. The clock comes from the services, or else from the system.
+    /// Maps the API of one node. Metrics identify the routes by their templates. The system clock is used unless the services provide a
+    /// clock.
     /// </summary>
-    /// <param name="routes">Where the routes go.</param>
-    /// <param name="node">The node behind them.</param>
+    /// <param name="routes">The builder to add the routes to.</param>
+    /// <param name="node">The node that handles the requests.</param>
     /// <param name="options">Limits; the defaults suit a node of a public network.</param>
     public static IEndpointRouteBuilder MapStorageNodeApi(
         this IEndpointRouteBuilder routes, IStorageNode node, StorageNodeApiOptions? options = null)

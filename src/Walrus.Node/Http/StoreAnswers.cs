@@ -3,7 +3,7 @@ using Walrus.Client.StorageNodes;
 
 namespace Walrus.Node.Http;
 
-/// <summary>The answer to a PUT for each outcome (HTTP API 7.1, 7.2).</summary>
+/// <summary>The response messages for each outcome of a PUT request (HTTP API 7.1, 7.2).</summary>
 internal sealed record StoreAnswers(string Stored, string AlreadyStored, string Buffered)
 {
     public Task WriteAsync(HttpContext context, StoreOutcome outcome) => outcome switch

@@ -6,7 +6,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Lifecycle;
 
-/// <summary>Is saved with the repair's cursor, and names the ledger and the stores for which a node's cursors are true.</summary>
+/// <summary>Identifies the ledger and the stores for which a node's cursors are valid. It is saved with the repair cursor.</summary>
 /// <param name="Head">The ledger's newest block.</param>
 /// <param name="Stores">A mark for each disk.</param>
 /// <param name="Upkeep">The cursor of expiry and audit.</param>
@@ -14,7 +14,7 @@ internal sealed record CursorRecord(BlockHeader Head, StoreMark[] Stores, Upkeep
 {
     private const byte Version = 2;
 
-    /// <summary>Null if nothing was saved, or another version saved it.</summary>
+    /// <summary>Parses a saved record. Returns null if nothing was saved or the format version differs.</summary>
     public static CursorRecord? FromBytes(byte[]? bytes)
     {
         if (bytes is not [Version, ..])

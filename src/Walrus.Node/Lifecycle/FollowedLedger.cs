@@ -8,8 +8,8 @@ using Walrus.Ledger.Blocks;
 namespace Walrus.Node.Lifecycle;
 
 /// <summary>
-/// Makes sure that a node follows the ledger of its slivers and no other, before it deletes anything by it, and moves the bookmark that
-/// says how far it followed. A server compares both before it starts; this is for a ledger that could not be read then.
+/// Verifies that the ledger is the one that a node's slivers belong to before the node deletes anything, and advances the bookmark that
+/// records the node's position. The server makes the same check at startup. This class covers a ledger that was unreadable then.
 /// </summary>
 internal sealed partial class FollowedLedger(
     LocalNode node, LedgerReplica replica, LedgerArchive archive, TimeProvider time, ILogger logger)
@@ -22,7 +22,7 @@ internal sealed partial class FollowedLedger(
     private bool _isStuck;
 
     /// <summary>
-    /// Whether the ledger has the block at the bookmark. Asked once the replica is at the journal's end, for before that it lacks blobs.
+    /// Whether the ledger contains the bookmarked block. The replica first catches up with the journal, because it lacks blobs until then.
     /// </summary>
     /// <exception cref="IOException">The journal cannot be read now.</exception>
     public async Task<bool> IsOursAsync()
@@ -49,8 +49,8 @@ internal sealed partial class FollowedLedger(
         || (block.Network == replica.Read(static machine => machine.Head.Header.Network) && await archive.IsSkippedAsync(block.Height));
 
     /// <summary>
-    /// Moves the bookmark to the replica's head: at once when an epoch begins or <paramref name="now"/> is set, and otherwise soon after
-    /// a block that may concern slivers. A ledger that lacks only other blocks harms no sliver, so idle disks are left alone.
+    /// Moves the bookmark to the replica's head. This happens immediately when an epoch begins or <paramref name="now"/> is set, and
+    /// otherwise soon after a block that may affect slivers. Losing other blocks cannot harm slivers, so idle disks are not written to.
     /// </summary>
     public async Task KeepAsync(bool now = false)
     {
@@ -68,14 +68,14 @@ internal sealed partial class FollowedLedger(
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // An earlier place is as true. It is tried again at the next block.
+            // The earlier bookmark is still valid. The write is retried at the next block.
             if (!_isStuck)
                 Log.NotMoved(logger, node.Name, failure.Message);
             _isStuck = true;
         }
     }
 
-    /// <summary>Differs after every block that registers, certifies, extends, deletes or moves anything.</summary>
+    /// <summary>A value that changes with every block that registers, certifies, extends, deletes or moves anything.</summary>
     private readonly record struct LedgerChanges(Epoch Epoch, ulong NextEvent, Bytes32 Availability);
 
     private static partial class Log

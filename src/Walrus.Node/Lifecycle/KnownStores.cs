@@ -2,18 +2,20 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Lifecycle;
 
-/// <summary>Notices when a node's disks are no longer those that its cursors speak for, at a start or while it runs.</summary>
+/// <summary>Detects, at startup or at run time, that a node's disks no longer match the ones that its cursors were saved for.</summary>
 internal sealed class KnownStores(ISliverStore store)
 {
     private volatile StoreMark[]? _marks;
 
-    /// <summary>Whether something may be lost, or a disk has joined.</summary>
+    /// <summary>Whether data may have been lost, or a disk has been added.</summary>
     public bool HasChanged => Compare() != StoreContinuity.Unbroken || store.ListParts().Count != _marks!.Length;
 
-    /// <summary>Takes the marks of an earlier run. A store that is not on a disk cannot prove that it is still the same.</summary>
+    /// <summary>
+    /// Restores the marks of an earlier run. They are ignored for a store that is not on disk, which cannot prove its identity.
+    /// </summary>
     public void Resume(StoreMark[]? saved) => _marks = store.ListParts().All(static part => part is IDiskStore) ? saved : null;
 
-    /// <summary>Accepts the disks as they are now, and returns the worst that has happened to one.</summary>
+    /// <summary>Accepts the current state of the disks, and returns the most severe change to any of them.</summary>
     public StoreContinuity Accept()
     {
         StoreMark[] present = TakeMarks();
@@ -22,8 +24,8 @@ internal sealed class KnownStores(ISliverStore store)
         return found;
     }
 
-    /// <summary>The marks to save after a flush. They stay as they were while a change has not been accepted.</summary>
-    /// <param name="before">The marks from before the cursors were read, which know nothing of a later loss.</param>
+    /// <summary>Returns the marks to save after a flush. They remain unchanged until a pending change is accepted.</summary>
+    /// <param name="before">The marks taken before the cursors were read, which do not include any later loss.</param>
     public StoreMark[] Advance(StoreMark[] before)
     {
         StoreMark[] present = TakeMarks();
@@ -41,7 +43,7 @@ internal sealed class KnownStores(ISliverStore store)
 
     private StoreContinuity Compare(StoreMark mark) => store.ListParts().FirstOrDefault(part => part.StoreId == mark.Store) switch
     {
-        // The disk may have been emptied first. If it took data with it, the id of the whole store has changed too.
+        // The disk may have been drained before its removal. If it still held data, the id of the whole store has changed too.
         null => StoreContinuity.Doubtful,
         IDiskStore disk => disk.CompareWith(mark),
         _ => StoreContinuity.Unbroken,

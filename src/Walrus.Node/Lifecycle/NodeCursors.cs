@@ -9,8 +9,9 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Lifecycle;
 
 /// <summary>
-/// Saves how far a node's repair and upkeep have come, so that a start need not visit every blob. The cursors count only with the ledger
-/// and the stores that they were saved for. They are kept in the grain's state, which an old copy of a store does not bring back.
+/// Saves the progress of a node's repair and maintenance, so that a restart does not have to check every blob. The cursors are valid only
+/// for the ledger and stores that they were saved for. They are kept in the grain's state, so restoring an old copy of a store does not
+/// roll them back.
 /// </summary>
 internal sealed class NodeCursors(
     LocalNode node, IPersistentState<NodeMemory> memory, NodeRepair repair, NodeUpkeep upkeep, LedgerReplica replica, NetworkClock clock)
@@ -27,13 +28,15 @@ internal sealed class NodeCursors(
 
     public bool IsSaveDue => clock.Underlying.GetElapsedTime(_savedAt) >= SaveInterval && HasMoved;
 
-    /// <summary>Whether the saved state no longer fits the node. Any thread may ask.</summary>
+    /// <summary>Whether the saved state is out of date. This property is thread-safe.</summary>
     public bool AreOutdated => _savedStore != node.Store.StoreId || Stores.HasChanged || HasMoved;
 
     // A disk that has failed cannot be flushed.
     private bool HasMoved => (upkeep.Cursor != _saved.Upkeep || !repair.Save().SequenceEqual(_saved.Repair)) && node.DiskFailure is null;
 
-    /// <summary>Continues from what was saved. A restored ledger has other blobs at the saved positions.</summary>
+    /// <summary>
+    /// Resumes from the saved cursors. They are discarded after a ledger restore, because other blobs are then at the saved positions.
+    /// </summary>
     public async Task ResumeAsync(FollowedLedger ledger)
     {
         CursorRecord? saved = CursorRecord.FromBytes(memory.State.Cursors);
@@ -51,7 +54,7 @@ internal sealed class NodeCursors(
         IsResumed = true;
     }
 
-    /// <summary>Writes the grain's state. The cursors are read before the flush, so they speak only for what is durable.</summary>
+    /// <summary>Writes the grain's state. The cursors are read before the flush, so they cover only durable data.</summary>
     /// <param name="store">The id of a store that the node has just accepted.</param>
     public async Task SaveAsync(Guid? store = null)
     {
@@ -67,7 +70,10 @@ internal sealed class NodeCursors(
         node.OnStateSaved?.Invoke();
     }
 
-    /// <summary>Counts from the machine's clock, because the network's clock resumes at the time of the backup, and then leaps.</summary>
+    /// <summary>
+    /// Computes the end of the grace period from the machine's clock, because the network's clock resumes at the backup's time and then
+    /// jumps.
+    /// </summary>
     private ulong FindGraceEnd()
     {
         ulong nowMs = (ulong)(clock.WallMilliseconds + (long)clock.Offset.TotalMilliseconds);

@@ -31,7 +31,7 @@ internal sealed partial class NodeFollower(
     private NodeEpoch _epoch = NodeEpoch.None;
     // Still set after a failure, so that the next wake enters the epoch again.
     private bool _isEntering;
-    // The block at which the node entered the epoch, while its old shards wait to be released.
+    // The height at which the node entered the epoch. It is set while old shards are waiting to be released.
     private ulong? _releaseAt;
     private ulong _signedHeight;
 
@@ -39,26 +39,26 @@ internal sealed partial class NodeFollower(
     public string Status =>
         memory.State.StoreId != Guid.Empty && HasOtherStore() ? nameof(NodeStatusKind.RecoveryCatchUp) : _standing.Text;
 
-    /// <summary>Certified blobs that it lacks something of.</summary>
+    /// <summary>The number of certified blobs that the node does not hold completely.</summary>
     public int Backlog => _repair.CountUnseen() + healer.Backlog;
 
-    /// <summary>Position of the next event that it has not dealt with.</summary>
+    /// <summary>The position of the next unprocessed event.</summary>
     public ulong Cursor => _repair.Cursor.Followed;
 
-    /// <summary>Shards of other nodes that it still serves.</summary>
+    /// <summary>The shards that now belong to other nodes but that this node still serves.</summary>
     public IEnumerable<ShardIndex> ReadOnlyShards => _epoch.Plan.Lost.Union(_epoch.Plan.Old.Where(node.Store.HoldsAnyOf));
 
-    /// <summary>Records that the node is stopped, and misses the writes of this time.</summary>
+    /// <summary>Records that the node is stopped and is therefore missing writes.</summary>
     public void NoteAbsence() => _repair.NoteAbsence();
 
-    /// <summary>Gives the repair its saved cursor. The first look at the ledger decides whether that still counts.</summary>
+    /// <summary>Passes the saved cursor to the repair. The first read of the ledger determines whether the cursor is still valid.</summary>
     public void Resume()
     {
         _repair.Resume(memory.State.Repair);
         upkeep.NeedsWake = () => _cursors.AreOutdated;
     }
 
-    /// <summary>Deals with what the ledger says since the last time.</summary>
+    /// <summary>Processes the ledger's changes since the last call.</summary>
     public async Task FollowAsync()
     {
         if (!await ledger.IsOursAsync())
@@ -102,7 +102,7 @@ internal sealed partial class NodeFollower(
         else if (continuity == StoreContinuity.Doubtful)
             _repair.Recheck();
 
-        // The old cursor must not be saved with the new store's id, or speak for a shard that is deleted.
+        // The old cursor must not be saved with the new store's id, and must not cover a deleted shard.
         await _cursors.SaveAsync(store);
         if (replica.Retention is null)
             await ReleaseOldShardsAsync();
@@ -117,7 +117,7 @@ internal sealed partial class NodeFollower(
 
     private bool HasOtherStore() => memory.State.StoreId != node.Store.StoreId;
 
-    /// <summary>Finds out what has happened to the store, now or while the node was away (interfaces 8.2).</summary>
+    /// <summary>Determines whether the store was replaced or lost data, at run time or while the node was down (interfaces 8.2).</summary>
     private StoreContinuity RecognizeStore(out Guid found)
     {
         found = node.Store.StoreId;
@@ -164,7 +164,7 @@ internal sealed partial class NodeFollower(
 
     private IOwnShard Shard(ShardIndex shard) => grains.GetGrain<IOwnShard>(SliverGrainKey.Of(node.Name, shard));
 
-    /// <summary>Whether everything is here that the node was given, and that it owed from before.</summary>
+    /// <summary>Whether the node holds all data of its newly assigned shards, and all data that it was missing before.</summary>
     private bool IsHere() => _repair.IsComplete && !HasOtherStore();
 
     private static partial class Log
@@ -191,7 +191,7 @@ internal sealed partial class NodeAttester(
         if (epoch == _refusedIn || committees.Find(node.Name) is not { } me || !IsDue(me, epoch))
             return;
         await node.Store.FlushAsync();
-        // The node may have been stopped since it was woken, even before this epoch began. The flush may have lost a disk.
+        // The node may have been stopped since it was woken, even before this epoch began. A disk may have failed during the flush.
         if (node.Stopped || node.Store.StoreId != store)
             return;
         try
@@ -200,14 +200,14 @@ internal sealed partial class NodeAttester(
         }
         catch (LedgerRefusedException refused)
         {
-            // Another activation attested, or the epoch moved on: the next look decides.
+            // Another activation attested, or the epoch has changed. The next wake checks again.
             Log.NotAttested(logger, node.Name, epoch, refused.Reason);
             if (refused.Reason is Reason.ENotOwner or Reason.ENotInCommittee)
                 _refusedIn = epoch;
         }
     }
 
-    // Also when a quorum has attested already: a previous owner may release a shard only when its new one has it (control plane 5.3).
+    // A node attests even after a quorum has, because the previous owner keeps a shard until the new owner has it (control plane 5.3).
     private bool IsDue(CommitteeMember me, Epoch epoch) =>
         replica.Read(machine => machine.Epoch == epoch && machine.FindNode(me.NodeId)?.LastSyncDone < epoch);
 

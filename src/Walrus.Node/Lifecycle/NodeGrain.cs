@@ -18,13 +18,13 @@ using Walrus.Node.Lifecycle;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// A storage node in the committee. It signs what its shards hold, and follows the ledger through a <see cref="NodeFollower"/>.
-/// Deciding whether to sign reads only the replica, the shard table and the store.
+/// A storage node in the committee. It signs confirmations for the data in its shards, and follows the ledger through a
+/// <see cref="NodeFollower"/>. The decision to sign depends only on the replica, the shard table and the store.
 /// </summary>
 [NodePinned, Immovable, KeepAlive]
 internal sealed class NodeGrain : Grain, INodeGrain
 {
-    // Orleans gives up on a call after this time, and a call that stayed open would hold up the silo's shutdown.
+    // Orleans times out a call after this long, and a call that remained open would delay the silo's shutdown.
     private static readonly TimeSpan SettleLimit = TimeSpan.FromSeconds(30);
 
     private readonly LocalNode _node;
@@ -81,7 +81,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
                 return new ConfirmationReply(refusal, null, null);
             if (_node.Deletions.Contains(blob) || !_node.Store.ContainsMetadata(blob) || !AllShardsHold(blob))
                 return new ConfirmationReply(ConfirmationRefusal.MissingSlivers, null, null);
-            // The signature is computed while the disk syncs. It leaves the node only afterwards.
+            // The signature is computed during the flush, but is returned only after the flush completes.
             ValueTask flush = _node.Store.FlushAsync();
             signing = SignAsync(epoch, confirmation);
             await flush;
@@ -121,7 +121,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
         }
         catch
         {
-            // Callers that came during this walk have already returned, and the next block may be far away.
+            // Callers that arrived during this run have already returned, and the next block may not come soon, so a retry is scheduled.
             _retry?.Dispose();
             _retry = this.RegisterGrainTimer(
                 () => NodeDriver.TryWakeAsync(GrainFactory, _node, _logger),
@@ -152,7 +152,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
             });
     }
 
-    /// <summary>Queues behind other work, so that the syncs start first.</summary>
+    /// <summary>Signs on the global queue, behind other work, so that the disk syncs start first.</summary>
     private Task<SignedMessage> SignAsync(Epoch epoch, StorageConfirmation confirmation) => Task.Factory.StartNew(
         () => SignedMessage.Sign(_node.KeyIn(_replica, epoch), epoch, confirmation), CancellationToken.None,
         TaskCreationOptions.PreferFairness, TaskScheduler.Default);
@@ -186,7 +186,7 @@ internal sealed partial class NodeDriver(
         await Task.WhenAll(nodes.All.Select(node => FollowAsync(node, stoppingToken)));
     }
 
-    /// <summary>Makes the node follow the ledger. A failure goes to the health board, and is returned as false.</summary>
+    /// <summary>Makes the node follow the ledger. On failure, it reports the error to the health board and returns false.</summary>
     public static Task<bool> TryWakeAsync(IGrainFactory grains, LocalNode node, ILogger logger) =>
         TryWakeAsync(() => grains.GetGrain<INodeGrain>(node.Name), node, logger);
 

@@ -6,7 +6,7 @@ using Walrus.Ledger.Nodes;
 namespace Walrus.Node.Lifecycle;
 
 /// <summary>
-/// Moves a node through its statuses (control plane 5.5); the status is in the node's memory, which exists once the grain is active.
+/// Manages a node's status transitions (control plane 5.5). The status is part of the grain's state, which is available after activation.
 /// </summary>
 internal sealed class NodeStanding(Func<NodeMemory> memory)
 {
@@ -20,7 +20,7 @@ internal sealed class NodeStanding(Func<NodeMemory> memory)
         _ => NodeStatus.Standby,
     };
 
-    /// <summary>The same in the words of HTTP API 7.7.</summary>
+    /// <summary>The current status, formatted as in HTTP API 7.7.</summary>
     public string Text => Status.Target is { } target ? $"{Status.Kind} ({target})" : $"{Status.Kind}";
 
     /// <summary>Enters an epoch, or enters it again after the store was lost.</summary>
@@ -41,10 +41,10 @@ internal sealed class NodeStanding(Func<NodeMemory> memory)
         });
     }
 
-    /// <summary>The metadata of all older blobs are here. Returns whether the status has changed.</summary>
+    /// <summary>Records that the node has the metadata of all older blobs. Returns whether the status changed.</summary>
     public bool HaveMetadata() => Finish(NodeStatusKind.RecoverMetadata);
 
-    /// <summary>Everything that the node owes is here. Returns whether the status has changed.</summary>
+    /// <summary>Records that the node has all the data that it must hold. Returns whether the status changed.</summary>
     public bool Recover() => Finish(NodeStatusKind.RecoveryInProgress);
 
     private bool Finish(NodeStatusKind task)
@@ -60,14 +60,14 @@ internal sealed class NodeStanding(Func<NodeMemory> memory)
 
 /// <summary>A node's duties in an epoch.</summary>
 /// <param name="Epoch">The epoch.</param>
-/// <param name="Plan">What becomes of its shards.</param>
-/// <param name="CaughtUp">Its status after catching up, if it was away.</param>
+/// <param name="Plan">The changes to the node's shards.</param>
+/// <param name="CaughtUp">The node's status after it catches up from downtime.</param>
 internal sealed record NodeEpoch(Epoch Epoch, ShardPlan Plan, NodeStatus CaughtUp)
 {
-    /// <summary>Before the first.</summary>
+    /// <summary>The value before the node has entered any epoch.</summary>
     public static NodeEpoch None { get; } = new(new Epoch(0), ShardPlan.Of([], [], []), NodeStatus.Standby);
 
-    /// <summary>The current epoch of the ledger. A node that is not registered has no part in it.</summary>
+    /// <summary>Returns the node's duties in the ledger's current epoch. An unregistered node has none.</summary>
     public static NodeEpoch Of(LedgerMachine machine, string node, IEnumerable<ShardIndex> stored)
     {
         ObjectId id = machine.Nodes().FirstOrDefault(known => known.Name == node)?.Id ?? default;

@@ -16,8 +16,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Node.Lifecycle;
 
 /// <summary>
-/// Tells the ledger what it has wrong about this process's nodes: the release that they run (control plane 8.5), and that they are absent
-/// (control plane 4.9). It sends nothing while the ledger is right.
+/// Corrects the ledger's records of this process's nodes: the release that they run (control plane 8.5), and whether they are absent
+/// (control plane 4.9). It sends nothing while the records are correct.
 /// </summary>
 internal sealed partial class NodeStatements(
     LocalNodes nodes, LedgerReplica replica, LedgerWakeUps wakeUps, ILedgerOrderer orderer, ClusterRelease cluster, bool statesRelease,
@@ -69,12 +69,14 @@ internal sealed partial class NodeStatements(
         bool IsLocal(StorageNode node) => node.Name == local.Name && node.Account == local.Account.Address;
     }
 
-    /// <summary>Returns the effects, or null if nothing is known to have been applied. The next look at the ledger decides.</summary>
+    /// <summary>
+    /// Returns the effects, or null if the transaction is not known to have been applied. The caller then checks the ledger again.
+    /// </summary>
     private async Task<TransactionEffects?> SendAsync(LocalNode local, ObjectId id, CancellationToken stopping)
     {
         if (replica.Read(machine => Draft(machine, local, id)) is not { } transaction)
             return null;
-        // Any process of the cluster may come to order the ledger, so the statement speaks for all of them.
+        // Any process of the cluster may become the orderer, so the stated release must apply to all of them.
         if (transaction.Commands is [ChangeNodeProfile] && !cluster.IsCurrent)
             return null;
         try
@@ -111,7 +113,7 @@ internal sealed partial class NodeStatements(
             return null;
         StorageNode node = machine.FindNode(id)!;
         bool isMember = machine.CurrentCommittee.Find(id) is not null;
-        // A member returns by attesting, which shows that it has its shards.
+        // A committee member ends its absence by attesting, which shows that it has its shards.
         if (!isMember && machine.IsAbsent(id))
             return local is { DiskFailure: null, FollowingFailure: null } && !node.IsRetired ? new TryJoinActiveSet(id) : null;
 

@@ -13,8 +13,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Node.Lifecycle;
 
 /// <summary>
-/// Has the nodes of an older development network vote for the rules that every new network has, if the whole committee is in this
-/// process. Each step sends one proposal or vote, so a vote that a restart or the end of an epoch cuts short is resumed.
+/// Makes the nodes of an older development network vote for the rules that every new network has, if the whole committee is in this
+/// process. Each step sends one proposal or vote, so voting resumes after a restart or the end of an epoch.
 /// </summary>
 internal sealed partial class RuleAdoption(
     LocalNodes nodes, LedgerReplica replica, AccountSubmitters accounts, ILogger<RuleAdoption> logger) : IJob

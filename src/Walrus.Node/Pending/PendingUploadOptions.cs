@@ -1,20 +1,22 @@
 namespace Walrus.Node.Pending;
 
-/// <summary>How much a node keeps of blobs whose registration it has not seen yet.</summary>
+/// <summary>Limits the uploads that a node buffers for blobs whose registration it has not seen yet.</summary>
 public sealed record PendingUploadOptions
 {
-    /// <summary>How long it waits for the registration; zero: nothing is kept, and uploads are refused until then.</summary>
+    /// <summary>
+    /// How long the node waits for the registration. If zero, nothing is buffered and uploads of unregistered blobs are rejected.
+    /// </summary>
     public TimeSpan Retention { get; init; }
 
-    /// <summary>Blobs at a time, each with its metadata.</summary>
+    /// <summary>The maximum number of buffered blobs, each with its metadata.</summary>
     public int Blobs { get; init; } = 512;
 
-    /// <summary>Slivers of all these blobs.</summary>
+    /// <summary>The maximum number of buffered slivers across all blobs.</summary>
     public int Slivers { get; init; } = 4096;
 
-    /// <summary>Longest sliver in bytes.</summary>
+    /// <summary>The maximum size of a buffered sliver, in bytes.</summary>
     public int LongestSliver { get; init; } = 4 << 20;
 
-    /// <summary>Bytes of all metadata and slivers.</summary>
+    /// <summary>The maximum total size of all buffered metadata and slivers, in bytes.</summary>
     public long Bytes { get; init; } = 512 << 20;
 }

@@ -6,10 +6,10 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Pending;
 
 /// <summary>
-/// Verified metadata and slivers in memory, until their blobs are registered or abandoned (HTTP API 7.2). Safe for concurrent use.
+/// Buffers verified metadata and slivers until their blobs are registered or abandoned (HTTP API 7.2). This class is thread-safe.
 /// </summary>
-/// <param name="options">How much is kept, and for how long.</param>
-/// <param name="store">Brings a registered blob to the store.</param>
+/// <param name="options">The size and time limits.</param>
+/// <param name="store">Writes a registered blob to the store.</param>
 internal sealed class PendingUploads(PendingUploadOptions options, Func<PendingBlob, Task> store)
 {
     private readonly Lock _gate = new();
@@ -17,7 +17,7 @@ internal sealed class PendingUploads(PendingUploadOptions options, Func<PendingB
     private int _slivers;
     private long _bytes;
 
-    /// <summary>How long a blob may wait; zero: none may.</summary>
+    /// <summary>How long a blob may wait for its registration. Zero disables buffering.</summary>
     public TimeSpan Retention => options.Retention;
 
     public PendingBlob? Find(BlobId blob)
@@ -32,7 +32,7 @@ internal sealed class PendingUploads(PendingUploadOptions options, Func<PendingB
             return _blobs.TryGetValue(key.Blob, out PendingBlob? pending) && pending.Slivers.ContainsKey(key);
     }
 
-    /// <summary>Keeps the metadata of a blob; false when they are kept already.</summary>
+    /// <summary>Buffers the metadata of a blob. Returns false if it is already buffered.</summary>
     /// <exception cref="StorageNodeRefusalException">CacheSaturated.</exception>
     public bool TryAdd(VerifiedBlobMetadata metadata, ReadOnlySpan<byte> bytes)
     {
@@ -46,7 +46,7 @@ internal sealed class PendingUploads(PendingUploadOptions options, Func<PendingB
         }
     }
 
-    /// <summary>Keeps a sliver; false when its blob does not wait any more.</summary>
+    /// <summary>Buffers a sliver. Returns false if its blob is no longer pending.</summary>
     /// <exception cref="StorageNodeRefusalException">CacheSaturated.</exception>
     public bool TryAdd(SliverKey key, ReadOnlySpan<byte> sliver)
     {
@@ -72,14 +72,16 @@ internal sealed class PendingUploads(PendingUploadOptions options, Func<PendingB
                 $"a sliver of {sliver} bytes cannot be buffered before registration: the limit is {options.LongestSliver}");
     }
 
-    /// <summary>Stores a blob once for all callers, then forgets it. A failure can be retried until the blob is abandoned.</summary>
+    /// <summary>
+    /// Stores a blob once for all callers, and then removes it from the buffer. A failure can be retried until the blob is abandoned.
+    /// </summary>
     public Task StoreAsync(BlobId blob)
     {
         lock (_gate)
             return _blobs.TryGetValue(blob, out PendingBlob? pending) ? pending.Storing ??= StoreAsync(pending) : Task.CompletedTask;
     }
 
-    /// <summary>Forgets a blob, at the latest when it has been stored.</summary>
+    /// <summary>Removes a blob from the buffer, immediately or after a running write completes.</summary>
     public void GiveUp(BlobId blob)
     {
         lock (_gate)
@@ -94,7 +96,7 @@ internal sealed class PendingUploads(PendingUploadOptions options, Func<PendingB
 
     private async Task StoreAsync(PendingBlob pending)
     {
-        // Not under the caller's lock.
+        // Yield so that the write does not run under the caller's lock.
         await Task.Yield();
         bool isStored = false;
         try

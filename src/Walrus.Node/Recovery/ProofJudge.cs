@@ -11,7 +11,7 @@ using Walrus.Grains.Nodes;
 
 namespace Walrus.Node.Recovery;
 
-/// <summary>Verifies proofs that a blob is inconsistent, and signs that it is (HTTP API 7.6, data plane 11.3).</summary>
+/// <summary>Verifies inconsistency proofs, and signs attestations that the blob is invalid (HTTP API 7.6, data plane 11.3).</summary>
 internal sealed class ProofJudge(LocalNode node, LedgerReplica replica, BoundedWork work)
 {
     /// <exception cref="StorageNodeRefusalException">InvalidProof (also: bytes that do not decode).</exception>

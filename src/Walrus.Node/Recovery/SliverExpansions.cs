@@ -11,17 +11,17 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Recovery;
 
 /// <summary>
-/// Expanded slivers, kept for a while within a number of bytes: a peer that lost many slivers asks for one symbol of each in turn, and
-/// expanding costs far more than looking a symbol up. Several that ask for the same sliver at once share one expansion.
+/// A size-limited cache of expanded slivers. A peer that lost many slivers requests one symbol for each in turn, and expanding a sliver
+/// costs far more than looking up a symbol. Concurrent requests for the same sliver share one expansion.
 /// </summary>
 internal sealed class SliverExpansions(ISliverSource held, BoundedWork work, long capacityBytes)
 {
     private readonly LruCache<SliverKey, Lazy<Task<SliverExpansion?>>> _cache = new(capacityBytes);
 
-    /// <summary>Bytes of the expansions that are kept.</summary>
+    /// <summary>The total size of the cached expansions, in bytes.</summary>
     public long Bytes => _cache.Weight;
 
-    /// <summary>The expansion of a held sliver, or null when it is not held, or no longer.</summary>
+    /// <summary>Returns the expansion of a sliver, or null if the node does not hold the sliver.</summary>
     public async ValueTask<SliverExpansion?> FindAsync(SliverKey key, VerifiedBlobMetadata metadata, CancellationToken cancellationToken)
     {
         if (!held.Contains(key))
@@ -52,7 +52,7 @@ internal sealed class SliverExpansions(ISliverSource held, BoundedWork work, lon
         return expansion;
     }
 
-    /// <summary>Null when the bytes are not the sliver that belongs there.</summary>
+    /// <summary>Expands a sliver. Returns null if the bytes are not the expected sliver.</summary>
     private static SliverExpansion? Expand(SliverKey key, ReadOnlyMemory<byte> bytes, VerifiedBlobMetadata metadata)
     {
         try
@@ -78,15 +78,15 @@ internal sealed class SliverExpansions(ISliverSource held, BoundedWork work, lon
     }
 }
 
-/// <summary>Where slivers are read that are to be expanded.</summary>
+/// <summary>Provides the slivers to expand.</summary>
 internal interface ISliverSource
 {
     /// <summary>Whether the sliver is held.</summary>
     bool Contains(SliverKey key);
 
-    /// <summary>The sliver, or null when it is not held, or no longer.</summary>
+    /// <summary>Reads a sliver. Returns null if the node does not hold it.</summary>
     ValueTask<IMemoryOwner<byte>?> ReadAsync(SliverKey key, CancellationToken cancellationToken);
 
-    /// <summary>A sliver was found not to be the blob's, whatever the store's checksum says: it is dropped and recovered.</summary>
+    /// <summary>Deletes and recovers a sliver that does not match its blob's metadata, even though the store's checksum is valid.</summary>
     ValueTask DropAsync(SliverKey key);
 }

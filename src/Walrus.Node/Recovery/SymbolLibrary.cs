@@ -10,13 +10,13 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Recovery;
 
-/// <summary>Symbols out of the slivers that the node holds, for peers that lost theirs (HTTP API 7.5).</summary>
+/// <summary>Serves symbols from the node's slivers to peers that have lost their own slivers (HTTP API 7.5).</summary>
 /// <param name="held">The slivers.</param>
-/// <param name="expansions">The same, expanded.</param>
-/// <param name="owes">Whether the node owes a shard in the current committee.</param>
+/// <param name="expansions">The cache of expanded slivers.</param>
+/// <param name="owes">Returns whether a shard is assigned to the node in the current committee.</param>
 internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansions, Func<ShardIndex, bool> owes)
 {
-    /// <summary>Symbols with proofs.</summary>
+    /// <summary>Returns the requested symbols with their proofs.</summary>
     /// <exception cref="StorageNodeRefusalException">
     /// InvalidFilter, NoSymbolsSpecified, RecoverySymbolOutOfRange, SymbolNotPresentAtShards, SliverNotFound.
     /// </exception>
@@ -132,7 +132,7 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
         return null;
     }
 
-    /// <summary>The sliver of this axis that the cell lies on.</summary>
+    /// <summary>Returns the sliver on the given axis that contains the cell.</summary>
     private static SliverKey SourceOf(SymbolId cell, Axis axis, VerifiedBlobMetadata metadata)
     {
         SliverPairIndex pair = metadata.Parameters.PairOf(axis == Axis.Primary ? cell.Primary : cell.Secondary, axis);
@@ -146,7 +146,7 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
                 $"this node does not have the slivers of blob {metadata.BlobId} that provide these symbols")
             : Refuse(StorageNodeReason.SymbolNotPresentAtShards, $"no shard of this node provides these symbols of blob {metadata.BlobId}");
 
-    /// <summary>Symbols of systematic slivers are part of the source's own data: nothing has to be expanded.</summary>
+    /// <summary>Copies the symbols for systematic slivers, which are part of the source sliver's data and need no expansion.</summary>
     private async ValueTask AddSymbolsAsync(
         SliverKey key, int symbolSize, Dictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> listing,
         CancellationToken cancellationToken)
@@ -163,7 +163,7 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
         }
     }
 
-    /// <summary>Bytes of an answer with so many symbols, at most.</summary>
+    /// <summary>Returns the maximum size of a response with the given number of symbols, and throws if that exceeds the limit.</summary>
     private static long RequireSize(long symbols, VerifiedBlobMetadata metadata)
     {
         long bytes = symbols * (metadata.SymbolSize + StorageNodeLimits.SymbolOverhead);

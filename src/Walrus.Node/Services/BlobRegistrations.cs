@@ -8,7 +8,7 @@ using Walrus.Node.Pending;
 
 namespace Walrus.Node.Services;
 
-/// <summary>Tells a node's writers and readers whether the ledger lets it hold a blob.</summary>
+/// <summary>Checks on the ledger whether a node may store or serve a blob.</summary>
 internal sealed class BlobRegistrations(LocalNode node, LedgerReplica replica, PendingUploads pending, TimeProvider time)
 {
     /// <exception cref="StorageNodeRefusalException">NotRegistered, InvalidBlob.</exception>
@@ -21,7 +21,7 @@ internal sealed class BlobRegistrations(LocalNode node, LedgerReplica replica, P
             : new StorageNodeRefusalException(StorageNodeReason.NotRegistered, $"blob {blob} is not registered");
     }
 
-    /// <summary>Whether the blob is live, for readers.</summary>
+    /// <summary>Returns whether the blob may be served to readers.</summary>
     /// <exception cref="StorageNodeRefusalException">ForbiddenBlob: it was denied network-wide.</exception>
     public async ValueTask<bool> IsServedAsync(BlobId blob, CancellationToken cancellationToken)
     {
@@ -36,16 +36,18 @@ internal sealed class BlobRegistrations(LocalNode node, LedgerReplica replica, P
     private bool IsOwed(BlobId blob) => replica.Retention is not null && !replica.Read(machine => machine.IsRegistered(blob))
         && node.IsOwed(replica, blob) && node.Store.ContainsMetadata(blob);
 
-    /// <summary>Whether the blob is live, for writers. Uploads often overtake their registration, so this asks no other node.</summary>
+    /// <summary>
+    /// Returns whether the blob may be written. Uploads often arrive before their registration, so this queries no other node.
+    /// </summary>
     public ValueTask<bool> IsRegisteredAsync(BlobId blob, CancellationToken cancellationToken) =>
         IsRegisteredAsync(blob, replica.RequireKnownBlocksAsync, cancellationToken);
 
-    /// <summary>Before any "no" that rests on the ledger.</summary>
-    /// <exception cref="StorageNodeRefusalException">Unavailable: what the ledger says is unknown yet.</exception>
+    /// <summary>Catches up with the ledger. Call this before sending a negative response that is based on the ledger.</summary>
+    /// <exception cref="StorageNodeRefusalException">Unavailable: the replica has not caught up yet.</exception>
     public static ValueTask CatchUpAsync(LedgerReplica replica, CancellationToken cancellationToken) =>
         RefuseIfBehindAsync(replica.RequireCaughtUpAsync(cancellationToken));
 
-    /// <summary>Before an answer about a blob that the ledger has.</summary>
+    /// <summary>Refreshes the replica. Call this before reporting on a blob that the ledger contains.</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable: this process lacks blocks that it knows of.</exception>
     public ValueTask RefreshAsync(CancellationToken cancellationToken) => RefuseIfBehindAsync(
         replica.MayBeOutdated ? replica.RequireRecentAsync(cancellationToken) : replica.RequireKnownBlocksAsync(cancellationToken));
@@ -62,7 +64,7 @@ internal sealed class BlobRegistrations(LocalNode node, LedgerReplica replica, P
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // Waited long enough: the answer is the one that there is now.
+            // The wait timed out, so the caller continues with the current state.
             return;
         }
     }
@@ -79,7 +81,7 @@ internal sealed class BlobRegistrations(LocalNode node, LedgerReplica replica, P
         }
     }
 
-    /// <summary>Before "no" the replica catches up once (interfaces 7.3).</summary>
+    /// <summary>Checks the registration. The replica catches up once before this returns false (interfaces 7.3).</summary>
     private async ValueTask<bool> IsRegisteredAsync(BlobId blob, Func<CancellationToken, Task> catchUp, CancellationToken cancellationToken)
     {
         if (!replica.Read(machine => machine.IsRegistered(blob)))
@@ -89,7 +91,7 @@ internal sealed class BlobRegistrations(LocalNode node, LedgerReplica replica, P
                 return false;
         }
 
-        // Before a client is told what the store holds.
+        // Buffered uploads must be stored before a client is told what the store holds.
         await pending.StoreAsync(blob);
         return true;
     }

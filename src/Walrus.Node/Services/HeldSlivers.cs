@@ -10,8 +10,7 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Services;
 
 /// <summary>
-/// Reads from the node's store: a damaged entry is queued for repair and counts as not held; answers on
-/// their way to clients take no more memory than there is for them.
+/// Reads from the node's store. A damaged entry is queued for repair and treated as missing. Responses in flight share a memory budget.
 /// </summary>
 internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFactory grains, TimeProvider time) : ISliverSource
 {
@@ -42,8 +41,8 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
         }
     }
 
-    /// <summary>As <see cref="ReadAsync"/>, for an answer: the memory counts until it is disposed.</summary>
-    /// <exception cref="StorageNodeRefusalException">Unavailable: too many answers are on their way.</exception>
+    /// <summary>Works like <see cref="ReadAsync"/>, but the result counts against the response budget until it is disposed.</summary>
+    /// <exception cref="StorageNodeRefusalException">Unavailable: too many responses are in flight.</exception>
     public async ValueTask<IMemoryOwner<byte>?> ReadForAnswerAsync(SliverKey key, CancellationToken cancellationToken)
     {
         healer.NoteRead();
@@ -63,8 +62,10 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
         }
     }
 
-    /// <summary>A <see cref="SliverBundle"/> of the held slivers of one axis, or null. Its memory counts until it is disposed.</summary>
-    /// <exception cref="StorageNodeRefusalException">SliverCountExceedsLimit; Unavailable: too many answers are on their way.</exception>
+    /// <summary>
+    /// Returns a <see cref="SliverBundle"/> of the held slivers of one axis, or null. It counts against the budget until it is disposed.
+    /// </summary>
+    /// <exception cref="StorageNodeRefusalException">SliverCountExceedsLimit; Unavailable: too many responses are in flight.</exception>
     public async ValueTask<IMemoryOwner<byte>?> ReadBundleAsync(IEnumerable<SliverKey> keys, CancellationToken cancellationToken)
     {
         List<SliverKey> held = [];
@@ -81,7 +82,7 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
             throw new StorageNodeRefusalException(
                 StorageNodeReason.SliverCountExceedsLimit,
                 $"these slivers take {length} bytes; a bundle has at most {SliverBundle.MaxBytes}");
-        // The store's buffers and the answer exist side by side.
+        // The store's buffers and the response are in memory at the same time.
         MemoryLease lease = await LeaseAsync(2 * length, cancellationToken);
         PooledBytes? bundle = null;
         try
@@ -96,7 +97,9 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
         }
     }
 
-    /// <summary>Those of the slivers that are held, in the store's own buffers. The borrower accounts for the memory.</summary>
+    /// <summary>
+    /// Returns the requested slivers that the node holds, in the store's own buffers. The caller accounts for the memory.
+    /// </summary>
     public async ValueTask<LentSlivers> LendAsync(IReadOnlyList<SliverKey> keys, CancellationToken cancellationToken)
     {
         healer.NoteRead();
@@ -132,8 +135,8 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
         return length == 0 ? null : bundle.Shorten(length);
     }
 
-    /// <summary>Builds an answer of at most so many bytes; they count until it is disposed.</summary>
-    /// <exception cref="StorageNodeRefusalException">Unavailable: too many answers are on their way.</exception>
+    /// <summary>Builds a response of at most the given size, which counts against the budget until the response is disposed.</summary>
+    /// <exception cref="StorageNodeRefusalException">Unavailable: too many responses are in flight.</exception>
     public async ValueTask<IMemoryOwner<byte>> AnswerAsync(
         long bytesMax, Func<ValueTask<byte[]>> build, CancellationToken cancellationToken)
     {
@@ -151,7 +154,7 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
         }
     }
 
-    /// <summary>The same for an answer in a pooled buffer.</summary>
+    /// <summary>Builds a response in a pooled buffer, which counts against the budget until the response is disposed.</summary>
     public async ValueTask<IMemoryOwner<byte>> AnswerAsync(
         long bytesMax, Func<ValueTask<PooledBytes>> build, CancellationToken cancellationToken)
     {
@@ -168,7 +171,7 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
         }
     }
 
-    /// <summary>The blob's metadata, or null when they are not held, or no longer.</summary>
+    /// <summary>Reads the blob's metadata. Returns null if it is missing or damaged.</summary>
     public async ValueTask<IMemoryOwner<byte>?> ReadMetadataAsync(BlobId blob, CancellationToken cancellationToken)
     {
         try

@@ -8,8 +8,8 @@ using Walrus.Core.Parameters;
 namespace Walrus.Node.Services;
 
 /// <summary>
-/// Parsed metadata of the blobs that are being written: sixty slivers of a blob come in together and each is checked
-/// against the same tens of kilobytes.
+/// Caches the parsed metadata of blobs that are being written. Dozens of slivers of a blob arrive together, and each is verified against
+/// the same tens of kilobytes of metadata.
 /// </summary>
 internal sealed class MetadataCache(HeldSlivers held, RedStuffParameters parameters)
 {
@@ -17,10 +17,10 @@ internal sealed class MetadataCache(HeldSlivers held, RedStuffParameters paramet
 
     private readonly LruCache<BlobId, VerifiedBlobMetadata> _parsed = new(Capacity);
 
-    /// <summary>Keeps metadata that are being stored, for the slivers that follow.</summary>
+    /// <summary>Caches metadata that is being stored, for the slivers that follow.</summary>
     public void Add(VerifiedBlobMetadata metadata) => _parsed.GetOrAdd(metadata.BlobId, metadata);
 
-    /// <summary>The blob's metadata, or null when the store does not hold them.</summary>
+    /// <summary>Returns the blob's metadata, or null if the store does not hold it.</summary>
     public async ValueTask<VerifiedBlobMetadata?> FindAsync(BlobId blob, CancellationToken cancellationToken)
     {
         if (_parsed.Find(blob) is { } cached && held.ContainsMetadata(blob))
@@ -28,7 +28,7 @@ internal sealed class MetadataCache(HeldSlivers held, RedStuffParameters paramet
         using IMemoryOwner<byte>? bytes = await held.ReadMetadataAsync(blob, cancellationToken);
         if (bytes is null)
             return null;
-        // Verified again although the store checks its own sums: what slivers are judged by must hash to the blob id.
+        // Slivers are verified against this metadata, so it must hash to the blob id. The store's checksum is not sufficient.
         VerifiedBlobMetadata metadata = VerifiedBlobMetadata.Verify(blob, BcsFormat.FromBytes<BlobMetadata>(bytes.Memory.Span), parameters);
         return _parsed.GetOrAdd(blob, metadata);
     }

@@ -17,8 +17,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Services;
 
 /// <summary>
-/// Takes uploads into a node's store: singly, in bundles, or after waiting for their registration (HTTP API 7.1, 7.2). The node signs for
-/// what its store holds, so metadata must hash to the blob id, and slivers from another process to the metadata.
+/// Writes uploads to a node's store, individually, in bundles, or after waiting for their registration (HTTP API 7.1, 7.2). The node
+/// confirms whatever its store holds, so metadata must match the blob id, and slivers from another process must match the metadata.
 /// </summary>
 internal sealed partial class SliverIntake
 {
@@ -61,7 +61,7 @@ internal sealed partial class SliverIntake
         if (_node.Store.ContainsSliver(key))
             return StoreOutcome.AlreadyStored;
         VerifiedBlobMetadata metadata = await _metadata.FindAsync(key.Blob, cancellationToken) ?? throw MetadataMissing(key.Blob);
-        // In one go, so that the store's checksum is taken of bytes that the processor has just read.
+        // Verifying and writing in one step lets the store compute its checksum while the bytes are still in the CPU cache.
         ValueTask<bool> put = await _work.RunAsync(
             () =>
             {
@@ -72,7 +72,7 @@ internal sealed partial class SliverIntake
         return await CompleteAsync(key.Blob, await put, cancellationToken);
     }
 
-    /// <summary>Takes a bundle straight from this process's encoder, with the metadata that the encoder computed.</summary>
+    /// <summary>Stores a bundle directly from this process's encoder, with the metadata that the encoder computed.</summary>
     public async ValueTask PutOwnBundleAsync(VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] pieces)
     {
         using NativeMemoryBlock body = NativePool.Rent(pieces.Sum(static piece => piece.Length));
@@ -98,7 +98,7 @@ internal sealed partial class SliverIntake
         if (known is not null && slivers.Count == 0)
             return StoreOutcome.AlreadyStored;
 
-        // Own slivers take no slot: they would wait behind the next blob's encoding, and hold their memory for that long.
+        // In-process slivers bypass the work pool. They would otherwise hold their memory while waiting behind the next blob's encoding.
         ValueTask<int> put = isOwn ? VerifyAndPut() : await _work.RunAsync(VerifyAndPut, cancellationToken);
         return await CompleteAsync(blob, await put > 0, cancellationToken);
 
@@ -130,7 +130,7 @@ internal sealed partial class SliverIntake
         VerifiedBlobMetadata metadata = pending?.Metadata ?? throw MetadataMissing(key.Blob);
         Pending.RequireLength(sliver.Length);
         await _work.RunAsync(() => Verify([ParseSliver(key, sliver)], metadata), cancellationToken);
-        // The registration, or the end of the waiting, may have come in between.
+        // The blob may have been registered, or the wait may have timed out, in the meantime.
         return Pending.TryAdd(key, sliver.Span) ? StoreOutcome.Buffered : await PutSliverAsync(key, sliver, cancellationToken);
     }
 
@@ -166,7 +166,7 @@ internal sealed partial class SliverIntake
         return (slivers, payloads);
     }
 
-    /// <summary>After a write: if the blob has ended during it, nothing stays behind and the request is refused.</summary>
+    /// <summary>Completes a write. If the blob ended during the write, its data is deleted and the request is rejected.</summary>
     private async ValueTask<StoreOutcome> CompleteAsync(BlobId blob, bool isNew, CancellationToken cancellationToken)
     {
         if (await _node.DropIfEndedAsync(_replica, blob))
@@ -174,13 +174,13 @@ internal sealed partial class SliverIntake
         return isNew ? StoreOutcome.Stored : StoreOutcome.AlreadyStored;
     }
 
-    /// <summary>Whether the blob can still be registered, and the node waits for that.</summary>
+    /// <summary>Whether buffering is enabled and the blob is unregistered but can still be registered.</summary>
     private async ValueTask<bool> MayWaitAsync(BlobId blob, CancellationToken cancellationToken) =>
         Pending.Retention > TimeSpan.Zero
         && !await Registrations.IsRegisteredAsync(blob, cancellationToken)
         && !_replica.Read(machine => machine.FindBlob(blob) is { IsClosed: true });
 
-    /// <summary>Stores the blob when it is registered, unless a request has done so by then, or gives it up.</summary>
+    /// <summary>Stores the blob once it is registered, unless a request has already done so. Discards it if the wait times out.</summary>
     private async Task FollowAsync(BlobId blob)
     {
         try
@@ -249,7 +249,7 @@ internal sealed partial class SliverIntake
         }
     }
 
-    /// <summary>Whether metadata do not decode because they name another encoding, in the byte after the version.</summary>
+    /// <summary>Whether the metadata specifies an unsupported encoding in the byte after the version.</summary>
     private static bool IsOtherEncoding(ReadOnlySpan<byte> metadata) =>
         metadata.Length > 1 && metadata[0] == 0 && metadata[1] != (byte)EncodingType.RS2;
 

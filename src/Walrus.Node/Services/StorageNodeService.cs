@@ -27,8 +27,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Services;
 
 /// <summary>
-/// One storage node: checks what comes in against the ledger's replica and the blob's metadata, appends it to the node's store, and
-/// asks the node's grain to sign. Verification runs on a bounded pool, never in an actor's turn.
+/// Implements a storage node. It validates uploads against the ledger's replica and the blob's metadata, appends them to the store, and
+/// asks the node's grain to sign. Verification runs on a bounded pool, never in a grain's turn.
 /// </summary>
 public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNode
 {
@@ -49,7 +49,7 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     private readonly SliverIntake _intake;
     private readonly BlobRegistrations _registrations;
 
-    /// <summary>The service of a node that this process hosts.</summary>
+    /// <summary>Creates the service for a node that this process hosts.</summary>
     public StorageNodeService(
         LocalNode node, LedgerReplica replica, CommitteeDirectory committees, IGrainFactory grains,
         NodeHealer healer, BoundedWork work, TimeProvider time,
@@ -165,7 +165,7 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         }
         catch (Exception failure)
         {
-            // The uploader repeats the store over HTTP, which logs the failure and answers with its cause.
+            // The uploader retries over HTTP, where the failure is logged and its cause is returned.
             trace?.SetStatus(ActivityStatusCode.Error, failure.Message);
             return null;
         }
@@ -191,7 +191,7 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         {
             cancellationToken.ThrowIfCancellationRequested();
 
-            // The reader repeats the read over HTTP, which logs the failure and answers with its cause.
+            // The reader retries over HTTP, where the failure is logged and its cause is returned.
             return null;
         }
     }
@@ -231,7 +231,7 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     /// <inheritdoc/>
     public async ValueTask<BlobStatus> BlobStatusAsync(BlobId blob, CancellationToken cancellation)
     {
-        // With the orderer or the committee gone, a node still says what it knows.
+        // If the orderer or the committee is unreachable, the node still reports its last known state.
         if (!_replica.Read(machine => machine.IsRegistered(blob)))
             await BlobRegistrations.CatchUpAsync(_replica, cancellation);
         else if (_replica.Copying.Trouble is null)
@@ -269,8 +269,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         return await _shards.OpenAsync(request, sender, cancellation);
     }
 
-    /// <summary>Waits while a storage challenge asks for the blob, or for any (proof of storage 4).</summary>
-    /// <exception cref="StorageNodeRefusalException">Unavailable: that takes too long.</exception>
+    /// <summary>Waits while a storage challenge covers the blob or, if the blob is null, any blob (proof of storage 4).</summary>
+    /// <exception cref="StorageNodeRefusalException">Unavailable: the wait timed out.</exception>
     private async ValueTask HoldAsync(BlobId? blob, CancellationToken cancellationToken)
     {
         try
@@ -317,7 +317,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     }
 
     /// <summary>
-    /// Slivers that are held are served, even when their shard has moved on: the new owner may not have it yet (control plane 5.1).
+    /// Requires that the sliver is held or its shard is assigned to this node. A held sliver is served even after its shard has moved,
+    /// because the new owner may not have it yet (control plane 5.1).
     /// </summary>
     private SliverKey HeldOrAssigned(SliverKey key)
     {
@@ -347,10 +348,10 @@ internal static class BlobStatusView
             return new BlobStatus.Invalid(Id(invalid.Event));
         if (info is null || !info.IsRegistered(machine.Epoch))
             return new BlobStatus.Nonexistent();
-        // Blobs in storage pools count among the deletable ones, whatever they are (control plane 5.6).
+        // Blobs in storage pools are always counted as deletable (control plane 5.6).
         DeletableCounts deletable = new(
             (uint)(info.DeletableTotal + info.PooledTotal), (uint)(info.DeletableCertified + info.PooledCertified));
-        // A certified permanent object says more than one that is only registered, even if that ends later.
+        // A certified permanent object takes precedence over one that is only registered, even if the latter ends later.
         if ((info.PermanentCertified ?? info.PermanentTotal) is { } permanent && permanent.End > machine.Epoch)
             return new BlobStatus.Permanent(
                 permanent.End, info.PermanentCertified is not null, Id(permanent.Event), deletable, info.InitialCertifiedEpoch);

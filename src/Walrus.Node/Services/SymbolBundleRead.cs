@@ -7,13 +7,13 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Services;
 
-/// <summary>Answers a <see cref="SymbolBundle"/> with one read of each sliver, from the first symbol asked for to the last.</summary>
+/// <summary>Serves a <see cref="SymbolBundle"/> with one read per sliver, from the first requested symbol to the last.</summary>
 internal sealed class SymbolBundleRead
 {
     private readonly SymbolBundle _request;
     private readonly int _symbolSize, _offset, _spanLength;
 
-    /// <summary>For slivers whose stored form has <paramref name="sliverLength"/> bytes.</summary>
+    /// <summary>Prepares a read of slivers whose stored form has <paramref name="sliverLength"/> bytes.</summary>
     /// <exception cref="StorageNodeRefusalException">RecoverySymbolOutOfRange, SliverCountExceedsLimit.</exception>
     public SymbolBundleRead(SymbolBundle request, RedStuffParameters parameters, int sliverLength)
     {
@@ -54,7 +54,9 @@ internal sealed class SymbolBundleRead
         return answer.Shorten(length);
     }
 
-    /// <summary>Closes the gaps in place. Without any, every symbol is where it belongs, and nothing is copied.</summary>
+    /// <summary>
+    /// Compacts the requested symbols in place. If there are no gaps, they are already in position and nothing is copied.
+    /// </summary>
     private int WriteEntry(int sliver, ReadOnlySpan<byte> span, Span<byte> entry)
     {
         SymbolBundle.WriteHeader(_request.Pairs[sliver], entry);

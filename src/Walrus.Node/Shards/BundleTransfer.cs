@@ -15,21 +15,25 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Nodes.Shards;
 
 /// <summary>
-/// Copies a blob's slivers from the former owners of their shards, verifies them, and stores them in bundles. It uses the routes of
-/// readers, so a source of any release will do: one without bundles is asked for single slivers.
+/// Copies a blob's slivers from the former owners of their shards, verifies them, and stores them in bundles. It uses the ordinary read
+/// routes, so the source can run any release. A source that does not support bundles is asked for individual slivers.
 /// </summary>
 internal sealed partial class BundleTransfer(
     FormerOwners owners, StorageNodeClients clients, BlobReader reader, RecoveryTally tally, NetworkClock clock,
     ILogger<BundleTransfer> logger)
 {
-    // Recovery yields the same slivers for hardly more bytes, so a slow source is not worth a long wait (decision 0008).
+    // Recovery yields the same slivers with only slightly more traffic, so a slow source is not worth a long wait (decision 0008).
     private static readonly TimeSpan BundleTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>A bundle, and the responses that it is copied from, whose buffers are rounded up.</summary>
+    /// <summary>
+    /// Returns the memory needed for a bundle and for the responses that it is copied from, whose buffers are rounded up.
+    /// </summary>
     public static long MemoryOf(VerifiedBlobMetadata metadata, int shards) =>
         3 * RepairedSlivers.BytesPerPair(metadata) * Math.Min(shards, RepairedSlivers.PairsPerBundle(metadata));
 
-    /// <summary>Stores as many of the slivers as former owners supply. As a last resort, it also asks those that are avoided.</summary>
+    /// <summary>
+    /// Stores as many of the slivers as the former owners supply. As a last resort, it also tries owners that are being avoided.
+    /// </summary>
     public async Task FetchAsync(LocalNode node, VerifiedBlobMetadata metadata, SliverKey[] wanted, bool isLastResort, BoundedWork work)
     {
         ILookup<ShardIndex, SliverKey> byShard = wanted.ToLookup(static key => key.Shard);

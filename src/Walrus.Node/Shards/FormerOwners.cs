@@ -24,7 +24,9 @@ internal sealed class FormerOwners(LedgerReplica replica, CommitteeDirectory com
     private readonly ConcurrentDictionary<ObjectId, FormerOwner> _owners = new();
     private Survey? _survey;
 
-    /// <summary>The first choice of a source for each shard, then the second, and so on. The first costs no request.</summary>
+    /// <summary>
+    /// Yields the preferred source for each shard, followed by the fallbacks. Finding the preferred source needs no request.
+    /// </summary>
     public async IAsyncEnumerable<Func<ShardIndex, FormerOwner?>> ListChoicesAsync()
     {
         CommitteeSnapshot committee = committees.Current;
@@ -83,7 +85,7 @@ internal sealed class FormerOwners(LedgerReplica replica, CommitteeDirectory com
         }
         catch (Exception failure) when (failure is StorageNodeException or OperationCanceledException)
         {
-            // Most former members are gone. What they held is recovered.
+            // Most former members are no longer running. Their data is recovered from other nodes instead.
             return [];
         }
     }
@@ -94,7 +96,7 @@ internal sealed class FormerOwners(LedgerReplica replica, CommitteeDirectory com
 /// <summary>A node that shards are copied from. If it fails or is slow, it is avoided for a while.</summary>
 internal sealed class FormerOwner(CommitteeMember member, RedStuffParameters parameters, TimeProvider time)
 {
-    // A source can waste at most about a tenth of a transfer's time with its failures.
+    // This limits the time lost to a failing source to about a tenth of the transfer.
     private const int PenaltyFactor = 10;
     private const double MinBytesPerSecond = 2e6;
 
@@ -107,7 +109,7 @@ internal sealed class FormerOwner(CommitteeMember member, RedStuffParameters par
 
     public string Name => member.Name;
 
-    /// <summary>A committee in which it holds every shard, so that a reader asks nobody else.</summary>
+    /// <summary>A committee in which this node holds every shard, so that a reader queries no other node.</summary>
     public CommitteeSnapshot AsCommittee { get; } = new(epoch: default, parameters, [WithAllShards(member, parameters)]);
 
     public bool IsAvoided => time.GetTimestamp() < Volatile.Read(ref _avoidedUntil);
@@ -115,16 +117,16 @@ internal sealed class FormerOwner(CommitteeMember member, RedStuffParameters par
     public bool HasAddressOf(CommitteeMember other) =>
         other.Url == member.Url && other.NetworkKey.Span.SequenceEqual(member.NetworkKey.Span);
 
-    /// <summary>Returns whether the node is avoided from now on, and was not before.</summary>
+    /// <summary>Records a failure. Returns true if this failure causes the node to be avoided.</summary>
     public bool NoteFailure(Exception failure, TimeSpan took)
     {
-        // A node that lacks one blob serves the others.
+        // A node that lacks one blob can still serve the others.
         if (failure is StorageNodeRefusedException { IsTransient: false })
             return false;
         return Avoid(failure is InvalidNodeAnswerException ? PenaltyForWrongData : MinPenalty + PenaltyFactor * took);
     }
 
-    /// <summary>Adds up by how much its responses are late. Returns the same as <see cref="NoteFailure"/>.</summary>
+    /// <summary>Accumulates the delay of the node's responses. The return value is the same as for <see cref="NoteFailure"/>.</summary>
     public bool NoteSpeed(long bytes, TimeSpan took)
     {
         lock (_lock)

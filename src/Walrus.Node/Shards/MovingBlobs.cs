@@ -3,7 +3,7 @@ using Walrus.Ledger;
 
 namespace Walrus.Grains.Nodes.Shards;
 
-/// <summary>Which blobs go with a shard to its new owner.</summary>
+/// <summary>Determines which blobs move with a shard to its new owner.</summary>
 public static class MovingBlobs
 {
     /// <summary>Whether the blob has been certified since before this epoch. Later blobs reach the new owners as ordinary writes.</summary>

@@ -17,8 +17,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Migration;
 
 /// <summary>
-/// Gives a shard's slivers to the node that owns it in the current committee: those of blobs
-/// certified before the current epoch, in the order of their ids.
+/// Serves a shard's slivers to its owner in the current committee. It includes the blobs that were certified before the current epoch, in
+/// blob id order.
 /// </summary>
 internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplica replica, CommitteeDirectory committees, BoundedWork work)
 {
@@ -112,7 +112,7 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
         new[] { machine.CurrentCommittee, machine.PreviousCommittee }.Any(committee =>
             committee?.Members.Any(member => member.Shards.Contains(shard) && machine.FindNode(member.Node)?.Name == node.Name) ?? false));
 
-    /// <summary>The id before this one, or null when it is the first.</summary>
+    /// <summary>Returns the preceding blob id, or null for the lowest id.</summary>
     private static BlobId? Before(BlobId blob)
     {
         byte[] bytes = blob.Bytes.ToArray();
@@ -135,16 +135,18 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
     private static StorageNodeRefusalException Refuse(StorageNodeReason reason, string message) => new(reason, message);
 }
 
-/// <summary>Slivers of a shard on their way to its new owner: listed, and read one by one while they are sent.</summary>
+/// <summary>
+/// A response with the slivers of a shard for its new owner. The slivers are listed first, and read one at a time as they are sent.
+/// </summary>
 public sealed class ShardAnswer
 {
     private readonly Func<SliverKey, CancellationToken, ValueTask<IMemoryOwner<byte>?>> _read;
     private readonly IReadOnlyList<SliverKey> _slivers;
     private readonly int[] _lengths;
 
-    /// <summary>An answer with these slivers, each with its length.</summary>
-    /// <param name="read">Reads a sliver; null when it is not held, or no longer.</param>
-    /// <param name="slivers">Which, in the order of the answer.</param>
+    /// <summary>Creates a response with the given slivers.</summary>
+    /// <param name="read">Reads a sliver, or returns null if the node does not hold it.</param>
+    /// <param name="slivers">The slivers and their lengths, in response order.</param>
     public ShardAnswer(
         Func<SliverKey, CancellationToken, ValueTask<IMemoryOwner<byte>?>> read, IReadOnlyList<(SliverKey Key, int Length)> slivers)
     {
@@ -155,15 +157,15 @@ public sealed class ShardAnswer
         Length = ShardSyncFormat.Head(_slivers.Count).Length + _lengths.Sum(static length => (long)ShardSyncFormat.EntryOverhead + length);
     }
 
-    /// <summary>How many slivers.</summary>
+    /// <summary>The number of slivers.</summary>
     public int Count => _slivers.Count;
 
-    /// <summary>Bytes of the whole answer.</summary>
+    /// <summary>The length of the whole response, in bytes.</summary>
     public long Length { get; }
 
-    /// <summary>Writes the answer; one sliver at a time is in memory.</summary>
+    /// <summary>Writes the response, holding one sliver in memory at a time.</summary>
     /// <exception cref="IOException">
-    /// A sliver was deleted or damaged after it was listed. The answer breaks off, and the next one omits it.
+    /// A sliver was deleted or damaged after it was listed. The response is aborted, and the next response omits the sliver.
     /// </exception>
     public async Task CopyToAsync(Stream destination, CancellationToken cancellation)
     {

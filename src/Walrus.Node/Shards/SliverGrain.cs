@@ -29,8 +29,8 @@ internal interface IOwnShard : IGrainWithStringKey
 }
 
 /// <summary>
-/// One shard at one node: it has damaged slivers healed, answers storage challenges, and is deleted once a later owner has it.
-/// The grain is the only writer of the shard's row in the <see cref="ShardTable"/>, and persists nothing. Slivers are read and written
+/// One shard at one node. It queues damaged slivers for healing, answers storage challenges, and deletes the shard once a later owner has
+/// it. The grain is the only writer of the shard's row in the <see cref="ShardTable"/>, and persists nothing. Slivers are read and written
 /// outside its turns.
 /// </summary>
 [NodePinned, Immovable, KeepAlive]
@@ -59,7 +59,7 @@ internal sealed class SliverGrain(
 
     public Task MarkMissingAsync(BlobId blob)
     {
-        // The row changes first, because the healer looks at it when it is done.
+        // The row is updated first, because the healer reads it when it finishes.
         if (Recheck(blob) && !healers.For(_node).TryQueue(blob))
             _row.RemoveMissing(blob);
         return Task.CompletedTask;
@@ -85,7 +85,7 @@ internal sealed class SliverGrain(
         return lacks;
     }
 
-    // Calls can overtake each other, so the store and the ledger decide, whatever the caller saw.
+    // Calls can arrive out of order, so this checks the store and the ledger instead of trusting the caller.
     private bool Lacks(BlobId blob) =>
         IsAssigned && !_node.Store.HoldsPair(blob, _shard) && replica.Read(machine => machine.IsCertified(blob));
 
@@ -112,7 +112,7 @@ internal sealed class SliverGrain(
         _row.Phase = ShardPhase.Deleting;
         try
         {
-            // A new epoch may have given the shard back just before it closed for writes.
+            // A new epoch may have reassigned the shard to this node just before the shard was closed for writes.
             if (IsAssigned)
                 return false;
             await Task.Run(async () => await _node.Store.DeleteShardAsync(_shard));

@@ -11,7 +11,7 @@ public static class SliverStoreQueries
     public static bool HoldsPair(this ISliverStore store, BlobId blob, ShardIndex shard) =>
         store.ContainsSliver(new SliverKey(blob, shard, Axis.Primary)) && store.ContainsSliver(new SliverKey(blob, shard, Axis.Secondary));
 
-    /// <summary>Those of the shards that lack a sliver of the blob, found with one lookup.</summary>
+    /// <summary>Returns the shards that lack a sliver of the blob, using a single lookup.</summary>
     internal static ShardIndex[] WithoutPair(this ISliverStore store, BlobId blob, IReadOnlyCollection<ShardIndex> shards)
     {
         Dictionary<ShardIndex, int> held = new(shards.Count);
@@ -20,7 +20,7 @@ public static class SliverStoreQueries
         return [.. shards.Where(shard => held.GetValueOrDefault(shard) < 2)];
     }
 
-    /// <summary>Whether the store has everything of the blob that the owner of these shards needs.</summary>
+    /// <summary>Whether the store holds the blob's metadata and all its slivers for the given shards.</summary>
     internal static bool HoldsAll(this ISliverStore store, BlobId blob, IReadOnlyCollection<ShardIndex> shards) =>
         shards.Count == 0 || (store.ContainsMetadata(blob) && store.WithoutPair(blob, shards).Length == 0);
 

@@ -10,7 +10,7 @@ using Walrus.Support.Vectors;
 
 namespace Walrus.Node.Tests.Challenges;
 
-/// <summary>What a node answers out of its store (proof of storage 3).</summary>
+/// <summary>Tests the challenge answers that a node computes from its store (proof of storage 3).</summary>
 public sealed class ChallengeAnswererTests
 {
     private static readonly ChallengeCase[] Cases = VectorFile.Load<ChallengeFile>("challenge-answers.json").Cases;
@@ -45,7 +45,7 @@ public sealed class ChallengeAnswererTests
         }
     }
 
-    /// <summary>More blobs than are read at once, of long symbols whose blocks are read alone and of short ones.</summary>
+    /// <summary>Uses more blobs than fit in one batch, some with short symbols and some with long symbols that are read sparsely.</summary>
     [Fact]
     public async Task A_disk_gives_the_answers_of_the_memory()
     {
@@ -173,7 +173,7 @@ public sealed class ChallengeAnswererTests
             () => challenged.Answerer.AnswerAsync(question, challenged.Shards, _ => false, stop.Token));
     }
 
-    /// <summary>Where no time passes, each wait is as long as all reading until then should take.</summary>
+    /// <summary>Because the clock is frozen, each delay equals the total time allowed for all reads so far.</summary>
     [Fact]
     public async Task All_shards_together_keep_to_the_rate()
     {
@@ -182,18 +182,18 @@ public sealed class ChallengeAnswererTests
             new(new MemorySliverStore(), shards: 4, new ScrubOptions { BytesPerSecond = 1000, BytesPerEntry = 100, Time = clock });
         ChallengeQuestion question = challenged.Ask(Seed, await challenged.PutAsync([1, 2, 3]));
         await challenged.Answerer.AnswerAsync(question, challenged.Shards, _ => false, Test);
-        // Eight slivers, four of three symbols and four of two.
+        // There are eight slivers: four with three symbols and four with two.
         Assert.Equal(840, clock.Waits.Max(static wait => wait.TotalMilliseconds));
         Assert.Equal(8, clock.Waits.Distinct().Count());
     }
 
-    /// <summary>Its parts only say where the blobs are.</summary>
+    /// <summary>A store whose parts only indicate which disk holds each blob.</summary>
     private sealed class SplitStore(ISliverStore[] parts) : WatchedStore(new MemorySliverStore()), ISplitStore
     {
         public IReadOnlyList<ISliverStore> Parts => parts;
     }
 
-    /// <summary>A clock that stands still, and whose waits end at once.</summary>
+    /// <summary>A frozen clock whose timers fire immediately.</summary>
     private sealed class StandingClock : TimeProvider
     {
         public ConcurrentBag<TimeSpan> Waits { get; } = [];

@@ -7,7 +7,9 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Tests.Challenges;
 
-/// <summary>The values behind the answers, for members that found others (proof of storage 4).</summary>
+/// <summary>
+/// Tests the values from which answers are computed, which members request when their answers differ (proof of storage 4).
+/// </summary>
 public sealed class ChallengeValuesTests : IAsyncLifetime
 {
     private static readonly Bytes32 Seed = Blake2b256.Hash("seed"u8);

@@ -11,7 +11,9 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Node.Tests.Challenges;
 
-/// <summary>A real store on the model of a hard disk. The model has no cache, so the time of a sample is the sum over its blobs.</summary>
+/// <summary>
+/// Runs a real store on a simulated hard disk. The disk has no cache, so the time for a sample is the sum of its blobs' times.
+/// </summary>
 public sealed class HardDiskChallengeTests : IAsyncLifetime
 {
     private const ulong Tiny = 1000, S3 = 26_500_000, Largest = 101UL * 201 * 65_534;
@@ -36,7 +38,7 @@ public sealed class HardDiskChallengeTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
-    /// <summary>The company's nodes have twelve disks. The test assumes the worst: the whole sample lies on one of them.</summary>
+    /// <summary>One deployment has twelve disks per node. The test assumes the worst case: the whole sample is on one disk.</summary>
     [Theory]
     [InlineData("10 nodes on 4 disks", 31, 3)]
     [InlineData("4 nodes, a disk each", 76, 1)]
@@ -97,7 +99,7 @@ public sealed class HardDiskChallengeTests : IAsyncLifetime
 
     private static ShardIndex[] ShardsOf(int weight) => [.. Enumerable.Range(0, weight).Select(static shard => new ShardIndex(shard))];
 
-    /// <summary>The chance that each of these rounds asks for a lost blob.</summary>
+    /// <summary>Returns the probability that every one of the given rounds samples a lost blob.</summary>
     private static string Detection(double lost, params RoundPlan[] rounds)
     {
         double percent = rounds.Aggregate(100.0, (chance, round) => chance * (1 - Math.Exp(-round.Windows * lost)));
@@ -120,7 +122,7 @@ public sealed class HardDiskChallengeTests : IAsyncLifetime
         return _disk.Usage;
     }
 
-    /// <summary>Stores slivers of zeros as a busy node gets them: in bundles, with other uploads in between.</summary>
+    /// <summary>Stores zero-filled slivers the way a busy node receives them, in bundles interleaved with other uploads.</summary>
     private async Task<BlobId> StoreAsync(ulong size, int weight, int bundleBytes)
     {
         RedStuffParameters encoding = _node.Parameters;

@@ -8,7 +8,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Node.Tests.Challenges;
 
-/// <summary>Clients of a gateway that holds a blob for a storage challenge.</summary>
+/// <summary>Tests how clients behave when a gateway pauses reads of a blob during a storage challenge.</summary>
 public sealed class HeldReadTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

@@ -19,7 +19,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Challenges;
 
-/// <summary>A test network's clock stands still, so a round lasts until the test moves it.</summary>
+/// <summary>Tests long challenge rounds. A test network's clock is frozen, so a round lasts until the test advances the clock.</summary>
 public sealed class LongRoundTests
 {
     private static readonly WalrusNetworkOptions Options = new() { Nodes = 4, Shards = 13, Seed = 29 };
@@ -75,7 +75,7 @@ public sealed class LongRoundTests
     {
         await using WalrusNetwork sole = await WalrusNetwork.StartAsync(Options);
         await using WalrusNetwork open = await WalrusNetwork.StartAsync(Options with { Silos = 3 });
-        // The others lack this node's key, so they must take it for another operator's.
+        // The other silos lack this node's key, so they must assume that it belongs to another operator.
         await open.KillSiloAsync(2);
         await StoreAndPauseAsync(sole);
         BlobId blob = await StoreAndPauseAsync(open);

@@ -12,7 +12,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Expiry;
 
-/// <summary>A blob that is denied network-wide is dropped by every node, and forbidden to who asks for it (control plane 1.10).</summary>
+/// <summary>Every node deletes a blob that is denied network-wide, and rejects requests for it (control plane 1.10).</summary>
 public sealed class DeniedBlobTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -44,7 +44,7 @@ public sealed class DeniedBlobTests
         Assert.Equal(Content.Of(5_001, 5_001), await network.Client.ReadAsync(blobs[1].BlobId));
     }
 
-    /// <summary>The network votes that denied blobs end.</summary>
+    /// <summary>Makes the network vote to activate the deletion of denied blobs.</summary>
     private static async Task ActivateAsync(WalrusNetwork network)
     {
         Epoch earliest = network.Clock.Read().Epoch.Plus(2);

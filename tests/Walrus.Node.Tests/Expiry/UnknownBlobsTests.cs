@@ -5,7 +5,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Expiry;
 
-/// <summary>Nodes delete what the ledger says has ended. What it does not know may belong to a ledger that comes back.</summary>
+/// <summary>Nodes delete ended blobs, but keep unknown blobs for a while in case a newer ledger is restored.</summary>
 public sealed class UnknownBlobsTests
 {
     private static readonly BlobId Unknown = new(new Bytes32(Content.Of(1, 32)));

@@ -16,7 +16,7 @@ using Walrus.Testing;
 namespace Walrus.Node.Tests.Healing;
 
 /// <summary>
-/// Has a blob certified whose primary sliver of one pair is other data than its columns say; each sliver verifies by itself.
+/// Gets a blob certified in which one primary sliver is inconsistent with the secondary slivers. Each sliver is valid on its own.
 /// </summary>
 internal sealed class DishonestWriter
 {
@@ -47,7 +47,7 @@ internal sealed class DishonestWriter
 
     public VerifiedBlobMetadata Metadata => _metadata;
 
-    /// <summary>Registers, uploads and certifies, as any writer does.</summary>
+    /// <summary>Registers, uploads and certifies the blob like an ordinary writer.</summary>
     public async Task StoreAsync()
     {
         IServiceProvider services = _network.Services(0);

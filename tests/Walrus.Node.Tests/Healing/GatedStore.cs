@@ -5,12 +5,12 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Tests.Healing;
 
-/// <summary>A store in memory that records the calls about single blobs, and lets a test hold up or fail the repair of a blob.</summary>
+/// <summary>An in-memory store that records per-blob calls, and lets a test block or fail the repair of a blob.</summary>
 public class GatedStore : DispatchProxy
 {
     private ISliverStore _inner = null!;
 
-    /// <summary>Runs before metadata is stored by itself, which is the first write of a repair.</summary>
+    /// <summary>Runs before metadata is stored separately, which is the first write of a repair.</summary>
     internal Func<BlobId, Task> Gate { get; set; } = static _ => Task.CompletedTask;
 
     internal ConcurrentQueue<(string Method, BlobId Blob)> Calls { get; } = new();

@@ -14,7 +14,7 @@ using Walrus.Testing;
 namespace Walrus.Node.Tests.Healing;
 
 /// <summary>
-/// A certified blob that was encoded dishonestly: whoever finds it out proves it, and the whole network drops it (control plane 6.3).
+/// The node that detects a dishonestly encoded blob proves the inconsistency, and all nodes delete the blob (control plane 6.3).
 /// </summary>
 public sealed class InconsistentBlobTests
 {

@@ -15,7 +15,7 @@ public sealed class NodeHealerTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
-    // A replica may say "not certified" a moment before it learns the contrary: what the node is told in that moment must not be lost.
+    // A replica may report "not certified" just before it sees the certification. A blob that is queued at that moment must not be lost.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -49,7 +49,7 @@ public sealed class NodeHealerTests
         return grains;
     }
 
-    /// <summary>A shard whose every "forget" waits until the test lets it end.</summary>
+    /// <summary>A shard that blocks each ForgetAsync call until the test completes it.</summary>
     private sealed class WaitingShard : ISliverGrain
     {
         private readonly Channel<TaskCompletionSource> _calls = Channel.CreateUnbounded<TaskCompletionSource>();
@@ -77,7 +77,7 @@ public sealed class NodeHealerTests
         public Task<ShardReport> ReportAsync() => throw new NotSupportedException();
     }
 
-    /// <summary>Knows one shard. There is no actor of the node to be woken, which the healer takes as it comes.</summary>
+    /// <summary>A grain factory that provides one shard. It has no node grain to wake, which the healer tolerates.</summary>
     public class FewGrains : DispatchProxy
     {
         internal ISliverGrain? Shard { get; set; }

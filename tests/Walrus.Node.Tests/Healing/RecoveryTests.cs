@@ -11,7 +11,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Healing;
 
-/// <summary>Nodes that lose slivers get them back from the others, read little for it, and serve them again.</summary>
+/// <summary>Nodes recover lost slivers from other nodes with little traffic, and then serve them again.</summary>
 public sealed class RecoveryTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -31,7 +31,7 @@ public sealed class RecoveryTests
             await NodeWatch.AssertServesAsync(network, 3, blob.BlobId);
 
         RecoveryTally tally = network.Services(0).GetRequiredService<RecoveryTally>();
-        // Three shards and more, of the three blobs that are long enough for symbols to be cheaper.
+        // The node has three or four shards, and three of the blobs are large enough for recovery from symbols to be cheaper.
         Assert.InRange(tally.Slivers, 3 * 2 * 3, 3 * 2 * 4);
         Assert.InRange(tally.BytesRead, 1, (long)(1.2 * tally.TheoryBytes));
         Tell(tally);
@@ -89,7 +89,9 @@ public sealed class RecoveryTests
         await NodeWatch.AssertServesAsync(network, 6, blob.BlobId);
     }
 
-    /// <summary>Whether a sliver is found to be damaged; its repair begins at once, and may come before the next is read.</summary>
+    /// <summary>
+    /// Returns whether reading a sliver detects damage. The repair starts immediately, and may finish before the next read.
+    /// </summary>
     private static async Task<bool> IsRefusedAsync(WalrusNetwork network, SliverKey key)
     {
         try

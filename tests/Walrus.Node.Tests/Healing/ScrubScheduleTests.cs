@@ -12,7 +12,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Healing;
 
-/// <summary>When the scrub runs, and whose rate it shares.</summary>
+/// <summary>Tests when the scrub runs, and which stores share a rate limit.</summary>
 public sealed class ScrubScheduleTests
 {
     private readonly FakeTimeProvider _time = new();

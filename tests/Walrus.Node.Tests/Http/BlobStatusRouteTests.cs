@@ -5,7 +5,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Http;
 
-/// <summary>Every kind of status that a blob can have, to the letter (HTTP API 7.4).</summary>
+/// <summary>Tests the exact JSON of every blob status (HTTP API 7.4).</summary>
 [Collection(NodeCollection.Name)]
 public sealed class BlobStatusRouteTests(NodeFixture fixture)
 {

@@ -11,7 +11,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Http;
 
-/// <summary>Several slivers in one request. The bodies are built here from the documented format.</summary>
+/// <summary>Tests requests that transfer several slivers. The bodies are built here from the documented format.</summary>
 [Collection(NodeCollection.Name)]
 public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
 {

@@ -6,7 +6,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Http;
 
-/// <summary>Confirmations to the letter, as clients compare them with a text of their own (HTTP API 7.3).</summary>
+/// <summary>Tests the exact format of confirmations, because clients compare them with a string that they build (HTTP API 7.3).</summary>
 [Collection(NodeCollection.Name)]
 public sealed class ConfirmationRouteTests(NodeFixture fixture)
 {
@@ -39,7 +39,7 @@ public sealed class ConfirmationRouteTests(NodeFixture fixture)
         TestBlob blob = fixture.NewBlob();
         string path = $"/v1/blobs/{blob.Id}/confirmation/permanent?wait_for_registration=true&wait_millis=4000";
         Task<NodeAnswer> one = node.Api.GetAsync(path), other = node.Api.GetAsync(path);
-        // Time stands still: whoever is answered has not waited.
+        // The clock is frozen, so the request that completes cannot have waited.
         Task<NodeAnswer> first = await Task.WhenAny(one, other);
         (await first).AssertRefused(400, "NOT_REGISTERED");
         await fixture.RegisterAsync(blob);

@@ -4,7 +4,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Http;
 
-/// <summary>What holds on every route of a storage node: text forms, errors, HEAD and other origins (HTTP API 1 to 3).</summary>
+/// <summary>Tests the conventions of all storage-node routes: text formats, errors, HEAD and CORS (HTTP API 1 to 3).</summary>
 [Collection(NodeCollection.Name)]
 public sealed class ConventionsTests(NodeFixture fixture)
 {

@@ -3,7 +3,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Http;
 
-/// <summary>What the <c>health</c> command reads of a node (HTTP API 7.7).</summary>
+/// <summary>Tests the response that the <c>health</c> command reads from a node (HTTP API 7.7).</summary>
 [Collection(NodeCollection.Name)]
 public sealed class HealthRouteTests(NodeFixture fixture)
 {

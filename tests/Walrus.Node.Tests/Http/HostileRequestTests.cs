@@ -6,7 +6,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Http;
 
-/// <summary>Requests that nobody sends in good faith get a plain refusal, and leave neither memory nor slivers behind.</summary>
+/// <summary>Malicious requests are rejected cleanly, without leaking memory or storing slivers.</summary>
 [Collection(NodeCollection.Name)]
 public sealed class HostileRequestTests(NodeFixture fixture)
 {
@@ -45,7 +45,7 @@ public sealed class HostileRequestTests(NodeFixture fixture)
         SliverPairIndex pair = fixture.PairOf(fixture.Member, blob);
         string path = NodeApi.Sliver(blob.Id, pair, Axis.Primary);
         byte[] sliver = blob.SliverBytes(pair, Axis.Primary);
-        // There is memory for one body, so that the next one has to wait for what the broken one holds.
+        // The budget fits only one body, so the next request must wait until the aborted one releases its memory.
         await using ServedNode node = await ServedNode.StartAsync(
             fixture.NodeOf(fixture.Member),
             new StorageNodeApiOptions { BodyMemory = sliver.Length, BodyMemoryWait = TimeSpan.FromMinutes(1) });

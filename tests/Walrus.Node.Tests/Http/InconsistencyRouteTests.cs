@@ -4,7 +4,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Http;
 
-/// <summary>How an attestation looks (HTTP API 7.6). Which proofs hold is in <see cref="Recovery.ProofJudgeTests"/>.</summary>
+/// <summary>Tests the format of an attestation (HTTP API 7.6). <see cref="Recovery.ProofJudgeTests"/> covers proof validation.</summary>
 [Collection(NodeCollection.Name)]
 public sealed class InconsistencyRouteTests(NodeFixture fixture)
 {

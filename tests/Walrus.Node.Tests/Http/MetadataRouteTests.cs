@@ -4,7 +4,7 @@ using Walrus.Node.Tests.Support;
 namespace Walrus.Node.Tests.Http;
 
 /// <summary>
-/// When metadata are taken, and when they are given (HTTP API 7.1). What they must be like is in <see cref="Services.MetadataGuardTests"/>.
+/// Tests when metadata is accepted and served (HTTP API 7.1). <see cref="Services.MetadataGuardTests"/> covers its validation.
 /// </summary>
 [Collection(NodeCollection.Name)]
 public sealed class MetadataRouteTests(NodeFixture fixture)

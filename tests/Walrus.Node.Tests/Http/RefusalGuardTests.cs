@@ -5,7 +5,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Tests.Http;
 
-/// <summary>What goes wrong around a request: clients that give up, a node that stops, a store that fails.</summary>
+/// <summary>Tests failures during a request: a cancelling client, a stopped node and a failing store.</summary>
 [Collection(NodeCollection.Name)]
 public sealed class RefusalGuardTests(NodeFixture fixture)
 {

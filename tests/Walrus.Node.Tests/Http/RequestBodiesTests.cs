@@ -4,7 +4,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Http;
 
-/// <summary>All bodies on their way in share so much memory (HTTP API 2.2).</summary>
+/// <summary>All incoming request bodies share one memory budget (HTTP API 2.2).</summary>
 [Collection(NodeCollection.Name)]
 public sealed class RequestBodiesTests(NodeFixture fixture)
 {

@@ -7,7 +7,7 @@ using Walrus.Node.Tests.Support;
 namespace Walrus.Node.Tests.Http;
 
 /// <summary>
-/// When slivers are taken, and when they are given (HTTP API 7.2). What they must be like is in <see cref="Services.SliverGuardTests"/>.
+/// Tests when slivers are accepted and served (HTTP API 7.2). <see cref="Services.SliverGuardTests"/> covers their validation.
 /// </summary>
 [Collection(NodeCollection.Name)]
 public sealed class SliverRouteTests(NodeFixture fixture)

@@ -6,8 +6,8 @@ using Walrus.Node.Tests.Support;
 namespace Walrus.Node.Tests.Http;
 
 /// <summary>
-/// Which symbols a node gives, and of which blobs (HTTP API 7.5). That they recover slivers is in
-/// <see cref="Recovery.SymbolLibraryTests"/>.
+/// Tests which symbols a node serves, and for which blobs (HTTP API 7.5). <see cref="Recovery.SymbolLibraryTests"/> covers recovering
+/// slivers from them.
 /// </summary>
 [Collection(NodeCollection.Name)]
 public sealed class SymbolRouteTests(NodeFixture fixture)

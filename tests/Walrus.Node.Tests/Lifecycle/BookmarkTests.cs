@@ -52,7 +52,7 @@ public sealed class BookmarkTests
         }
     }
 
-    /// <summary>A minute passes between any two readings.</summary>
+    /// <summary>A clock that advances by a minute each time it is read.</summary>
     private sealed class HastyClock : TimeProvider
     {
         private long _minutes;

@@ -17,7 +17,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Lifecycle;
 
-/// <summary>A node says what keeps it from working and from being paid. The network's epochs last a minute.</summary>
+/// <summary>A node reports the problems that prevent it from working or being paid. The network's epochs last a minute.</summary>
 public sealed class NodeProblemTests : IAsyncLifetime
 {
     private readonly Lines _log = new();
@@ -97,7 +97,7 @@ public sealed class NodeProblemTests : IAsyncLifetime
             await _network.Clock.AdvanceEpochsAsync(1, Cancel);
         Assert.Matches("^Node node-3 was not paid for 3 of its shards in epoch .* it sent no answers in time", _log.FirstOrDefault() ?? "");
 
-        // The problem shows between the end of a round and the end of its epoch.
+        // The problem is reported between the end of a round and the end of its epoch.
         for (int steps = 0; steps < 240 && !Has(board, "node_unproven"); steps++)
             await _network.Clock.AdvanceAsync(TimeSpan.FromSeconds(3), Cancel);
         string reason = await ReportedAsync(board, "node_unproven");
@@ -152,7 +152,7 @@ public sealed class NodeProblemTests : IAsyncLifetime
             new SliverStoreStatistics(0, 0, 0, 0, 0, 0, 0, Unwritable: "No space left on device");
     }
 
-    /// <summary>Every grace is over at once.</summary>
+    /// <summary>A clock that advances by an hour each time it is read, so that every grace period expires immediately.</summary>
     private sealed class HurriedTime : TimeProvider
     {
         private long _hours;

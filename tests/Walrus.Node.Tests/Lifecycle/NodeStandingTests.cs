@@ -5,7 +5,7 @@ using Walrus.Node.Lifecycle;
 
 namespace Walrus.Node.Tests.Lifecycle;
 
-/// <summary>A node's status follows from its memberships, from how long it was away and from its store (control plane 5.5).</summary>
+/// <summary>A node's status depends on its committee membership, its downtime and its store (control plane 5.5).</summary>
 public sealed class NodeStandingTests
 {
     private readonly NodeMemory _memory = new();

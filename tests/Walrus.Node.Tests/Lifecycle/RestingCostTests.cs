@@ -9,7 +9,9 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Lifecycle;
 
-/// <summary>A full node costs what an empty one does. Audits and scrubs are paced, and have finished before anything is counted.</summary>
+/// <summary>
+/// An idle node's work does not grow with its data. Audits and scrubs are rate-limited, and finish before measuring starts.
+/// </summary>
 public sealed class RestingCostTests
 {
     private const int Negligible = 10;
@@ -36,7 +38,7 @@ public sealed class RestingCostTests
         using ManualResetEventSlim confirmed = new();
         resting.OnCall = call =>
         {
-            // The second half of the work has a slow disk.
+            // The disk is slow during the second half of the deletions.
             if (call.Kind == DeviceOperationKind.Write && resting.Store.GetStatistics().Blobs < 750)
                 confirmed.Wait(TimeSpan.FromMilliseconds(50), Test);
         };

@@ -60,7 +60,7 @@ public sealed class SavedCursorTests
         await store.DeleteSliverAsync(default, Test);
         await store.FlushAsync(Test);
 
-        // As if an earlier process had saved it.
+        // Simulate a mark that an earlier process saved.
         known.Resume([known.Advance(before)[0] with { Opening = Guid.Empty, Durable = 0 }]);
         Assert.Equal(StoreContinuity.Doubtful, known.Accept());
     }

@@ -11,7 +11,9 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Tests.Pending;
 
-/// <summary>What comes before the registration is kept if the node is told to, and stored with it (HTTP API 7.2).</summary>
+/// <summary>
+/// If buffering is enabled, uploads that precede their registration are buffered and stored once it arrives (HTTP API 7.2).
+/// </summary>
 [Collection(NodeCollection.Name)]
 public sealed class PendingUploadsTests(NodeFixture fixture)
 {
@@ -74,7 +76,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
         await using ServedNode node = await ServeAsync(Keeping);
         Assert.Equal(202, (await PutMetadataAsync(node, blob)).Code);
         await fixture.RegisterAsync(blob);
-        // Asking for the status moves nothing.
+        // A status request does not trigger the write.
         await Until("the metadata is stored", async () => await MetadataStatusAsync(node, blob) == "\"stored\"");
     }
 
@@ -174,13 +176,13 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
     private static async Task<string> MetadataStatusAsync(ServedNode node, TestBlob blob) =>
         (await node.Api.GetAsync($"{NodeApi.Metadata(blob.Id)}/status")).Data;
 
-    /// <summary>The slivers that the node owes, and where they go.</summary>
+    /// <summary>Returns the slivers of the node's shards, with their request paths.</summary>
     private IEnumerable<(string Path, byte[] Body)> SliversOf(TestBlob blob) =>
         from pair in fixture.Committee.PairsOf(fixture.Member, blob.Id)
         from axis in Enum.GetValues<Axis>()
         select (NodeApi.Sliver(blob.Id, pair, axis), blob.SliverBytes(pair, axis));
 
-    /// <summary>Stands in for an interface, and answers every call in the same way.</summary>
+    /// <summary>A stub for an interface that handles every call with the same callback.</summary>
     public class FixedAnswer : DispatchProxy
     {
         private Func<object> _answer = null!;

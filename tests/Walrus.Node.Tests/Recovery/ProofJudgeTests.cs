@@ -8,7 +8,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Recovery;
 
-/// <summary>A node signs that a blob is inconsistent when it is shown so, and only then (HTTP API 7.6).</summary>
+/// <summary>A node attests that a blob is inconsistent if and only if it receives a valid proof (HTTP API 7.6).</summary>
 [Collection(NodeCollection.Name)]
 public sealed class ProofJudgeTests(NodeFixture fixture)
 {

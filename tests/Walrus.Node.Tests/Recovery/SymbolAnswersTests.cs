@@ -13,7 +13,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Recovery;
 
-/// <summary>Real nodes give symbols that verify and decode, in every form of HTTP API 7.5, and refuse the rest.</summary>
+/// <summary>Real nodes serve valid, decodable symbols for every request form of HTTP API 7.5, and reject invalid requests.</summary>
 public sealed class SymbolAnswersTests(SymbolAnswersTests.StoredFixture fixture) : IClassFixture<SymbolAnswersTests.StoredFixture>
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

@@ -9,7 +9,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Tests.Recovery;
 
-/// <summary>Symbols that a node gives recover the slivers of others; from what is damaged it gives none (HTTP API 7.5).</summary>
+/// <summary>A node's symbols can recover other nodes' slivers, and it serves no symbols from damaged slivers (HTTP API 7.5).</summary>
 [Collection(NodeCollection.Name)]
 public sealed class SymbolLibraryTests(NodeFixture fixture)
 {

@@ -6,7 +6,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Services;
 
-/// <summary>Metadata that do not decode, do not fit the network or are another blob's are refused, and nothing of them is kept.</summary>
+/// <summary>Metadata that is malformed, does not fit the network or belongs to another blob is rejected and not stored.</summary>
 [Collection(NodeCollection.Name)]
 public sealed class MetadataGuardTests(NodeFixture fixture)
 {

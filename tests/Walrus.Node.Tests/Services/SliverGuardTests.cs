@@ -5,7 +5,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Services;
 
-/// <summary>Slivers that do not decode, or are not the one that belongs there, are refused, and nothing of them is kept.</summary>
+/// <summary>Slivers that are malformed or do not match their path are rejected and not stored.</summary>
 [Collection(NodeCollection.Name)]
 public sealed class SliverGuardTests(NodeFixture fixture)
 {

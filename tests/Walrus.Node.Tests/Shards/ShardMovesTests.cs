@@ -13,12 +13,12 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Shards;
 
-/// <summary>Shards go to their new owners, whatever their previous owners do (control plane 5).</summary>
+/// <summary>Shards move to their new owners regardless of how the previous owners behave (control plane 5).</summary>
 public sealed class ShardMovesTests
 {
     private const int Newcomer = 10;
 
-    // Somewhat more than two nodes of the genesis have.
+    // This is slightly more than the stake of two genesis nodes.
     private const ulong Share = 400_000_000_000_000_000;
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -38,7 +38,7 @@ public sealed class ShardMovesTests
         Tell(tally);
         Assert.Equal(recoveredBefore, tally.Slivers);
         Assert.InRange(tally.TransferSlivers, owed, owed + 2 * 31 * blobs.Count);
-        // A sliver's own bytes, and what names it.
+        // Each transfer consists of the sliver's data and a few bytes that identify it.
         Assert.InRange(tally.TransferBytesRead, tally.TransferSliverBytes, tally.TransferSliverBytes + 48 * tally.TransferSlivers);
         foreach (StoredBlob blob in blobs)
             await NodeWatch.AssertServesAsync(network, Newcomer, blob.BlobId);
@@ -163,7 +163,7 @@ public sealed class ShardMovesTests
     private static Task<WalrusNetwork> StartAsync(ulong seed) =>
         WalrusNetwork.StartAsync(new() { Nodes = 10, Newcomers = 1, Shards = 31, Silos = 1, Seed = seed });
 
-    /// <summary>The newcomer registers and is staked with; afterwards it is in the committee and a quorum has its shards.</summary>
+    /// <summary>Registers and stakes the newcomer. Afterwards it is in the committee, and a quorum of nodes have their shards.</summary>
     private static async Task JoinAsync(WalrusNetwork network)
     {
         await network.Nodes[Newcomer].RegisterAsync(new NodeVotes(100, 2000, 0, 1UL << 36));

@@ -12,9 +12,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Shards;
 
-/// <summary>
-/// A shard's slivers go to its owner in the current committee, in order, page by page, and to nobody else (HTTP API 7.8).
-/// </summary>
+/// <summary>A shard's slivers are served in ordered pages, and only to its owner in the current committee (HTTP API 7.8).</summary>
 public sealed class ShardSyncTests(ShardSyncTests.SecondEpoch fixture) : IClassFixture<ShardSyncTests.SecondEpoch>
 {
     private static readonly BlobId First = new(new byte[32]);
@@ -109,7 +107,7 @@ public sealed class ShardSyncTests(ShardSyncTests.SecondEpoch fixture) : IClassF
         return new BlobId(bytes);
     }
 
-    /// <summary>A network in its second epoch, with blobs of the first and one of the second.</summary>
+    /// <summary>A network in its second epoch, with several blobs from the first epoch and one from the second.</summary>
     public sealed class SecondEpoch : IAsyncLifetime
     {
         public WalrusNetwork Network { get; private set; } = null!;

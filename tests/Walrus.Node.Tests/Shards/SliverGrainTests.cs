@@ -56,7 +56,7 @@ public sealed class SliverGrainTests : IAsyncLifetime
         await _node.Store.DeleteSliverAsync(_sliver, Test);
         await Shard.MarkMissingAsync(_sliver.Blob);
         await Shard.AsReference<Orleans.Core.Internal.IGrainManagementExtension>().DeactivateOnIdle();
-        // Late news about the blob does not hide the loss.
+        // Stale notifications about the blob must not hide the loss.
         await Shard.MarkHeldAsync(_sliver.Blob);
         await Shard.ForgetAsync(_sliver.Blob);
         Assert.Equal(new ShardReport(_sliver.Shard, ShardStatus.InRecovery, 1), await Shard.ReportAsync());

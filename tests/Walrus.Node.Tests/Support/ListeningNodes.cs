@@ -9,19 +9,19 @@ using Walrus.Hosting.Transport;
 
 namespace Walrus.Node.Tests.Support;
 
-/// <summary>The server's own transport on free ports of the loopback address, so that tests speak real HTTP to the nodes.</summary>
+/// <summary>Runs the server's own transport on free loopback ports, so that tests call the nodes over real HTTP.</summary>
 internal sealed class ListeningNodes : INodeTransport, IDisposable
 {
     private readonly SocketTransport _sockets = new();
     private readonly ConcurrentDictionary<Uri, IServiceProvider> _applications = new();
 
-    /// <summary>Where the next node to start will listen; null for a free port.</summary>
+    /// <summary>The endpoint for the next node that starts, or null for a free port.</summary>
     public IPEndPoint? NextEndpoint { get; set; }
 
-    /// <summary>Where the node listens that the ledger knows by this URL.</summary>
+    /// <summary>Returns the listening address of the node that is registered with the given URL.</summary>
     public Uri AddressOf(Uri nodeUrl) => LoopbackAddressOf(_applications[nodeUrl]);
 
-    /// <summary>The routes of that node.</summary>
+    /// <summary>Returns the routes of the node that is registered with the given URL.</summary>
     public EndpointDataSource RoutesOf(Uri nodeUrl) => _applications[nodeUrl].GetRequiredService<EndpointDataSource>();
 
     public HttpMessageHandler HandlerFor(Uri nodeUrl) => _sockets.HandlerFor(nodeUrl);

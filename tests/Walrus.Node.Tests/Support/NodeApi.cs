@@ -8,9 +8,7 @@ using Walrus.Node.Documents;
 
 namespace Walrus.Node.Tests.Support;
 
-/// <summary>
-/// A storage node as its clients see it: requests in, bytes out, nothing interpreted. Every answer must be as the node's document says.
-/// </summary>
+/// <summary>A raw HTTP client for a storage node. It checks every response against the node's OpenAPI document.</summary>
 internal sealed class NodeApi(HttpClient http) : IDisposable
 {
     private static readonly ApiContract Contract = new(NodeDocument.Create());
@@ -29,7 +27,7 @@ internal sealed class NodeApi(HttpClient http) : IDisposable
     public Task<NodeAnswer> PostAsync(string path, byte[] body, string? authorization = null) => SendAsync(
         HttpMethod.Post, path, new ByteArrayContent(body), headers: authorization is null ? [] : [("Authorization", authorization)]);
 
-    /// <summary>Any request, with the headers that the test wants to see in it.</summary>
+    /// <summary>Sends an arbitrary request with the given headers.</summary>
     public async Task<NodeAnswer> SendAsync(
         HttpMethod method, string path, HttpContent? content = null, CancellationToken? cancellation = null,
         params (string Name, string Value)[] headers)
@@ -53,18 +51,18 @@ internal sealed class NodeApi(HttpClient http) : IDisposable
     public void Dispose() => http.Dispose();
 }
 
-/// <summary>What a node answered.</summary>
+/// <summary>A node's HTTP response.</summary>
 internal sealed record NodeAnswer(int Code, MediaTypeHeaderValue? ContentType, string? RetryAfter, byte[] Body)
 {
     public string Text => Encoding.UTF8.GetString(Body);
 
-    /// <summary>What the answer says of its length; to HEAD that of the body that is left out.</summary>
+    /// <summary>The Content-Length header. For HEAD, this is the length of the omitted body.</summary>
     public long? Length { get; init; }
 
     /// <summary>All headers, by name.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>The data of a success in JSON.</summary>
+    /// <summary>The <c>data</c> property of a success response, as JSON.</summary>
     public string Data
     {
         get
@@ -86,7 +84,7 @@ internal sealed record NodeAnswer(int Code, MediaTypeHeaderValue? ContentType, s
         }
     }
 
-    /// <summary>Requires a refusal with exactly this envelope (HTTP API 2.1).</summary>
+    /// <summary>Asserts that the response is an error with exactly this envelope (HTTP API 2.1).</summary>
     public void AssertRefused(
         int code, string status, string reason, string message, string metadata = "{}", string domain = "storage.walrus.space")
     {
@@ -97,14 +95,16 @@ internal sealed record NodeAnswer(int Code, MediaTypeHeaderValue? ContentType, s
         Assert.Equal(code is 429 or 503 ? "1" : null, RetryAfter);
     }
 
-    /// <summary>Requires a refusal for this reason, whatever its words.</summary>
+    /// <summary>Asserts that the response is an error with this reason, and ignores the message.</summary>
     public void AssertRefused(int code, string reason)
     {
         Assert.Contains($"\"reason\":\"{reason}\"", Text, StringComparison.Ordinal);
         Assert.Equal(code, Code);
     }
 
-    /// <summary>Requires a refusal from before the node looked at anything (HTTP API 2.2).</summary>
+    /// <summary>
+    /// Asserts that the response is a plain-text error, which is sent before the node processes a request (HTTP API 2.2).
+    /// </summary>
     public void AssertPlainText(int code, string text) =>
         Assert.Equal((code, "text/plain; charset=utf-8", text), (Code, ContentType?.ToString(), Text));
 }

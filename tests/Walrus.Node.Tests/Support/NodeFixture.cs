@@ -16,8 +16,8 @@ using Walrus.Testing;
 namespace Walrus.Node.Tests.Support;
 
 /// <summary>
-/// A small network in its third epoch, with a blob of the first epoch, one that has ended, and a blocked one. All tests share it: each
-/// stores blobs of its own, and leaves nodes and epoch as they were.
+/// A small network in its third epoch, with a blob from the first epoch, an expired blob and a blocked blob. All tests share it, so each
+/// test stores its own blobs and leaves the nodes and the epoch unchanged.
 /// </summary>
 public sealed class NodeFixture : IAsyncLifetime
 {
@@ -26,23 +26,23 @@ public sealed class NodeFixture : IAsyncLifetime
 
     public WalrusNetwork Network { get; private set; } = null!;
 
-    /// <summary>Certified in the first epoch, and held by every node that owes it.</summary>
+    /// <summary>A blob that was certified in the first epoch. Every node holds its share.</summary>
     internal TestBlob Old { get; private set; } = null!;
 
-    /// <summary>Certified for the first epoch alone.</summary>
+    /// <summary>A blob that expired after the first epoch.</summary>
     internal TestBlob Ended { get; private set; } = null!;
 
-    /// <summary>Blocked by the whole network.</summary>
+    /// <summary>A blob that is blocked network-wide.</summary>
     internal TestBlob Denied { get; private set; } = null!;
 
     public CommitteeSnapshot Committee => Network.Services(0).GetRequiredService<CommitteeDirectory>().Current;
 
     public RedStuffParameters Parameters => Committee.Parameters;
 
-    /// <summary>The node that most tests ask.</summary>
+    /// <summary>The node that most tests send requests to.</summary>
     public CommitteeMember Member => Committee.Members[0];
 
-    /// <summary>Another one.</summary>
+    /// <summary>A second node, which holds different shards.</summary>
     public CommitteeMember Stranger => Committee.Members[1];
 
     public async ValueTask InitializeAsync()
@@ -63,24 +63,24 @@ public sealed class NodeFixture : IAsyncLifetime
         _listening.Dispose();
     }
 
-    /// <summary>The node's own HTTP interface, on its socket.</summary>
+    /// <summary>Creates a client that calls the node over its socket.</summary>
     internal NodeApi Api(CommitteeMember member) => new(new HttpClient { BaseAddress = _listening.AddressOf(member.Url) });
 
-    /// <summary>The same interface as the node's own process reaches it, through memory.</summary>
+    /// <summary>Creates a client that calls the node in memory, as the node's own process does.</summary>
     internal NodeApi InProcessApi(CommitteeMember member) =>
         new(new HttpClient(_listening.HandlerFor(member.Url), disposeHandler: false) { BaseAddress = member.Url });
 
-    /// <summary>What the node's web server has mapped.</summary>
+    /// <summary>Returns the routes that the node's web server has mapped.</summary>
     internal EndpointDataSource RoutesOf(CommitteeMember member) => _listening.RoutesOf(member.Url);
 
     internal WalrusTestNode NodeOf(CommitteeMember member) => Network.Nodes.Single(node => node.Name == member.Name);
 
     internal LocalNode LocalOf(CommitteeMember member) => Network.Services(0).GetRequiredService<LocalNodes>().Get(member.Name);
 
-    /// <summary>A blob that nobody has seen before.</summary>
+    /// <summary>Creates a unique, unregistered blob.</summary>
     internal TestBlob NewBlob(int length = 5_000) => TestBlob.Of(Parameters, Interlocked.Increment(ref _seed), length);
 
-    /// <summary>A pair of the blob that the member owes.</summary>
+    /// <summary>Returns a sliver pair of the blob that is assigned to the member.</summary>
     internal SliverPairIndex PairOf(CommitteeMember member, TestBlob blob) => Committee.PairsOf(member, blob.Id).First();
 
     /// <summary>Registers a blob and returns its object.</summary>
@@ -95,7 +95,7 @@ public sealed class NodeFixture : IAsyncLifetime
         return effects.Created[^1];
     }
 
-    /// <summary>A registered blob of which every node has the metadata, and none a sliver.</summary>
+    /// <summary>Registers a blob and uploads its metadata, but no slivers, to every node.</summary>
     internal async Task<TestBlob> WithMetadataAsync(TestBlob? blob = null)
     {
         blob ??= NewBlob();
@@ -109,7 +109,7 @@ public sealed class NodeFixture : IAsyncLifetime
         return blob;
     }
 
-    /// <summary>Gives a node the metadata of a blob and every pair that it owes.</summary>
+    /// <summary>Uploads a blob's metadata and all of the node's sliver pairs to a node.</summary>
     internal async Task UploadAsync(TestBlob blob, CommitteeMember member)
     {
         using NodeApi api = Api(member);
@@ -121,11 +121,11 @@ public sealed class NodeFixture : IAsyncLifetime
         }
     }
 
-    /// <summary>The signatures of the whole committee under a statement.</summary>
+    /// <summary>Creates a certificate for a statement, signed by the whole committee.</summary>
     internal Certificate Certify(MessageBody statement) =>
         Certify(statement, Committee.Members.Select(member => SignedMessage.Sign(LocalOf(member).ProtocolKey, Committee.Epoch, statement)));
 
-    /// <summary>A certificate of what the members signed, in their order.</summary>
+    /// <summary>Creates a certificate from the members' signed messages, which must be in committee order.</summary>
     internal Certificate Certify(MessageBody statement, IEnumerable<SignedMessage> signed)
     {
         ConfirmationAggregator collected = new(Committee.Certifying, new ProtocolMessage(Committee.Epoch, statement));
@@ -142,7 +142,7 @@ public sealed class NodeFixture : IAsyncLifetime
         return blob;
     }
 
-    /// <summary>The network votes that denied blobs end.</summary>
+    /// <summary>Makes the network vote to activate the deletion of denied blobs.</summary>
     private async Task LetDeniedBlobsEndAsync()
     {
         Epoch earliest = Network.Clock.Read().Epoch.Plus(2);

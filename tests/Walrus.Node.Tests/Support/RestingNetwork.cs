@@ -26,15 +26,15 @@ internal sealed class RestingNetwork : IAsyncDisposable, IAggregateVerifier
 
     public WalrusNetwork Network { get; private set; } = null!;
 
-    /// <summary>The segments of the first node, from its next start on.</summary>
+    /// <summary>The device with the first node's segments. A change takes effect at the next start.</summary>
     public MemoryDevice Disk { get; set; } = new();
 
-    /// <summary>The name of its index's folder, from its next start on.</summary>
+    /// <summary>The name of the first node's index folder. A change takes effect at the next start.</summary>
     public string Index { get; set; } = "index";
 
     public EmbeddedStoreOptions Options { get; private init; } = new();
 
-    /// <summary>Sees each call to the disk.</summary>
+    /// <summary>A callback that is invoked for each disk operation.</summary>
     public Action<DeviceOperation>? OnCall { get; set; }
 
     public EmbeddedSliverStore Store { get; private set; } = null!;
@@ -45,7 +45,7 @@ internal sealed class RestingNetwork : IAsyncDisposable, IAggregateVerifier
 
     public INodeGrain Grain => Get<IGrainFactory>().GetGrain<INodeGrain>(Node.Name);
 
-    /// <summary>Keys read from the index, and calls to the disk, since the store was opened.</summary>
+    /// <summary>The number of index reads and disk operations since the store was opened.</summary>
     public long StoreOperations => Store.IndexReads + Interlocked.Read(ref _deviceCalls);
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -66,7 +66,7 @@ internal sealed class RestingNetwork : IAsyncDisposable, IAggregateVerifier
     public T Get<T>() where T : notnull => Network.Services(0).GetRequiredService<T>();
 
     /// <param name="whileDown">Runs while the store is closed.</param>
-    /// <param name="wrap">Makes the node's store of the reopened one.</param>
+    /// <param name="wrap">Creates the node's store from the reopened store.</param>
     public async Task RestartAsync(Func<Task>? whileDown = null, Func<EmbeddedSliverStore, ISliverStore>? wrap = null)
     {
         await Network.KillSiloAsync(0);

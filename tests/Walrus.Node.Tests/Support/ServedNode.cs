@@ -17,7 +17,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Support;
 
-/// <summary>A node of the network served a second time, with limits, store and log in the hands of the test.</summary>
+/// <summary>A second server for one of the network's nodes, whose limits, store and log the test controls.</summary>
 internal sealed class ServedNode : IAsyncDisposable
 {
     private readonly WebApplication _application;
@@ -41,7 +41,7 @@ internal sealed class ServedNode : IAsyncDisposable
     /// <summary>Warnings and errors.</summary>
     public ConcurrentQueue<string> Log { get; }
 
-    /// <summary>The socket that it listens on.</summary>
+    /// <summary>The address that the server listens on.</summary>
     public Uri Address { get; }
 
     public NodeApi Api { get; }

@@ -22,7 +22,7 @@ internal sealed class TestBlob
 
     public byte[] MetadataBytes => BcsFormat.ToBytes(Metadata.Metadata);
 
-    /// <summary>Each seed gives other bytes.</summary>
+    /// <summary>Creates a blob whose content is determined by the seed.</summary>
     public static TestBlob Of(RedStuffParameters parameters, int seed, int length = 5_000)
     {
         byte[] bytes = BytesOf(seed, length);
@@ -37,7 +37,9 @@ internal sealed class TestBlob
         return bytes;
     }
 
-    /// <summary>The same slivers under metadata that name another root for one primary sliver: what a dishonest writer uploads.</summary>
+    /// <summary>
+    /// Returns the same slivers with metadata that has a wrong root for one primary sliver, as a dishonest writer would upload.
+    /// </summary>
     public TestBlob WithWrongRoot(SliverPairIndex pair)
     {
         BlobMetadata honest = Metadata.Metadata;
@@ -51,7 +53,7 @@ internal sealed class TestBlob
 
     public byte[] SliverBytes(SliverPairIndex pair, Axis axis) => Sliver(pair, axis).ToBytes();
 
-    /// <summary>As many symbols of a sliver as decode it, each proven by a sliver of the other axis.</summary>
+    /// <summary>Returns enough symbols to decode a sliver, each with a proof from a sliver of the other axis.</summary>
     public ImmutableArray<RecoverySymbol> SymbolsOf(SliverIndex target, Axis axis) =>
     [
         .. Enumerable.Range(0, Metadata.Parameters.SymbolsPerSliver(axis))

@@ -4,7 +4,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Tests.Support;
 
-/// <summary>A node's own store, whose reads and writes of payloads first do what the test says: fail, or wait.</summary>
+/// <summary>Wraps a node's store, and runs a callback before payload reads and writes so that a test can fail or delay them.</summary>
 internal class WatchedStore(ISliverStore inner) : ISliverStore
 {
     /// <summary>Runs before each read and write of a sliver or of metadata.</summary>
