@@ -30,7 +30,7 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
 
     [Theory]
     [MemberData(nameof(Reasons))]
-    public Task Every_reason_has_its_refusal(StorageNodeReason reason) => reason switch
+    public Task Every_error_reason_produces_the_documented_response(StorageNodeReason reason) => reason switch
     {
         StorageNodeReason.NotRegistered => NotRegisteredAsync(),
         StorageNodeReason.MetadataNotFound => MetadataNotFoundAsync(),

@@ -47,7 +47,7 @@ public sealed class ChallengeAnswererTests
 
     /// <summary>Uses more blobs than fit in one batch, some with short symbols and some with long symbols that are read sparsely.</summary>
     [Fact]
-    public async Task A_disk_gives_the_answers_of_the_memory()
+    public async Task Disk_and_memory_stores_give_the_same_answers()
     {
         DirectoryInfo folder = Directory.CreateTempSubdirectory("walrus-answers-");
         try
@@ -100,7 +100,7 @@ public sealed class ChallengeAnswererTests
     }
 
     [Fact]
-    public async Task Damage_is_found_and_leaves_the_shard_out()
+    public async Task A_shard_with_a_damaged_sliver_is_left_out()
     {
         MemorySliverStore store = new();
         await using ChallengedStore challenged = new(store, shards: 4);
@@ -113,7 +113,7 @@ public sealed class ChallengeAnswererTests
     }
 
     [Fact]
-    public async Task Slivers_of_excused_blobs_count_as_zeros_if_they_are_gone()
+    public async Task Missing_slivers_of_excused_blobs_count_as_zeros()
     {
         await using ChallengedStore challenged = new(new MemorySliverStore(), shards: 4);
         BlobId held = await challenged.PutAsync([1, 2, 3]), denied = await challenged.PutAsync(TestBlob.BytesOf(1, 1000));
@@ -175,7 +175,7 @@ public sealed class ChallengeAnswererTests
 
     /// <summary>Because the clock is frozen, each delay equals the total time allowed for all reads so far.</summary>
     [Fact]
-    public async Task All_shards_together_keep_to_the_rate()
+    public async Task The_read_rate_limit_is_shared_by_all_shards()
     {
         StandingClock clock = new();
         await using ChallengedStore challenged =

@@ -64,7 +64,7 @@ public sealed class ChallengeValuesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_shard_has_values_once_its_sliver_is_there_again()
+    public async Task Values_are_available_once_a_missing_sliver_is_restored()
     {
         SliverKey key = new(_question.Blobs[9].Id, new ShardIndex(3), Axis.Secondary);
         byte[] sliver = (await _store.ReadSliverAsync(key, Test))!.Memory.ToArray();

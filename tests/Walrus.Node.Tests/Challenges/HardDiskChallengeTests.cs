@@ -69,7 +69,7 @@ public sealed class HardDiskChallengeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Reading_shard_by_shard_misses_the_old_deadline_that_reading_blob_by_blob_meets()
+    public async Task Reading_by_blob_meets_the_old_deadline_but_reading_by_shard_does_not()
     {
         TimeSpan allowed = TimeSpan.FromMicroseconds(Shards * 250);
         BlobId blob = await StoreAsync(1_000_000, weight: 76, BundleBytes);
@@ -88,7 +88,7 @@ public sealed class HardDiskChallengeTests : IAsyncLifetime
     [Theory]
     [InlineData(Tiny)]
     [InlineData(S3)]
-    public async Task Slivers_that_were_uploaded_one_by_one_fit_the_last_round(ulong size)
+    public async Task Individually_uploaded_slivers_are_read_within_the_last_round(ulong size)
     {
         DiskUsage usage = await ReadAsync(await StoreAsync(size, weight: 76, bundleBytes: 0), ShardsOf(76));
 

@@ -14,7 +14,7 @@ public sealed class HeldReadTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Waiting_uses_up_no_attempts()
+    public async Task Waiting_for_a_paused_read_does_not_count_as_a_retry()
     {
         using HttpClient http = Gateway(Held(), Held(), Held(), Sends(HttpStatusCode.OK, 2, [1, 2]));
         using WalrusClient walrus = new(http, new() { MaxAttempts = 2 });
@@ -23,7 +23,7 @@ public sealed class HeldReadTests
     }
 
     [Fact]
-    public async Task A_download_that_a_round_interrupts_resumes_after_it()
+    public async Task A_download_interrupted_by_a_challenge_round_resumes_afterwards()
     {
         HttpResponseMessage rest = Sends(HttpStatusCode.PartialContent, 2, [2, 3]);
         using HttpClient http = Gateway(Sends(HttpStatusCode.OK, 3, [1]), Held(), Held(), rest);
@@ -36,7 +36,7 @@ public sealed class HeldReadTests
     }
 
     [Fact]
-    public async Task Any_other_interruption_fails_the_download()
+    public async Task A_download_interrupted_outside_a_challenge_round_fails()
     {
         using HttpClient http = Gateway(Sends(HttpStatusCode.OK, 3, [1]), Sends(HttpStatusCode.PartialContent, 2, [2, 3]));
 
@@ -45,7 +45,7 @@ public sealed class HeldReadTests
     }
 
     [Fact]
-    public async Task The_size_of_a_paid_blob_is_known_after_the_round()
+    public async Task The_size_of_a_paid_blob_is_returned_after_the_round_ends()
     {
         HttpResponseMessage unpaid = Refuses(ErrorStatus.PaymentRequired, PaymentReason.VoucherInsufficient);
         using HttpClient http = Gateway(Held(), Held(), unpaid, Sends(HttpStatusCode.OK, 3, []));
@@ -54,7 +54,7 @@ public sealed class HeldReadTests
     }
 
     [Fact]
-    public async Task A_read_is_not_held_for_more_than_an_hour()
+    public async Task A_paused_read_waits_for_at_most_an_hour()
     {
         FakeTimeProvider time = new();
         HeldRead read = new(time);

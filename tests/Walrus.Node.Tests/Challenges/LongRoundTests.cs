@@ -28,7 +28,7 @@ public sealed class LongRoundTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task With_one_operator_no_read_is_held()
+    public async Task Reads_are_not_paused_with_a_single_operator()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Silos = 2 });
         await network.Nodes[3].InjectAsync(new NodeFault(NodeFaultKind.StaySilent));
@@ -43,7 +43,7 @@ public sealed class LongRoundTests
     }
 
     [Fact]
-    public async Task With_several_operators_reads_are_held_unless_one_has_all_keys()
+    public async Task Reads_are_paused_with_several_operators_unless_one_has_all_keys()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Operators = 2 });
         BlobId blob = (await network.Client.StoreAsync(Content, epochs: 5)).BlobId;
@@ -71,7 +71,7 @@ public sealed class LongRoundTests
     }
 
     [Fact, Suite(Suite.Epochs)]
-    public async Task No_read_of_our_clients_fails_during_a_round_of_two_minutes()
+    public async Task Client_reads_survive_a_two_minute_round()
     {
         await using WalrusNetwork sole = await WalrusNetwork.StartAsync(Options);
         await using WalrusNetwork open = await WalrusNetwork.StartAsync(Options with { Silos = 3 });
@@ -101,7 +101,7 @@ public sealed class LongRoundTests
     }
 
     [Fact]
-    public async Task A_node_that_is_still_reading_gives_the_round_up_for_the_next()
+    public async Task A_node_abandons_an_unfinished_round_when_the_next_one_starts()
     {
         await using WalrusNetwork network =
             await WalrusNetwork.StartAsync(Options with { CreateStore = static () => new WatchedStore(new MemorySliverStore()) });

@@ -8,14 +8,14 @@ namespace Walrus.Node.Tests.Documents;
 public sealed class NodeDocumentTests(NodeFixture fixture)
 {
     [Fact]
-    public void The_document_and_the_routes_agree() =>
+    public void The_OpenAPI_document_matches_the_routes() =>
         Assert.Equal(ApiContract.CallsOf(fixture.RoutesOf(fixture.Member).Endpoints), new ApiContract(NodeDocument.Create()).Calls);
 
     [Fact]
     public void Every_example_is_valid() => Assert.Empty(new ApiContract(NodeDocument.Create()).WrongExamples);
 
     [Fact]
-    public async Task A_node_shows_its_document_as_a_page()
+    public async Task A_node_serves_its_API_document_as_HTML_and_JSON()
     {
         using NodeApi api = fixture.Api(fixture.Member);
         NodeAnswer page = await api.GetAsync("/v1/api"), document = await api.GetAsync("/openapi/v1.json");

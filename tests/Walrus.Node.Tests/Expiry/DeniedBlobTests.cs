@@ -18,7 +18,7 @@ public sealed class DeniedBlobTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Nodes_drop_a_denied_blob_and_forbid_it()
+    public async Task Nodes_delete_a_denied_blob_and_reject_requests_for_it()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 1, Seed = 46 });
         await ActivateAsync(network);

@@ -26,7 +26,7 @@ public sealed class NominationTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_renewed_blob_outlives_its_old_end_in_a_rebuilt_index()
+    public async Task A_renewed_blob_is_kept_when_a_rebuilt_index_has_its_old_end_epoch()
     {
         await using RestingNetwork resting = await RestingNetwork.StartAsync(OneNode);
         (BlobId renewed, BlobId expiring) = await StoreAndRenewOneAsync(resting.Network);
@@ -40,7 +40,7 @@ public sealed class NominationTests
     }
 
     [Fact]
-    public async Task A_renewed_blob_outlives_its_old_end_on_a_disk_that_comes_back()
+    public async Task A_renewed_blob_is_kept_when_a_returning_disk_has_its_old_end_epoch()
     {
         await using RestingNetwork resting = await RestingNetwork.StartAsync(OneNode);
         (BlobId renewed, BlobId expiring) = await StoreAndRenewOneAsync(resting.Network);
@@ -58,7 +58,7 @@ public sealed class NominationTests
     }
 
     [Fact]
-    public async Task A_blob_that_is_deleted_while_the_node_is_down_goes_after_its_start()
+    public async Task A_blob_deleted_while_the_node_is_down_is_removed_after_a_restart()
     {
         await using RestingNetwork resting = await RestingNetwork.StartAsync(OneNode);
         (BlobId blob, ObjectId id) = (await resting.FillAsync(1, epochs: 9))[0];
@@ -98,7 +98,7 @@ public sealed class NominationTests
     }
 
     [Fact]
-    public async Task After_a_restore_of_the_ledger_no_noted_end_counts_for_two_epochs()
+    public async Task Unknown_blobs_are_kept_for_two_epochs_after_a_ledger_restore()
     {
         await using RestingNetwork resting = await RestingNetwork.StartAsync(OneNode);
         await resting.SettleAsync();

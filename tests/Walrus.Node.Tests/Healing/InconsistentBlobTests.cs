@@ -25,7 +25,7 @@ public sealed class InconsistentBlobTests
     [Theory]
     [InlineData(40_000)]
     [InlineData(20)]
-    public async Task The_node_that_cannot_recover_its_sliver_has_the_blob_declared_invalid(int length)
+    public async Task A_node_that_detects_an_inconsistent_blob_during_recovery_invalidates_it(int length)
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 2, Seed = 51 });
         DishonestWriter writer = new(network, Content.Of(length, length), Row);
@@ -55,7 +55,7 @@ public sealed class InconsistentBlobTests
     }
 
     [Fact]
-    public async Task A_proof_of_an_honest_blob_convinces_nobody()
+    public async Task An_inconsistency_proof_for_a_valid_or_unknown_blob_is_rejected()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 1, Seed = 52 });
         StoredBlob honest = await network.Client.StoreAsync(Content.Of(1, 5_000), epochs: 2);

@@ -19,7 +19,7 @@ public sealed class NodeHealerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_blob_taken_on_again_while_it_is_worked_on_has_its_turn_anew(bool fresh)
+    public async Task A_blob_queued_again_during_healing_is_processed_again(bool fresh)
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4, Silos = 1, Seed = 61 });
         IServiceProvider services = network.Services(0);

@@ -45,7 +45,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
     [Theory]
     [InlineData(RepairPass.Window / 10 + 1)]
     [InlineData(RepairPass.Window + 10)]
-    public async Task A_health_probe_and_the_state_of_a_repair_do_not_grow_with_the_blobs(int count)
+    public async Task Health_probe_cost_and_repair_state_do_not_grow_with_the_blob_count(int count)
     {
         await StartAsync(FourNodes, count);
         await WipeAsync(_ => _open.Task);
@@ -91,7 +91,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_blob_that_fails_holds_up_the_attestation_but_no_other_blob()
+    public async Task A_failing_blob_delays_the_attestation_but_not_other_blobs()
     {
         BlobId[] blobs = await StartAsync(FourNodes, 5);
         await WipeAsync(blob => blob == blobs[1] ? Task.FromException(new IOException("Not now.")) : Task.CompletedTask);
@@ -108,7 +108,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task After_a_restore_a_blob_that_no_node_has_is_named_and_holds_up_no_attestation()
+    public async Task After_a_restore_a_lost_blob_is_reported_and_does_not_block_attestation()
     {
         BlobId[] blobs = await StartAsync(FourNodes, 3);
         foreach (WalrusTestNode node in _network.Nodes)
@@ -149,7 +149,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
     [Theory]
     [InlineData(3, true)]
     [InlineData(2, false)]
-    public async Task A_blob_is_lost_only_after_a_restore_and_if_a_quorum_says_so(int running, bool isLost)
+    public async Task A_blob_counts_as_lost_only_after_a_restore_and_if_a_quorum_lacks_it(int running, bool isLost)
     {
         BlobId blob = (await StartAsync(FourNodes, 1))[0];
         foreach (WalrusTestNode node in _network.Nodes.SkipLast(running))
@@ -165,7 +165,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_a_rehearsal_finds_missing_is_healed()
+    public async Task A_rehearsal_heals_the_missing_blobs_that_it_finds()
     {
         BlobId blob = (await StartAsync(FourNodes, 1))[0];
         await Node.Store.DeleteBlobAsync(blob, Test);
@@ -176,7 +176,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Damage_is_saved_with_the_cursor_and_healed_even_if_the_queue_is_full()
+    public async Task Damaged_blobs_are_saved_with_the_cursor_and_healed_even_if_the_queue_is_full()
     {
         BlobId[] blobs = await StartAsync(FourNodes, 2);
         await Node.StopAsync();
@@ -214,7 +214,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
     }
 
     [Fact]
-    public Task A_transfer_of_ten_epochs_costs_neither_the_shards_nor_their_old_copies() => TransferForTenEpochsAsync(isOpen: false);
+    public Task A_ten_epoch_transfer_keeps_the_shard_assignment_and_the_old_copies() => TransferForTenEpochsAsync(isOpen: false);
 
     [Fact]
     [Suite(Suite.Epochs)]

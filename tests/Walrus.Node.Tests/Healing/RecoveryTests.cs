@@ -17,7 +17,7 @@ public sealed class RecoveryTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_wiped_node_heals_by_itself_and_serves_every_sliver_it_owes()
+    public async Task A_wiped_node_heals_automatically_and_serves_all_its_slivers()
     {
         await using WalrusNetwork network = await StartAsync(seed: 41);
         StoredBlob[] blobs = [.. await NodeWatch.StoreAsync(network, 1, 900, 60_000, 300_000, 300_001)];
@@ -39,7 +39,7 @@ public sealed class RecoveryTests
 
     [Fact]
     [Suite(Suite.Epochs)]
-    public async Task A_wiped_node_reads_hardly_more_than_theory_for_20_MB_blobs()
+    public async Task Recovery_traffic_for_20_MB_blobs_is_close_to_the_theoretical_minimum()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 100, Silos = 1, Seed = 45 });
         IReadOnlyList<StoredBlob> blobs = await NodeWatch.StoreAsync(network, 20_000_000, 20_000_001, 1_000_000);
@@ -57,7 +57,7 @@ public sealed class RecoveryTests
     [Theory]
     [InlineData(NodeFaultKind.Lie)]
     [InlineData(NodeFaultKind.Slow)]
-    public async Task Nodes_that_lie_or_are_slow_do_not_keep_others_from_healing(NodeFaultKind kind)
+    public async Task Dishonest_or_slow_nodes_do_not_prevent_healing(NodeFaultKind kind)
     {
         await using WalrusNetwork network = await StartAsync(seed: 42);
         StoredBlob[] blobs = [.. await NodeWatch.StoreAsync(network, 150_000, 150_001)];
@@ -76,7 +76,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
-    public async Task Rotten_slivers_are_found_when_they_are_read_and_come_back()
+    public async Task Corrupted_slivers_are_detected_on_read_and_recovered()
     {
         await using WalrusNetwork network = await StartAsync(seed: 43);
         StoredBlob blob = Assert.Single(await NodeWatch.StoreAsync(network, 200_000));
@@ -107,7 +107,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
-    public async Task A_node_that_takes_no_writes_serves_reads_and_gets_later_what_it_refused()
+    public async Task A_node_that_rejects_writes_still_serves_reads_and_recovers_missed_blobs_later()
     {
         await using WalrusNetwork network = await StartAsync(seed: 44);
         StoredBlob old = Assert.Single(await NodeWatch.StoreAsync(network, 20_000));

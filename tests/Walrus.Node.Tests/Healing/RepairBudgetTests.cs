@@ -21,7 +21,7 @@ public sealed class RepairBudgetTests : IDisposable
     [InlineData(RepairBudget.MaxBytes / 8, false, 8)]
     [InlineData(RepairBudget.MaxBytes / 8, true, 2)]
     [InlineData(RepairBudget.MaxBytes * 2, true, 1)]
-    public async Task Memory_and_users_limit_how_many_run_at_a_time(long bytes, bool hasUsers, int expected)
+    public async Task Memory_use_and_user_traffic_limit_repair_concurrency(long bytes, bool hasUsers, int expected)
     {
         await RunStepsAsync(RepairBudget.MaxBlobs, TimeSpan.Zero);
         if (hasUsers)
@@ -35,7 +35,7 @@ public sealed class RepairBudgetTests : IDisposable
     }
 
     [Fact]
-    public async Task Fewer_run_at_a_time_when_they_are_slow()
+    public async Task Slow_repairs_reduce_the_concurrency_limit()
     {
         await RunStepsAsync(RepairBudget.MaxBlobs, TimeSpan.Zero);
         await RunStepsAsync(20, TimeSpan.FromSeconds(5));
@@ -46,7 +46,7 @@ public sealed class RepairBudgetTests : IDisposable
     }
 
     [Fact]
-    public async Task Nothing_starts_during_a_challenge()
+    public async Task No_repair_starts_during_a_challenge()
     {
         _isPaused = true;
         _end.SetResult();

@@ -5,7 +5,7 @@ namespace Walrus.Node.Tests.Healing;
 public sealed class RepairCursorTests
 {
     [Fact]
-    public void Postponed_blobs_stay_covered_by_a_few_ranges_that_leave_out_large_gaps()
+    public void Postponed_blobs_are_merged_into_a_few_ranges_that_skip_large_gaps()
     {
         ulong[] positions = [.. Enumerable.Range(0, 5000).Select(static i => (ulong)(i % 3 * 1_000_000 + i))];
 
@@ -20,7 +20,7 @@ public sealed class RepairCursorTests
     [Theory]
     [InlineData(40, 0)]
     [InlineData(39, 100)]
-    public void Only_lost_blobs_are_not_owed_when_ranges_are_joined_and_saved(int lost, ulong owedUntil)
+    public void Merged_and_saved_ranges_block_attestation_unless_all_their_blobs_are_lost(int lost, ulong owedUntil)
     {
         RepairCursor cursor = new() { OwedUntil = 100 };
         for (int position = 39; position >= 0; position--)

@@ -20,7 +20,7 @@ public sealed class ScrubScheduleTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_crash_neither_restarts_a_pass_nor_shortens_the_month_after_it()
+    public async Task A_crash_neither_restarts_a_pass_nor_shortens_the_pause_after_it()
     {
         const int Segments = 5;
         MemoryDevice disk = new();
@@ -53,7 +53,7 @@ public sealed class ScrubScheduleTests
     }
 
     [Fact]
-    public async Task Damage_that_a_read_finds_starts_a_pass()
+    public async Task Damage_found_by_a_read_starts_a_scrub_pass()
     {
         await using EmbeddedSliverStore store = await OpenAsync(new MemoryDevice());
         StoreScrub scrub = new(store, ScrubPlan.Default.Pause, _time);
@@ -67,7 +67,7 @@ public sealed class ScrubScheduleTests
     }
 
     [Fact]
-    public async Task It_waits_during_a_challenge_and_does_not_hurry_afterwards()
+    public async Task The_scrub_pauses_during_a_challenge_and_does_not_burst_afterwards()
     {
         bool isChallenged = true;
         ScrubPace pace = new(new ScrubOptions { BytesPerSecond = 1 << 20, Time = _time }, () => isChallenged);
@@ -85,7 +85,7 @@ public sealed class ScrubScheduleTests
     }
 
     [Fact]
-    public async Task Nodes_on_one_disk_share_the_default_rate_but_not_a_given_one()
+    public async Task Nodes_on_one_disk_share_the_default_rate_but_not_a_configured_rate()
     {
         Queue<ISliverStore> stores = new([await OpenAsync(new MemoryDevice()), await OpenAsync(new MemoryDevice())]);
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 2, CreateStore = stores.Dequeue });

@@ -14,7 +14,7 @@ public sealed class ScrubTests
     private const int Node = 3;
 
     [Fact]
-    public async Task Rotten_slivers_that_nobody_reads_come_back()
+    public async Task The_scrub_recovers_corrupted_slivers_that_are_never_read()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new()
         {
@@ -25,7 +25,7 @@ public sealed class ScrubTests
     }
 
     [Fact]
-    public async Task An_operator_asks_for_a_scrub_where_none_runs_by_itself()
+    public async Task An_operator_can_request_a_scrub_when_automatic_scrubbing_is_off()
     {
         Assert.True(AdminToken.TryCreate("a-token-of-this-test", out AdminToken? token));
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Seed = 52, Scrub = null, AdminToken = token });

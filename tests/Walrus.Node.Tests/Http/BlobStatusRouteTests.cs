@@ -12,14 +12,14 @@ public sealed class BlobStatusRouteTests(NodeFixture fixture)
     private const string Event = """{"txDigest":"[1-9A-HJ-NP-Za-km-z]{43,44}","eventSeq":"\d+"}""";
 
     [Fact]
-    public async Task Unknown_and_ended_blobs_do_not_exist()
+    public async Task Unknown_and_expired_blobs_are_reported_as_nonexistent()
     {
         Assert.Equal("\"nonexistent\"", await StatusAsync(fixture.NewBlob()));
         Assert.Equal("\"nonexistent\"", await StatusAsync(fixture.Ended));
     }
 
     [Fact]
-    public async Task A_permanent_blob_has_an_end_and_an_event()
+    public async Task The_status_of_a_permanent_blob_includes_its_end_epoch_and_event()
     {
         const int Seed = 900;
         StoredBlob stored = await fixture.Network.Client.StoreAsync(TestBlob.BytesOf(Seed, 500), epochs: 4, permanent: true);
@@ -31,7 +31,7 @@ public sealed class BlobStatusRouteTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task Deletable_blobs_are_counted()
+    public async Task The_status_of_a_deletable_blob_includes_its_object_counts()
     {
         TestBlob blob = fixture.NewBlob();
         await fixture.RegisterAsync(blob, deletable: true);
@@ -45,7 +45,7 @@ public sealed class BlobStatusRouteTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task An_inconsistent_blob_is_invalid()
+    public async Task An_inconsistent_blob_is_reported_as_invalid()
     {
         TestBlob blob = fixture.NewBlob();
         await fixture.RegisterAsync(blob);

@@ -22,7 +22,7 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task One_request_stores_and_confirms(bool deletable)
+    public async Task One_request_stores_a_bundle_and_returns_the_confirmation(bool deletable)
     {
         TestBlob blob = fixture.NewBlob();
         ObjectId registered = await fixture.RegisterAsync(blob, deletable);
@@ -37,7 +37,7 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     }
 
     [Fact]
-    public async Task Only_a_complete_share_is_confirmed()
+    public async Task A_blob_is_confirmed_only_when_the_node_has_all_its_slivers()
     {
         TestBlob blob = fixture.NewBlob();
         (await _api.PutAsync(Path(blob), Whole(blob))).AssertRefused(400, "NOT_REGISTERED");
@@ -49,7 +49,7 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     }
 
     [Fact]
-    public async Task Only_the_transport_decides_whether_slivers_are_hashed()
+    public async Task Sliver_hashing_is_skipped_only_for_in_process_connections()
     {
         TestBlob blob = fixture.NewBlob();
         await fixture.RegisterAsync(blob);
@@ -65,7 +65,7 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     }
 
     [Fact]
-    public async Task A_wrong_bundle_is_refused_and_nothing_of_it_is_kept()
+    public async Task An_invalid_bundle_is_rejected_and_nothing_is_stored()
     {
         TestBlob blob = fixture.NewBlob();
         await fixture.RegisterAsync(blob);
@@ -97,7 +97,7 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     }
 
     [Fact]
-    public async Task A_read_returns_the_held_slivers_in_the_order_asked_for()
+    public async Task A_read_returns_the_held_slivers_in_the_requested_order()
     {
         TestBlob blob = fixture.Old;
         SliverPairIndex[] pairs = Pairs(blob);
@@ -106,7 +106,7 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     }
 
     [Fact]
-    public async Task Reads_are_refused_with_their_reason()
+    public async Task Invalid_bundle_reads_are_rejected_with_the_matching_reason()
     {
         (await ReadAsync(fixture.Old, fixture.PairOf(fixture.Stranger, fixture.Old))).AssertRefused(404, "SLIVER_NOT_FOUND");
         (await ReadAsync(fixture.Ended, Pairs(fixture.Ended))).AssertRefused(404, "SLIVER_NOT_FOUND");
@@ -128,7 +128,7 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     [InlineData(Axis.Primary, "0")]
     [InlineData(Axis.Primary, "1,2,3")]
     [InlineData(Axis.Secondary, "3,0,3")]
-    public async Task Symbols_of_the_held_slivers_come_in_ascending_order(Axis axis, string symbols)
+    public async Task Symbols_of_held_slivers_are_returned_in_ascending_order(Axis axis, string symbols)
     {
         TestBlob blob = fixture.Old;
         SliverPairIndex[] held = [Pairs(blob)[1], Pairs(blob)[0]];
@@ -144,7 +144,7 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     }
 
     [Fact]
-    public async Task Symbols_are_refused_with_their_reason()
+    public async Task Invalid_symbol_reads_are_rejected_with_the_matching_reason()
     {
         string held = $"{Pairs(fixture.Old)[0]}";
         (await ReadSymbolsAsync(fixture.Old, held, $"{fixture.Parameters.SecondarySymbols}"))
@@ -157,7 +157,7 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     }
 
     [Fact]
-    public async Task A_body_beyond_the_limit_is_refused()
+    public async Task An_oversized_body_is_rejected()
     {
         NodeAnswer answer = await _api.SendAsync(
             HttpMethod.Put, Path(fixture.Old), new ByteArrayContent(new byte[(4 << 20) + 1]), headers: ("Expect", "100-continue"));
@@ -185,7 +185,7 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     }
 
     [Fact]
-    public async Task Injected_faults_apply()
+    public async Task Injected_faults_apply_to_bundle_routes()
     {
         TestBlob blob = fixture.Old;
         try

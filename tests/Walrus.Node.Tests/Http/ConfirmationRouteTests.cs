@@ -13,7 +13,7 @@ public sealed class ConfirmationRouteTests(NodeFixture fixture)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_confirmation_names_epoch_blob_and_kind_in_padded_base64(bool isDeletable)
+    public async Task A_confirmation_encodes_the_epoch_blob_and_persistence_in_padded_base64(bool isDeletable)
     {
         TestBlob blob = fixture.NewBlob();
         ObjectId registered = await fixture.RegisterAsync(blob, isDeletable);
@@ -32,7 +32,7 @@ public sealed class ConfirmationRouteTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task Of_those_that_wait_for_a_registration_only_so_many_do()
+    public async Task The_number_of_requests_waiting_for_a_registration_is_limited()
     {
         await using ServedNode node = await ServedNode.StartAsync(
             fixture.NodeOf(fixture.Member), new StorageNodeApiOptions { ConfirmationWaiters = 1 }, new FakeTimeProvider());

@@ -17,7 +17,7 @@ public sealed class ConventionsTests(NodeFixture fixture)
     [InlineData("GET", "/v1/blobs/no-id/status")]
     [InlineData("GET", "/v1/nothing")]
     [InlineData("DELETE", "/v1/health")]
-    public async Task Every_answer_is_open_to_scripts_of_every_origin(string method, string path)
+    public async Task Every_response_has_CORS_headers_for_any_origin(string method, string path)
     {
         using NodeApi api = fixture.Api(fixture.Member);
         NodeAnswer answer = await api.SendAsync(new HttpMethod(method), path);
@@ -29,7 +29,7 @@ public sealed class ConventionsTests(NodeFixture fixture)
     [InlineData("/v1/health")]
     [InlineData("/v1/migrate/sync_shard")]
     [InlineData("/no/such/path")]
-    public async Task Options_succeeds_on_every_path_and_is_not_kept(string path)
+    public async Task Options_succeeds_on_every_path_without_a_max_age(string path)
     {
         using NodeApi api = fixture.Api(fixture.Member);
         NodeAnswer answer = await api.SendAsync(HttpMethod.Options, path, headers: [("Access-Control-Request-Headers", "authorization")]);
@@ -40,7 +40,7 @@ public sealed class ConventionsTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task Head_is_get_without_the_body()
+    public async Task Head_returns_the_same_headers_as_get_without_a_body()
     {
         using NodeApi api = fixture.Api(fixture.Member);
         string[] paths =
@@ -63,7 +63,7 @@ public sealed class ConventionsTests(NodeFixture fixture)
     [InlineData("GET", "{0}/slivers/seven/primary", "the sliver pair index is not a 16-bit number")]
     [InlineData("GET", "{0}/slivers/1/Primary", "the sliver type is neither primary nor secondary")]
     [InlineData("GET", "{0}/confirmation/deletable/7", "the object id is not 0x and hexadecimal digits")]
-    public async Task A_path_that_does_not_parse_is_refused_in_plain_text(string method, string path, string reason)
+    public async Task A_malformed_path_is_rejected_in_plain_text(string method, string path, string reason)
     {
         using NodeApi api = fixture.Api(fixture.Member);
         NodeAnswer answer = await api.SendAsync(new HttpMethod(method), path.Replace("{0}", Blob, StringComparison.Ordinal));
@@ -79,7 +79,7 @@ public sealed class ConventionsTests(NodeFixture fixture)
     [InlineData("GET", "{0}/recoverySymbols", "expected id, or targetSliver with targetType")]
     [InlineData("GET", "{0}/recoverySymbols?id=7", "id is not two indices joined by a hyphen")]
     [InlineData("GET", "{0}/decodingSymbols?targetSlivers=1", "missing field targetType")]
-    public async Task A_query_that_does_not_parse_is_refused_in_plain_text(string method, string path, string reason)
+    public async Task A_malformed_query_is_rejected_in_plain_text(string method, string path, string reason)
     {
         using NodeApi api = fixture.Api(fixture.Member);
         NodeAnswer answer = await api.SendAsync(new HttpMethod(method), path.Replace("{0}", Blob, StringComparison.Ordinal));
@@ -87,7 +87,7 @@ public sealed class ConventionsTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task An_unknown_path_and_another_method_have_empty_answers()
+    public async Task Unknown_paths_and_unsupported_methods_get_empty_responses()
     {
         using NodeApi api = fixture.Api(fixture.Member);
         NodeAnswer unknown = await api.GetAsync("/v1/nothing");
@@ -110,7 +110,7 @@ public sealed class ConventionsTests(NodeFixture fixture)
     [InlineData("metadata")]
     [InlineData("recoverySymbols?targetSliver=7&targetType=primary")]
     [InlineData("decodingSymbols?targetSlivers=1&targetType=primary")]
-    public async Task Bytes_are_an_octet_stream(string route)
+    public async Task Binary_responses_have_the_octet_stream_content_type(string route)
     {
         using NodeApi api = fixture.Api(fixture.Member);
         NodeAnswer answer = await api.GetAsync($"{Blob}/{route}");

@@ -11,7 +11,7 @@ public sealed class HealthRouteTests(NodeFixture fixture)
     [InlineData("", false)]
     [InlineData("?detailed=false", false)]
     [InlineData("?detailed=true", true)]
-    public async Task Health_has_the_fields_of_the_protocol(string query, bool isDetailed)
+    public async Task The_health_response_has_the_fields_that_the_protocol_defines(string query, bool isDetailed)
     {
         using NodeApi api = fixture.Api(fixture.Member);
         int owned = fixture.Member.Shards.Length;

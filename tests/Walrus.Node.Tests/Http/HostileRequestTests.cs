@@ -20,7 +20,7 @@ public sealed class HostileRequestTests(NodeFixture fixture)
     [InlineData("{0}/slivers/0/primary/..%2Fstatus", 404)]
     [InlineData("{0}/slivers/%30%30/primary%00", 400)]
     [InlineData("{0}/status?id=%00&%00=1", 200)]
-    public async Task Tricks_with_paths_lead_nowhere(string path, int code)
+    public async Task Path_traversal_and_unusual_escapes_are_handled_safely(string path, int code)
     {
         using NodeApi api = fixture.Api(fixture.Member);
         Assert.Equal(code, (await api.GetAsync(path.Replace("{0}", Blob, StringComparison.Ordinal))).Code);
@@ -31,7 +31,7 @@ public sealed class HostileRequestTests(NodeFixture fixture)
     [InlineData("recoverySymbols", "id=1-2", 10_000, 414)]
     [InlineData("decodingSymbols?targetType=primary&", "targetSlivers=9", 400, 400)]
     [InlineData("decodingSymbols?targetType=primary&", "targetSlivers=9", 10_000, 414)]
-    public async Task Endless_lists_are_refused(string route, string item, int count, int code)
+    public async Task Overlong_query_lists_are_rejected(string route, string item, int count, int code)
     {
         using NodeApi api = fixture.Api(fixture.Member);
         string list = string.Join('&', Enumerable.Repeat(item, count));
@@ -39,7 +39,7 @@ public sealed class HostileRequestTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task An_upload_that_breaks_off_leaves_nothing()
+    public async Task An_aborted_upload_stores_nothing_and_releases_its_memory()
     {
         TestBlob blob = await fixture.WithMetadataAsync();
         SliverPairIndex pair = fixture.PairOf(fixture.Member, blob);
@@ -64,7 +64,7 @@ public sealed class HostileRequestTests(NodeFixture fixture)
     [InlineData("PUT {0}/metadata HTTP/1.1\r\nHost: node\r\nTransfer-Encoding: chunked\r\n\r\nmany\r\n")]
     [InlineData("GET {0}/metadata HTTP/1.1\r\nHost: node\r\nBad Header: 1\r\n\r\n")]
     [InlineData("GET {0}/metadata HTTP/1.1\r\n\r\n")]
-    public async Task Broken_requests_are_400(string request)
+    public async Task Malformed_HTTP_requests_return_400(string request)
     {
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member));
         using TcpClient client = new();

@@ -11,7 +11,7 @@ public sealed class InconsistencyRouteTests(NodeFixture fixture)
     private static readonly SliverIndex Row = new(2);
 
     [Fact]
-    public async Task An_attestation_stands_without_the_signed_level()
+    public async Task An_attestation_is_not_wrapped_in_a_signed_property()
     {
         TestBlob blob = await fixture.WithMetadataAsync(fixture.NewBlob().WithWrongRoot(new SliverPairIndex(Row.Value)));
         string text = (await PostAsync(blob)).Text;
@@ -20,7 +20,7 @@ public sealed class InconsistencyRouteTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_proof_needs_the_blob_s_metadata()
+    public async Task A_proof_is_rejected_if_the_node_has_no_metadata()
     {
         TestBlob blob = fixture.NewBlob();
         (await PostAsync(blob))

@@ -13,7 +13,7 @@ public sealed class MetadataRouteTests(NodeFixture fixture)
     [InlineData(null)]
     [InlineData("application/octet-stream")]
     [InlineData("Application/Octet-Stream")]
-    public async Task Metadata_come_as_bytes_or_without_a_type(string? type)
+    public async Task Metadata_is_accepted_as_octet_stream_or_without_a_content_type(string? type)
     {
         TestBlob blob = fixture.NewBlob();
         await fixture.RegisterAsync(blob);
@@ -24,7 +24,7 @@ public sealed class MetadataRouteTests(NodeFixture fixture)
     [Theory]
     [InlineData("application/json")]
     [InlineData("text/plain; charset=utf-8")]
-    public async Task Metadata_of_another_type_are_refused(string type)
+    public async Task Metadata_with_another_content_type_is_rejected(string type)
     {
         TestBlob blob = fixture.NewBlob();
         await fixture.RegisterAsync(blob);
@@ -33,7 +33,7 @@ public sealed class MetadataRouteTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task Metadata_are_not_given_once_the_blob_has_ended()
+    public async Task Metadata_of_an_expired_blob_is_neither_served_nor_accepted()
     {
         using NodeApi api = fixture.Api(fixture.Member);
         (await api.GetAsync(NodeApi.Metadata(fixture.Ended.Id))).AssertRefused(404, "METADATA_NOT_FOUND");

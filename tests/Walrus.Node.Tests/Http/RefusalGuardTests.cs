@@ -14,7 +14,7 @@ public sealed class RefusalGuardTests(NodeFixture fixture)
     private SliverPairIndex Pair => fixture.PairOf(fixture.Member, fixture.Old);
 
     [Fact]
-    public async Task A_client_that_gives_up_frees_its_slot_and_is_no_error()
+    public async Task A_cancelled_request_frees_its_slot_and_logs_no_error()
     {
         await using ServedNode node =
             await ServedNode.StartAsync(fixture.NodeOf(fixture.Member), new StorageNodeApiOptions { SymbolRequests = 1 });
@@ -43,7 +43,7 @@ public sealed class RefusalGuardTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_stopped_node_refuses_connections_and_confirms_nothing_that_was_under_way()
+    public async Task A_stopped_node_refuses_connections_and_fails_in_flight_confirmations()
     {
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member));
         using NodeApi stopped = fixture.Api(fixture.Member);
@@ -65,7 +65,7 @@ public sealed class RefusalGuardTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_store_that_does_not_answer_makes_the_node_unavailable()
+    public async Task An_unreachable_store_results_in_503()
     {
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member));
         node.Store.Before = static _ => throw new StoreUnreachableException("the storage account");
@@ -74,7 +74,7 @@ public sealed class RefusalGuardTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_store_that_takes_no_writes_says_so_without_a_log_line_for_each_upload()
+    public async Task An_unwritable_store_returns_503_without_logging_each_upload()
     {
         TestBlob blob = await fixture.WithMetadataAsync(), next = await fixture.WithMetadataAsync();
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member));

@@ -9,7 +9,7 @@ namespace Walrus.Node.Tests.Http;
 public sealed class RequestBodiesTests(NodeFixture fixture)
 {
     [Fact]
-    public async Task A_body_that_finds_no_memory_is_to_come_again()
+    public async Task A_request_gets_429_when_the_body_memory_is_exhausted()
     {
         TestBlob blob = await fixture.WithMetadataAsync();
         SliverPairIndex pair = fixture.PairOf(fixture.Member, blob);

@@ -6,7 +6,7 @@ namespace Walrus.Node.Tests.Http;
 public sealed class RequestSlotsTests
 {
     [Fact]
-    public async Task The_request_after_the_last_slot_is_refused_until_one_is_free()
+    public async Task Requests_are_rejected_while_all_slots_are_in_use()
     {
         RequestSlots slots = new(2);
         TaskCompletionSource first = new(), second = new();
@@ -28,7 +28,7 @@ public sealed class RequestSlotsTests
     }
 
     [Fact]
-    public async Task No_more_run_at_a_time_than_there_are_slots()
+    public async Task Concurrent_requests_never_exceed_the_slot_count()
     {
         RequestSlots slots = new(3);
         int running = 0, most = 0, done = 0, refused = 0;

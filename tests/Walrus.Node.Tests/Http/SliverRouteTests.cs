@@ -15,7 +15,7 @@ public sealed class SliverRouteTests(NodeFixture fixture)
     [Theory]
     [InlineData(null)]
     [InlineData("application/json")]
-    public async Task The_type_of_a_sliver_is_not_looked_at(string? type)
+    public async Task The_content_type_of_a_sliver_upload_is_ignored(string? type)
     {
         TestBlob blob = await fixture.WithMetadataAsync();
         SliverPairIndex pair = fixture.PairOf(fixture.Member, blob);
@@ -30,7 +30,7 @@ public sealed class SliverRouteTests(NodeFixture fixture)
     [InlineData("GET", "")]
     [InlineData("PUT", "")]
     [InlineData("GET", "/status")]
-    public async Task A_pair_beyond_the_shards_is_out_of_range(string method, string rest)
+    public async Task An_out_of_range_pair_index_is_rejected(string method, string rest)
     {
         using NodeApi api = fixture.Api(fixture.Member);
         (await api.SendAsync(new HttpMethod(method), NodeApi.Sliver(fixture.Old.Id, new SliverPairIndex(10), Axis.Primary) + rest))
@@ -41,7 +41,7 @@ public sealed class SliverRouteTests(NodeFixture fixture)
     [Theory]
     [InlineData("")]
     [InlineData("/status")]
-    public async Task A_sliver_of_another_node_s_shard_is_refused(string rest)
+    public async Task Reading_a_sliver_of_an_unassigned_shard_is_rejected(string rest)
     {
         SliverPairIndex pair = fixture.PairOf(fixture.Stranger, fixture.Old);
         using NodeApi api = fixture.Api(fixture.Member);
@@ -57,7 +57,7 @@ public sealed class SliverRouteTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task Slivers_are_neither_given_nor_taken_once_the_blob_has_ended()
+    public async Task Slivers_of_an_expired_blob_are_neither_served_nor_accepted()
     {
         SliverPairIndex pair = fixture.PairOf(fixture.Member, fixture.Ended);
         string path = NodeApi.Sliver(fixture.Ended.Id, pair, Axis.Primary);
@@ -67,7 +67,7 @@ public sealed class SliverRouteTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task Slivers_of_an_inconsistent_blob_are_not_taken()
+    public async Task Slivers_of_an_inconsistent_blob_are_rejected()
     {
         TestBlob blob = await fixture.WithMetadataAsync();
         await fixture.Network.Holder.SubmitAsync(new InvalidateBlobId(fixture.Certify(new InvalidBlobIdMessage(blob.Id))));

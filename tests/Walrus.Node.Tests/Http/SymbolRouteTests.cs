@@ -15,7 +15,7 @@ public sealed class SymbolRouteTests(NodeFixture fixture)
     private SliverPairIndex[] Pairs => [.. fixture.Committee.PairsOf(fixture.Member, fixture.Old.Id)];
 
     [Fact]
-    public async Task Symbols_that_are_named_come_in_that_order()
+    public async Task Symbols_requested_by_id_are_returned_in_the_requested_order()
     {
         string[] names = [.. Pairs.Reverse().SelectMany(static pair => (string[])[$"{pair}-9", $"{pair}-0"])];
         GeneralRecoverySymbol[] symbols =
@@ -24,7 +24,7 @@ public sealed class SymbolRouteTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task For_a_target_come_all_symbols_that_the_node_has()
+    public async Task A_request_for_a_target_sliver_returns_all_of_the_nodes_symbols()
     {
         GeneralRecoverySymbol[] symbols = await SymbolsAsync("targetSliver=7&targetType=secondary");
         Assert.Equal(Pairs.Select(static pair => $"{pair}-7").Order(), symbols.Select(static symbol => symbol.Id.ToString()).Order());
@@ -33,7 +33,7 @@ public sealed class SymbolRouteTests(NodeFixture fixture)
     [Theory]
     [InlineData("recoverySymbols?targetSliver=1&targetType=primary")]
     [InlineData("decodingSymbols?targetSlivers=1&targetType=primary")]
-    public async Task Symbols_need_a_blob_that_the_node_may_give(string query)
+    public async Task Symbols_of_unknown_expired_blocked_or_missing_blobs_are_not_served(string query)
     {
         using NodeApi api = fixture.Api(fixture.Member);
         (await api.GetAsync($"/v1/blobs/{fixture.NewBlob().Id}/{query}")).AssertRefused(404, "METADATA_NOT_FOUND");

@@ -33,7 +33,7 @@ public sealed class NodeProblemTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     [Fact]
-    public async Task A_node_without_shards_or_money_says_what_it_lacks()
+    public async Task A_node_reports_missing_registration_stake_or_funds()
     {
         (WalrusTestNode newcomer, HealthBoard board) = (_network.Nodes[4], CreateBoard());
         using NodeProblems problems = await WatchAsync(board, Local(4));
@@ -50,7 +50,7 @@ public sealed class NodeProblemTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_reports_its_disk_its_ledger_and_its_stop_and_stays_in_service()
+    public async Task Disk_ledger_and_stop_problems_are_reported_without_stopping_listeners()
     {
         LocalNode healthy = Local(0), broken = new()
         {
@@ -86,7 +86,7 @@ public sealed class NodeProblemTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nodes_that_are_dead_go_unpaid_in_short_epochs_too_and_say_why()
+    public async Task A_stopped_node_is_unpaid_even_in_short_epochs_and_reports_why()
     {
         HealthBoard board = CreateBoard();
         using NodeProblems problems = await WatchAsync(board, Local(3));

@@ -33,7 +33,7 @@ public sealed class NodeStandingTests
     [InlineData(true, true, "RecoveryInProgress (5)")]
     [InlineData(false, true, "RecoverMetadata")]
     [InlineData(true, false, "Standby")]
-    public void Who_missed_two_epochs_goes_on_by_its_membership(bool wasMember, bool isMember, string status)
+    public void After_missed_epochs_the_status_depends_on_committee_membership(bool wasMember, bool isMember, string status)
     {
         Enter(3, wasMember: true, isMember: true);
         Enter(5, wasMember, isMember);
@@ -41,7 +41,7 @@ public sealed class NodeStandingTests
     }
 
     [Fact]
-    public void A_recovery_aims_at_later_epochs_until_it_is_done()
+    public void The_recovery_target_advances_with_the_epoch_until_recovery_completes()
     {
         Enter(1, wasMember: true, isMember: true);
         Enter(3, wasMember: true, isMember: true);
@@ -53,7 +53,7 @@ public sealed class NodeStandingTests
     }
 
     [Fact]
-    public void A_lost_store_is_recovered_blob_by_blob()
+    public void A_lost_store_puts_the_node_into_recovery()
     {
         Enter(4, wasMember: true, isMember: true);
         _standing.HaveMetadata();

@@ -21,7 +21,7 @@ public sealed class SavedCursorTests
     [InlineData("an old copy")]
     [InlineData("a lost segment")]
     [InlineData("damage that was dropped before a crash")]
-    public async Task A_loss_behind_the_cursor_is_healed_after_a_start(string loss)
+    public async Task Data_lost_behind_the_saved_cursor_is_healed_after_a_restart(string loss)
     {
         await using RestingNetwork resting = await RestingNetwork.StartAsync(new() { Nodes = 4 }, new() { SegmentBytes = 16 << 10 });
         MemoryDevice old = resting.Disk.Copy();
@@ -50,7 +50,7 @@ public sealed class SavedCursorTests
     }
 
     [Fact]
-    public async Task A_loss_during_a_save_is_noticed_by_the_next_start()
+    public async Task Data_lost_during_a_save_is_detected_at_the_next_start()
     {
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(new MemoryDevice(), null, cancellationToken: Test);
         KnownStores known = new(store);
@@ -66,7 +66,7 @@ public sealed class SavedCursorTests
     }
 
     [Fact]
-    public async Task A_disk_that_is_lost_during_the_flush_gets_no_confirmation()
+    public async Task No_confirmation_is_signed_if_the_disk_is_lost_during_the_flush()
     {
         WatchedStore store = new(new MemorySliverStore());
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 4, CreateStore = () => store });
@@ -78,7 +78,7 @@ public sealed class SavedCursorTests
     }
 
     [Fact]
-    public async Task An_audit_continues_after_a_start()
+    public async Task An_audit_resumes_after_a_restart()
     {
         await using RestingNetwork resting = await RestingNetwork.StartAsync(new() { Nodes = 1, Shards = 4 });
         for (int seed = 0; seed < 5000; seed++)
@@ -98,7 +98,7 @@ public sealed class SavedCursorTests
     }
 
     [Fact]
-    public async Task The_audit_finds_a_blob_that_vanished_without_a_trace()
+    public async Task The_audit_heals_a_blob_that_was_silently_lost()
     {
         await using RestingNetwork resting = await RestingNetwork.StartAsync(new() { Nodes = 4 });
         BlobId blob = (await resting.Network.Client.StoreAsync(Content.Of(1, 500), epochs: 5)).BlobId;

@@ -40,7 +40,7 @@ public sealed class StoppedNodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_attests_only_after_it_is_started_again()
+    public async Task A_stopped_node_attests_only_after_it_is_restarted()
     {
         ObjectId id = Node.Id;
         await StopBeforeAttestationAsync();
@@ -55,7 +55,7 @@ public sealed class StoppedNodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_follows_the_ledger_only_after_it_is_started_again()
+    public async Task A_stopped_node_follows_the_ledger_only_after_it_is_restarted()
     {
         await StopBeforeAttestationAsync();
         WalrusBlob blob = await _network.Walrus.StoreAsync("missed"u8.ToArray(), cancellationToken: Cancel);
@@ -69,7 +69,7 @@ public sealed class StoppedNodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_does_not_commit_the_answers_that_it_was_computing()
+    public async Task A_stopped_node_does_not_commit_the_answers_that_it_was_computing()
     {
         WalrusBlob blob = await _network.Walrus.StoreAsync("challenged"u8.ToArray(), new() { Epochs = 3 }, Cancel);
         await Until("the node holds the blob", () => Node.Store.ListSlivers(blob.BlobId).Count == 2);
@@ -84,7 +84,7 @@ public sealed class StoppedNodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_does_not_report_an_inconsistent_blob()
+    public async Task A_stopped_node_does_not_report_an_inconsistent_blob()
     {
         await Node.StopAsync();
         await Assert.ThrowsAsync<NodeUnavailableException>(() => Node.Services.GetRequiredService<InconsistencyReporter>()

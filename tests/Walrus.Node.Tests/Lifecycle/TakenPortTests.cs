@@ -13,7 +13,7 @@ public sealed class TakenPortTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Resuming_fails_with_the_reason_until_the_node_can_listen()
+    public async Task Resuming_a_node_fails_with_the_cause_while_its_port_is_in_use()
     {
         using ListeningNodes transport = new();
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4, Transport = transport });

@@ -20,7 +20,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
     private static readonly PendingUploadOptions Keeping = new() { Retention = TimeSpan.FromMinutes(1) };
 
     [Fact]
-    public async Task A_blob_that_came_first_is_confirmed_with_its_registration()
+    public async Task A_buffered_upload_is_confirmed_once_the_blob_is_registered()
     {
         TestBlob blob = fixture.NewBlob();
         await using ServedNode node = await ServeAsync(Keeping);
@@ -44,7 +44,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_registration_that_arrives_during_the_confirmation_counts()
+    public async Task A_confirmation_succeeds_if_the_registration_arrives_during_the_request()
     {
         TestBlob blob = fixture.NewBlob();
         TaskCompletionSource answered = new();
@@ -70,7 +70,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_registered_blob_is_stored_although_nobody_asks_for_it()
+    public async Task A_buffered_upload_is_stored_on_registration_without_another_request()
     {
         TestBlob blob = fixture.NewBlob();
         await using ServedNode node = await ServeAsync(Keeping);
@@ -81,7 +81,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task What_is_not_registered_in_time_is_given_up()
+    public async Task A_buffered_upload_is_discarded_if_it_is_not_registered_in_time()
     {
         FakeTimeProvider time = new();
         TestBlob blob = fixture.NewBlob();
@@ -95,7 +95,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task By_default_nothing_is_kept()
+    public async Task Uploads_are_not_buffered_by_default()
     {
         TestBlob blob = fixture.NewBlob();
         using NodeApi api = fixture.Api(fixture.Member);
@@ -105,7 +105,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task Blobs_slivers_and_bytes_have_a_limit_and_make_room_for_others()
+    public async Task Buffer_limits_are_enforced_and_space_is_freed_on_registration()
     {
         TestBlob first = fixture.NewBlob(), second = fixture.NewBlob();
         await using ServedNode few = await ServeAsync(Keeping with { Blobs = 1, Slivers = 1 });
@@ -125,7 +125,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task Only_what_could_be_stored_is_kept()
+    public async Task Invalid_uploads_are_not_buffered()
     {
         TestBlob blob = fixture.NewBlob(), other = fixture.NewBlob(), closed = fixture.NewBlob();
         await using ServedNode node = await ServeAsync(Keeping);
@@ -144,7 +144,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_store_that_fails_is_named_to_whoever_asks_and_in_the_log()
+    public async Task A_failure_to_store_a_buffered_upload_is_returned_and_logged()
     {
         TestBlob blob = fixture.NewBlob();
         await using ServedNode node = await ServeAsync(Keeping);

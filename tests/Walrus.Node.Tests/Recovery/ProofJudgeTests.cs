@@ -29,7 +29,7 @@ public sealed class ProofJudgeTests(NodeFixture fixture)
     };
 
     [Fact]
-    public async Task What_a_quorum_signs_ends_the_blob()
+    public async Task Attestations_from_a_quorum_invalidate_the_blob()
     {
         TestBlob blob = await fixture.WithMetadataAsync(fixture.NewBlob().WithWrongRoot(Row));
         List<SignedMessage> signed = [];
@@ -54,7 +54,7 @@ public sealed class ProofJudgeTests(NodeFixture fixture)
     [InlineData("symbols of another blob")]
     [InlineData("a sliver that does not exist")]
     [InlineData("a sliver that is as the metadata say")]
-    public async Task A_proof_that_does_not_hold_is_refused(string what)
+    public async Task An_invalid_proof_is_rejected(string what)
     {
         TestBlob blob = await fixture.WithMetadataAsync(fixture.NewBlob().WithWrongRoot(Row));
         using NodeApi api = fixture.Api(fixture.Member);
@@ -62,7 +62,7 @@ public sealed class ProofJudgeTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_stopped_node_signs_nothing_that_was_under_way()
+    public async Task A_stopped_node_does_not_sign_an_in_flight_proof()
     {
         TestBlob blob = await fixture.WithMetadataAsync(fixture.NewBlob().WithWrongRoot(Row));
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member));

@@ -26,7 +26,7 @@ public sealed class SymbolAnswersTests(SymbolAnswersTests.StoredFixture fixture)
     [InlineData(Axis.Primary, 0)]
     [InlineData(Axis.Primary, 30)]
     [InlineData(Axis.Secondary, 7)]
-    public async Task All_symbols_for_a_target_recover_it(Axis axis, int index)
+    public async Task The_symbols_for_a_target_sliver_recover_that_sliver(Axis axis, int index)
     {
         SliverIndex target = new(index);
         List<GeneralRecoverySymbol> symbols = [];
@@ -46,7 +46,7 @@ public sealed class SymbolAnswersTests(SymbolAnswersTests.StoredFixture fixture)
     [InlineData(null)]
     [InlineData(Axis.Primary)]
     [InlineData(Axis.Secondary)]
-    public async Task Cells_are_proven_along_the_axis_asked_for(Axis? proofAxis)
+    public async Task Symbols_have_proofs_for_the_requested_axis(Axis? proofAxis)
     {
         CommitteeMember member = Committee.Members[4];
         SliverPairIndex pair = Committee.PairsOf(member, Metadata.BlobId).First();
@@ -82,7 +82,7 @@ public sealed class SymbolAnswersTests(SymbolAnswersTests.StoredFixture fixture)
     }
 
     [Fact]
-    public async Task What_makes_no_sense_is_refused_with_its_reason()
+    public async Task Invalid_symbol_requests_are_rejected_with_the_matching_reason()
     {
         CommitteeMember member = Committee.Members[4], other = Committee.Members[5];
         SliverPairIndex foreign = Committee.PairsOf(other, Metadata.BlobId).First();

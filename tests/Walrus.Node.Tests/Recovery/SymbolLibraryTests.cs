@@ -63,7 +63,7 @@ public sealed class SymbolLibraryTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_sliver_that_is_not_the_blob_s_is_dropped_and_proves_nothing()
+    public async Task A_sliver_that_does_not_match_the_metadata_is_deleted_and_yields_no_symbols()
     {
         TestBlob blob = await fixture.WithMetadataAsync();
         SliverPairIndex pair = fixture.PairOf(fixture.Member, blob);

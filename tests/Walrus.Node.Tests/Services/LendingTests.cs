@@ -9,7 +9,7 @@ namespace Walrus.Node.Tests.Services;
 public sealed class LendingTests(NodeFixture fixture)
 {
     [Fact]
-    public async Task A_store_that_fails_lends_nothing()
+    public async Task An_in_process_read_returns_null_if_the_store_fails()
     {
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member));
         LentSlivers? lent = await BorrowAsync(node.Service, TestContext.Current.CancellationToken);
@@ -22,7 +22,7 @@ public sealed class LendingTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_failure_after_the_reader_gave_up_is_a_cancellation()
+    public async Task A_store_failure_after_cancellation_is_reported_as_cancellation()
     {
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member));
         using CancellationTokenSource reader = new();

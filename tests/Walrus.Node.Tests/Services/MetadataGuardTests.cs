@@ -39,7 +39,7 @@ public sealed class MetadataGuardTests(NodeFixture fixture)
     [InlineData("another length", "INVALID_METADATA")]
     [InlineData("a pair too few", "INVALID_METADATA")]
     [InlineData("a blob too large for the network", "INVALID_METADATA")]
-    public async Task Wrong_metadata_are_refused_and_not_kept(string what, string reason)
+    public async Task Invalid_metadata_is_rejected_and_not_stored(string what, string reason)
     {
         TestBlob blob = fixture.NewBlob();
         await fixture.RegisterAsync(blob);
@@ -50,7 +50,7 @@ public sealed class MetadataGuardTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_body_beyond_the_limit_is_refused_before_it_is_read()
+    public async Task An_oversized_body_is_rejected_before_it_is_read()
     {
         TestBlob blob = fixture.NewBlob();
         using NodeApi api = fixture.Api(fixture.Member);

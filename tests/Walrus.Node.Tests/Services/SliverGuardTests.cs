@@ -37,7 +37,7 @@ public sealed class SliverGuardTests(NodeFixture fixture)
     [InlineData("another blob's", "INVALID_SLIVER")]
     [InlineData("another index", "SLIVER_INDEX_MISMATCH")]
     [InlineData("an index beyond the shards", "SLIVER_INDEX_MISMATCH")]
-    public async Task A_wrong_sliver_is_refused_and_not_kept(string what, string reason)
+    public async Task An_invalid_sliver_is_rejected_and_not_stored(string what, string reason)
     {
         TestBlob blob = await fixture.WithMetadataAsync();
         SliverPairIndex pair = fixture.PairOf(fixture.Member, blob);
@@ -61,7 +61,7 @@ public sealed class SliverGuardTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_sliver_of_another_node_s_shard_is_refused()
+    public async Task A_sliver_for_an_unassigned_shard_is_rejected()
     {
         TestBlob blob = await fixture.WithMetadataAsync();
         SliverPairIndex pair = fixture.PairOf(fixture.Stranger, blob);
@@ -71,7 +71,7 @@ public sealed class SliverGuardTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_body_beyond_the_longest_sliver_is_refused()
+    public async Task A_body_larger_than_the_maximum_sliver_is_rejected()
     {
         SliverPairIndex pair = fixture.PairOf(fixture.Member, fixture.Old);
         int limit = StorageNodeLimits.SliverBody(fixture.Parameters);
@@ -81,7 +81,7 @@ public sealed class SliverGuardTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task Metadata_that_left_the_store_judge_no_sliver()
+    public async Task Cached_metadata_is_not_used_after_it_is_deleted_from_the_store()
     {
         TestBlob blob = await fixture.WithMetadataAsync();
         SliverPairIndex[] pairs = [.. fixture.Committee.PairsOf(fixture.Member, blob.Id)];

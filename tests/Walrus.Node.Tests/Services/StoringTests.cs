@@ -13,7 +13,7 @@ public sealed class StoringTests(NodeFixture fixture)
     private BlsPublicKey Key => BlsPublicKey.Parse(fixture.Member.PublicKey.Span);
 
     [Fact]
-    public async Task A_blob_is_kept_confirmed_and_given_back()
+    public async Task An_uploaded_blob_is_stored_confirmed_and_served()
     {
         TestBlob blob = fixture.NewBlob();
         using NodeApi api = fixture.Api(fixture.Member);
@@ -40,7 +40,7 @@ public sealed class StoringTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_deletable_blob_is_confirmed_for_its_own_object_alone()
+    public async Task A_deletable_blob_is_confirmed_only_for_its_own_object()
     {
         TestBlob blob = fixture.NewBlob(), other = fixture.NewBlob();
         ObjectId registered = await fixture.RegisterAsync(blob, deletable: true),
@@ -67,7 +67,7 @@ public sealed class StoringTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task Health_lists_the_shards_of_the_committee()
+    public async Task Health_lists_the_shards_assigned_to_the_node()
     {
         using NodeApi api = fixture.Api(fixture.Member);
         string health = (await api.GetAsync("/v1/health?detailed=true")).Data;

@@ -24,7 +24,7 @@ public sealed class ShardMovesTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_node_that_joins_with_nothing_gets_everything_by_transfer()
+    public async Task A_new_node_receives_all_its_slivers_by_transfer()
     {
         await using WalrusNetwork network = await StartAsync(seed: 91);
         IReadOnlyList<StoredBlob> blobs = await NodeWatch.StoreAsync(network, 1, 900, 60_000, 300_000);
@@ -48,7 +48,7 @@ public sealed class ShardMovesTests
     }
 
     [Fact]
-    public async Task Who_lost_a_shard_serves_it_until_the_new_owner_has_it_and_another_epoch_has_begun()
+    public async Task A_former_owner_serves_a_shard_until_the_epoch_after_its_transfer()
     {
         await using WalrusNetwork network = await StartAsync(seed: 92);
         StoredBlob blob = Assert.Single(await NodeWatch.StoreAsync(network, 40_000));
@@ -72,7 +72,7 @@ public sealed class ShardMovesTests
     }
 
     [Fact]
-    public async Task The_epoch_goes_on_without_a_slow_newcomer_which_is_active_once_it_has_attested()
+    public async Task A_slow_newcomer_does_not_block_the_epoch_and_is_active_once_it_attests()
     {
         await using WalrusNetwork network =
             await WalrusNetwork.StartAsync(new() { Nodes = 4, Newcomers = 1, Shards = 20, CreateStore = GatedStore.CreateStore });
@@ -97,7 +97,7 @@ public sealed class ShardMovesTests
     }
 
     [Fact]
-    public async Task Slivers_of_previous_owners_that_lie_are_thrown_away_and_recovered_from_others()
+    public async Task Wrong_slivers_from_previous_owners_are_discarded_and_recovered_from_other_nodes()
     {
         await using WalrusNetwork network = await StartAsync(seed: 93);
         IReadOnlyList<StoredBlob> blobs = await NodeWatch.StoreAsync(network, 80_000, 80_001, 80_002);
@@ -122,7 +122,7 @@ public sealed class ShardMovesTests
     }
 
     [Fact]
-    public async Task Shards_of_previous_owners_that_are_away_are_recovered_from_others()
+    public async Task Shards_of_offline_previous_owners_are_recovered_from_other_nodes()
     {
         await using WalrusNetwork network = await StartAsync(seed: 94);
         IReadOnlyList<StoredBlob> blobs = await NodeWatch.StoreAsync(network, 80_000, 20);
@@ -137,7 +137,7 @@ public sealed class ShardMovesTests
     }
 
     [Fact]
-    public async Task A_node_that_was_away_for_epochs_repairs_blob_by_blob()
+    public async Task A_node_that_was_down_for_several_epochs_recovers_without_a_shard_transfer()
     {
         await using WalrusNetwork network = await StartAsync(seed: 95);
         await NodeWatch.EventuallyAllAttestAsync(network);

@@ -39,32 +39,32 @@ public sealed class ShardSourceTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_shard_beyond_the_network_s_belongs_to_nobody() =>
+    public async Task A_request_for_an_out_of_range_shard_is_unauthorized() =>
         (await AskAsync(fixture.Member, Good with { Shard = new ShardIndex(10) }, Good.Epoch)).AssertRefused(403, "REQUEST_UNAUTHORIZED");
 
     [Fact]
-    public async Task A_node_that_never_had_the_shard_says_so() =>
+    public async Task A_node_that_never_had_the_shard_returns_shard_not_assigned() =>
         (await AskAsync(fixture.Stranger, Good, Good.Epoch)).AssertRefused(
             400, "FAILED_PRECONDITION", "SHARD_NOT_ASSIGNED",
             $"shard {Good.Shard} is not assigned to this node, and was not in the previous epoch");
 
     [Fact]
-    public async Task A_message_of_another_epoch_than_its_request_is_refused() =>
+    public async Task A_message_whose_epoch_differs_from_its_request_is_rejected() =>
         (await AskAsync(fixture.Member, Good, Good.Epoch.Plus(1))).AssertRefused(400, "MESSAGE_VERIFICATION_FAILED");
 
     [Fact]
-    public async Task A_request_for_an_epoch_to_come_is_refused() =>
+    public async Task A_request_for_a_future_epoch_is_rejected() =>
         (await AskAsync(fixture.Member, Good with { Epoch = Good.Epoch.Plus(1) }, Good.Epoch.Plus(1))).AssertRefused(400, "INVALID_EPOCH");
 
     [Fact]
-    public async Task A_statement_of_another_kind_is_no_request()
+    public async Task A_signed_message_of_another_type_is_rejected()
     {
         byte[] body = BcsFormat.ToBytes(SignedMessage.Sign(Key, Good.Epoch, new InvalidBlobIdMessage(fixture.Old.Id)));
         (await PostAsync(fixture.Member, body, Header)).AssertRefused(400, "MESSAGE_VERIFICATION_FAILED");
     }
 
     [Fact]
-    public async Task Without_a_key_or_a_signed_message_nothing_is_looked_at()
+    public async Task A_request_without_a_valid_key_or_signed_message_is_rejected()
     {
         byte[] body = BcsFormat.ToBytes(SignedMessage.Sign(Key, Good.Epoch, Good));
         (await PostAsync(fixture.Member, body, null))

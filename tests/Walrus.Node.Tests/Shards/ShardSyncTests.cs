@@ -27,7 +27,7 @@ public sealed class ShardSyncTests(ShardSyncTests.SecondEpoch fixture) : IClassF
     [InlineData(Axis.Primary, 1000)]
     [InlineData(Axis.Secondary, 2)]
     [InlineData(Axis.Primary, 1)]
-    public async Task Pages_give_every_sliver_of_older_blobs_once_and_in_order(Axis axis, int count)
+    public async Task Paging_returns_every_sliver_of_older_blobs_once_and_in_order(Axis axis, int count)
     {
         CommitteeMember owner = Committee.Members[3];
         ShardIndex shard = owner.Shards[0];
@@ -53,7 +53,7 @@ public sealed class ShardSyncTests(ShardSyncTests.SecondEpoch fixture) : IClassF
     }
 
     [Fact]
-    public async Task Whoever_may_not_ask_is_refused()
+    public async Task Unauthorized_or_invalid_sync_requests_are_rejected()
     {
         CommitteeMember owner = Committee.Members[3], stranger = Committee.Members[4];
         BlsSecretKey key = Node(owner).ProtocolKey, wrong = Node(stranger).ProtocolKey;

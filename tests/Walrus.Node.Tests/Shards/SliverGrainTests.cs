@@ -37,7 +37,7 @@ public sealed class SliverGrainTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     [Fact]
-    public async Task Only_a_challenge_activates_healthy_shards()
+    public async Task Healthy_shard_grains_are_activated_only_by_a_challenge()
     {
         await NodeWatch.AssertServesAsync(_network, 0, _sliver.Blob);
         Assert.Equal(3, (await NodeWatch.Client(_network, 0).GetHealthAsync(detailed: true, Test)).ShardSummary.Ready);
@@ -50,7 +50,7 @@ public sealed class SliverGrainTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_shard_recovers_what_it_lacks_and_remembers_it_across_activations()
+    public async Task A_shard_remembers_missing_slivers_across_activations_and_recovers_them()
     {
         await _network.Nodes[0].StopAsync();
         await _node.Store.DeleteSliverAsync(_sliver, Test);
@@ -68,7 +68,7 @@ public sealed class SliverGrainTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_shard_that_is_being_deleted_takes_no_writes_and_is_not_confirmed()
+    public async Task A_shard_that_is_being_deleted_rejects_writes_and_confirmations()
     {
         using PooledBytes bytes = await NodeWatch.GetAsync(_network, _sliver);
         SliverPairIndex pair = NodeWatch.Committee(_network).Parameters.PairOf(_sliver.Shard, _sliver.Blob);
@@ -84,7 +84,7 @@ public sealed class SliverGrainTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_shard_that_the_node_owns_refuses_to_be_deleted()
+    public async Task A_shard_that_the_node_still_owns_is_not_deleted()
     {
         Assert.False(await Shard.AsReference<IOwnShard>().ReleaseAsync(restored: default));
 
