@@ -14,7 +14,7 @@ using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting;
 
-/// <summary>The first screen: addresses, a funded account, three lines to paste, and that it is ready.</summary>
+/// <summary>Prints the startup banner: the addresses, a funded account, three sample commands, and "ready".</summary>
 internal static class StartBanner
 {
     private const int ShardsOfPublicNetworks = 1000;

@@ -36,12 +36,12 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Hosting;
 
-/// <summary>Puts the roles of a process together; used by the server and by the test network alike.</summary>
+/// <summary>Registers the roles of a process. Both the server and the test network use these methods.</summary>
 public static class WalrusHostingExtensions
 {
     /// <summary>
-    /// Adds everything that every process of a network has (clock, replica, actors), its storage nodes and its gateway. The host must
-    /// be an Orleans silo; <see cref="UseWalrusNodes"/> makes it known which nodes it hosts.
+    /// Adds the services that every process needs (clock, replica and actors), and the process's storage nodes and gateway. The host must
+    /// be an Orleans silo that announces its nodes with <see cref="UseWalrusNodes"/>.
     /// </summary>
     public static IHostApplicationBuilder AddWalrus(this IHostApplicationBuilder builder, ProcessParts parts)
     {
@@ -81,7 +81,7 @@ public static class WalrusHostingExtensions
         if (parts.Keeper is { } keeper)
             builder.Services.AddKeeper(keeper);
 
-        // It listens last, so that its default port never displaces one that the operator has chosen for another role.
+        // S3 starts listening last, so that its default port never takes one that the operator has chosen for another role.
         if (parts.S3 is { Endpoint: not null } listening)
         {
             builder.Services.AddSingleton(services => new S3Host(services, listening));
@@ -92,22 +92,22 @@ public static class WalrusHostingExtensions
         return builder;
     }
 
-    /// <summary>Tells the cluster which storage nodes this silo hosts, so that their grains come here.</summary>
+    /// <summary>Tells the cluster which storage nodes this silo hosts, so that their grains are placed on it.</summary>
     public static ISiloBuilder UseWalrusNodes(this ISiloBuilder silo, IReadOnlyList<HostedNode> nodes) =>
         silo.UseWalrusRoles(nodes, gateway: null);
 
     /// <summary>
-    /// As <see cref="UseWalrusNodes"/>, and tells the other gateways of the cluster about that of this process, as
-    /// <see cref="ClusterGateways.Describe"/> does.
+    /// Works like <see cref="UseWalrusNodes"/>, and also announces this process's gateway to the cluster's other gateways, in the format of
+    /// <see cref="ClusterGateways.Describe"/>.
     /// </summary>
     internal static ISiloBuilder UseWalrusRoles(this ISiloBuilder silo, IReadOnlyList<HostedNode> nodes, string? gateway)
     {
         ArgumentNullException.ThrowIfNull(silo);
-        // Tracing through actors costs every call, so it needs a collector. Orleans adds this by itself when its configuration asks for it,
-        // as Aspire does: a second time would show each call twice.
+        // Activity propagation adds overhead to every call, so it is enabled only if there is a collector. Orleans adds it itself when
+        // configured to, as Aspire does, and adding it twice would duplicate each span.
         if (silo.Configuration.HasCollector() && !silo.Configuration.GetValue<bool>("Orleans:EnableDistributedTracing"))
             silo.AddActivityPropagation();
-        // Orleans allocates this cache whole and walks it at every change of the cluster. Its default is a million entries.
+        // Orleans allocates this cache up front and scans it on every membership change. The default is a million entries.
         silo.Configure<Orleans.Configuration.GrainDirectoryOptions>(static directory => directory.CacheSize = 20_000);
         Dictionary<string, string> metadata =
             new() { [NodePinned.MetadataKey] = string.Join(',', nodes.Select(static hosted => hosted.Node.Name)) };
@@ -130,11 +130,11 @@ public static class WalrusHostingExtensions
             builder.Services.AddSingleton(services => new StorageNodeHost(node, services));
         }
 
-        // Before the nodes wake: one that has something to heal would ask the others at their old addresses.
+        // Update the addresses before the nodes wake, because a healing node would otherwise contact its peers at their old addresses.
         int driver = builder.Services.IndexOf(builder.Services.Single(static service => service.ImplementationType == typeof(NodeDriver)));
         builder.Services.Insert(driver, ServiceDescriptor.Singleton<IHostedService, NodeAddresses>(
             services => ActivatorUtilities.CreateInstance<NodeAddresses>(services, nodes)));
-        // One hosted service opens all listeners at once: a hosted service type is registered once, nodes are many.
+        // One hosted service opens all listeners, because a hosted service type can be registered only once.
         builder.Services.AddHostedService<StorageNodeHosts>();
         builder.Services.AddHostedService<NodeGauges>();
         if (nodes.Count > 0)

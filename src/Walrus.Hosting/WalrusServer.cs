@@ -29,22 +29,22 @@ public static class WalrusServer
     /// <summary>The exit code of a process that may work when it is started again.</summary>
     internal const int Failed = 1;
 
-    // Requests in progress get this long to end; StopRequest ends the process when all of it takes too long.
+    // Requests in progress get this long to finish. StopRequest terminates the process if the whole shutdown takes too long.
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(4);
 
-    // A store that fails again this soon needs the operator.
+    // If the ledger's store fails again within this interval, the server exits instead of restarting.
     private static readonly TimeSpan RestartInterval = TimeSpan.FromHours(1);
 
-    // A new process compiles the database client during its first query. With little CPU, that can take longer than the query may.
+    // A new process JIT-compiles the database client during its first query. With little CPU, that can exceed the query's timeout.
     private const int MaxStartAttempts = 6;
 
-    // Writes to files and to the state of actors block their threads for a moment. With these beside those of the processors, the pool has
-    // others at once; with many more, threads that compute are taken from each other's processors all the time.
+    // Writes to files and grain state briefly block their threads, so the pool needs a few threads beyond the processor count. Many more
+    // would cause constant context switches between CPU-bound threads.
     private const int ThreadsToSpare = 4;
 
     /// <summary>Runs until SIGTERM or Ctrl-C.</summary>
-    /// <param name="args">Command line.</param>
-    /// <param name="configure">What a program of its own adds to the host.</param>
+    /// <param name="args">The command-line arguments.</param>
+    /// <param name="configure">Lets a custom program add its own services to the host.</param>
     /// <returns>0 when it was asked to stop, 2 when an option or a file keeps it from starting, 1 when another start may help.</returns>
     public static async Task<int> RunAsync(string[] args, Action<IHostApplicationBuilder>? configure = null)
     {
@@ -59,7 +59,7 @@ public static class WalrusServer
         if (BackupCommands.IsAskedFor(args))
             return await BackupCommands.RunAsync(args);
 
-        // Before anything else: until then a signal ends the process at once.
+        // Register the signal handlers first. Until then, a signal terminates the process immediately.
         using StopRequest stop = new();
         return await new ServerCommand().RunAsync(args, given => ServeAsync(given, configure, stop));
     }
@@ -82,12 +82,12 @@ public static class WalrusServer
             }
             catch (Exception) when (stop.IsMade)
             {
-                // A stop cuts all work short, including the start.
+                // A stop request cancels all work, including the startup.
                 return Stopped;
             }
             catch (StateStoreException failure) when (restarted is not { } last || time.GetElapsedTime(last) > RestartInterval)
             {
-                // Nothing may read the ledger while its store is rebuilt, and a start ensures that.
+                // The ledger must not be read while its store is rebuilt, which a restart ensures.
                 await Console.Error.WriteLineAsync($"{ServerFailure.Explain(failure)} The server is restarting.");
                 (restarted, attempts) = (time.GetTimestamp(), 1);
             }
@@ -108,8 +108,8 @@ public static class WalrusServer
     private static async Task<int> ServeAsync(
         IReadOnlyDictionary<string, string?> given, Action<IHostApplicationBuilder>? configure, StopRequest stop, ConsoleLog log)
     {
-        // For the hosts of all listeners as well: to notice a changed appsettings.json, each would watch every folder below the current
-        // one.
+        // Disable configuration reloading for this host and those of all listeners. Otherwise each would watch every folder below the
+        // current directory for changes to appsettings.json.
         Environment.SetEnvironmentVariable("DOTNET_hostBuilder__reloadConfigOnChange", "false");
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Configuration.AddInMemoryCollection(given);
@@ -135,7 +135,7 @@ public static class WalrusServer
             log.Stop();
             host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
         });
-        // Its start awaits the result.
+        // The dashboard awaits this task when it starts.
         _ = host.Services.GetService<DashboardHost>()?.PrepareAsync();
         try
         {
@@ -164,7 +164,7 @@ public static class WalrusServer
         catch (Exception failure)
         {
             await host.StopAsync(CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            // A service that failed in the background only had the start cancelled.
+            // A failed background service only cancels the startup, so throw its exception instead.
             if (failure is OperationCanceledException && FailureOf(host) is { } cause)
                 throw cause;
             throw;
@@ -212,7 +212,7 @@ public static class WalrusServer
 
     private static ListenerTls? AddTls(IServiceCollection services, ServerOptions options)
     {
-        // Also without a certificate of its own, a gateway forwards uploads to those that have one.
+        // A gateway forwards uploads to gateways that use TLS even if it has no certificate itself.
         services.AddSingleton(ClusterGateways.Trust);
         if (options.Tls is not { } files)
             return null;
@@ -231,7 +231,9 @@ public static class WalrusServer
         _ => "walrus",
     };
 
-    /// <summary>The name of its one storage node, or the machine and a port that no other process has there.</summary>
+    /// <summary>
+    /// Returns the name of the process's only storage node, or else the machine name and a port that is unique to the process.
+    /// </summary>
     private static string InstanceOf(ServerOptions options, ServerProcess process)
     {
         if (options.HostsOneNode && process.Parts.Nodes is [{ Node.Name: { } node }])

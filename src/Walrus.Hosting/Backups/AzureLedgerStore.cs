@@ -9,7 +9,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Backups;
 
-/// <summary>A journal in Azure. It has no lock, so a restore looks for the marks of running processes.</summary>
+/// <summary>A journal in Azure. It has no lock, so a restore looks for the heartbeat blobs of running processes.</summary>
 internal sealed class AzureLedgerStore(ServerOptions options) : LedgerStore(options)
 {
     private const string Note = "restored";
@@ -20,7 +20,7 @@ internal sealed class AzureLedgerStore(ServerOptions options) : LedgerStore(opti
 
     private InUseMarks Marks => new(_container, "in-use/");
 
-    /// <summary>Shows that this process uses the journal, until the result is disposed.</summary>
+    /// <summary>Marks the journal as in use by this process until the result is disposed.</summary>
     public Task<IAsyncDisposable> MarkInUseAsync(TimeProvider time) => Marks.AddAsync(time);
 
     public override async Task<string?> FindUserAsync(CancellationToken cancellationToken) =>
@@ -28,7 +28,7 @@ internal sealed class AzureLedgerStore(ServerOptions options) : LedgerStore(opti
             ? $"A server on {host} uses the ledger in {Place}, or was killed less than a minute ago"
             : null;
 
-    /// <summary>Blobs cannot be renamed: all are copied before the first is deleted.</summary>
+    /// <summary>Blobs cannot be renamed, so this method copies all segments before it deletes any.</summary>
     public override Task<string?> BeginRestoreAsync(string? aside, CancellationToken cancellationToken) => AskAsync(async () =>
     {
         await _container.CreateIfNotExistsAsync(cancellationToken: cancellationToken);

@@ -16,12 +16,14 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Backups;
 
-/// <summary>A backup that was written. <c>Gap</c> explains missing packed files; <c>IsFaulty</c> is set if they should be there.</summary>
+/// <summary>
+/// The result of a backup. <c>Gap</c> explains why packed files are missing, and <c>IsFaulty</c> is set if that is an error.
+/// </summary>
 internal sealed record BackupResult(BackupManifest Manifest, string? Gap, bool IsFaulty);
 
 /// <summary>
-/// Writes everything that cannot be rebuilt into one archive, while the servers run. The names are read first, in one transaction, and the
-/// ledger after them: it then knows every blob that they name. Decision 0054 explains why packed files are copied or held.
+/// Writes all data that cannot be rebuilt into one archive while the servers run. S3's names are read first, in one transaction, so that
+/// the saved ledger contains every blob that they refer to. Decision 0054 explains why packed files are copied or held.
 /// </summary>
 internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressLog progress)
 {
@@ -51,7 +53,7 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         }
     }
 
-    /// <summary>Returns null if no hold was asked for, or S3 is not in use.</summary>
+    /// <summary>Returns null if no hold was requested or S3 is not in use.</summary>
     private async Task<S3HoldBody?> HoldAsync(RunningS3? server, string name, CancellationToken cancellationToken)
     {
         if (HoldTime is not { } duration || S3Parts.OpenCatalog(options) is not { } catalog)
@@ -113,7 +115,7 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         BackupEntry Entry(string name) => write => archive.AddAsync(name, write);
     }
 
-    /// <summary>A refused connection does not show that it has stopped: S3 may be starting, turned off, or in a container.</summary>
+    /// <summary>A refused connection does not prove that the server has stopped: S3 may be starting, disabled, or in a container.</summary>
     private async Task<bool> IsServerRunningAsync(LedgerStore? store, CancellationToken cancellationToken) =>
         new LedgerTraces(options).IsAnySliverFolderLocked() || store switch
         {
@@ -122,7 +124,9 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
             _ => await store.FindUserAsync(cancellationToken) is not null,
         };
 
-    /// <summary>Becoming the journal's writer would repair it, and keep a starting server out for as long as that takes.</summary>
+    /// <summary>
+    /// Tests only the lock file. Acquiring the journal's writer would repair the journal, and block a starting server meanwhile.
+    /// </summary>
     private static bool IsLocked(string ledgerFolder)
     {
         try
@@ -137,7 +141,7 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         }
     }
 
-    /// <summary>Refuses a ledger that the server would refuse, such as the one that stayed behind after a move to PostgreSQL.</summary>
+    /// <summary>Rejects any ledger that the server would reject, such as a local one left over from a move to PostgreSQL.</summary>
     private async Task<Genesis> FindGenesisAsync(LedgerStore? store, CancellationToken cancellationToken)
     {
         if (options.Ledger is not null)
@@ -168,7 +172,7 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         return export;
     }
 
-    /// <summary>Each record is written behind its length. The journal verifies its checksums as it reads.</summary>
+    /// <summary>Writes each record with a length prefix. The journal verifies its checksums as it reads.</summary>
     private async Task<SavedLedger> SaveLedgerAsync(LedgerStore store, Stream content, CancellationToken cancellationToken)
     {
         await using ILedgerJournal journal = store.OpenJournal();

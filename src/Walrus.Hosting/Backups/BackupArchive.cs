@@ -17,18 +17,18 @@ internal sealed record BackupManifest(
 
 internal sealed record SavedLedger(long Records, ulong Block, uint Epoch);
 
-/// <summary><c>PackedFiles</c> counts the files in quilts whose bytes the backup has, and <c>MissingFiles</c> those it lacks.</summary>
+/// <summary><c>PackedFiles</c> and <c>MissingFiles</c> count the files in quilts whose bytes are and are not in the backup.</summary>
 internal sealed record SavedNames(string Owner, long Version, long Buckets, long Objects, long PackedFiles, long MissingFiles)
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SavedHold? Hold { get; init; }
 
-    /// <summary>The last hold that the names know, of any backup.</summary>
+    /// <summary>The highest hold number in the saved catalog, including the holds of other backups.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? LastHold { get; init; }
 }
 
-/// <summary>The hold that keeps so many files on the nodes, instead of in the backup.</summary>
+/// <summary>A hold that keeps files on the storage nodes instead of copying them into the backup.</summary>
 internal sealed record SavedHold(long Id, DateTimeOffset Ends, long Files);
 
 /// <summary>
@@ -37,7 +37,7 @@ internal sealed record SavedHold(long Id, DateTimeOffset Ends, long Files);
 /// </summary>
 internal sealed class BackupArchive : IDisposable
 {
-    /// <summary>Release 1.1 cannot load holds, so names with holds get a format that it refuses.</summary>
+    /// <summary>Release 1.1 cannot load holds, so an archive with holds uses a format number that this release rejects.</summary>
     public const int Format = 1, FormatWithHolds = 2;
 
     public const string KeyPrefix = "keys/", Genesis = "genesis.bin", Cluster = "cluster", Ledger = "ledger";
@@ -131,7 +131,7 @@ internal sealed class BackupArchive : IDisposable
 
     private static string ChecksumLine(byte[] hash, string entry) => $"{Convert.ToHexStringLower(hash)}  {entry}";
 
-    /// <summary>Writes a backup that only its owner can read. The file gets its name when it is complete and durable.</summary>
+    /// <summary>Writes a backup that only its owner can read. The file gets its final name once it is complete and durable.</summary>
     internal sealed class Writer : IDisposable
     {
         private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -152,7 +152,7 @@ internal sealed class BackupArchive : IDisposable
             _zip = new ZipArchive(_file, ZipArchiveMode.Create, leaveOpen: true);
         }
 
-        /// <summary>A temporary file beside the archive. The system's temporary folder may be in memory.</summary>
+        /// <summary>Creates a temporary file next to the archive, because the system's temporary folder may be in memory.</summary>
         public FileStream CreateScratchFile() => TemporaryFile.Create(Path.GetDirectoryName(_path), BufferBytes);
 
         public async Task<T> AddAsync<T>(string name, Func<Stream, Task<T>> write)

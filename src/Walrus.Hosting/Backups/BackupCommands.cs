@@ -68,7 +68,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         return WrongUsage;
     }
 
-    /// <summary>An archive is named only when it is complete, and checked as a whole before a restore. A pipe allows neither.</summary>
+    /// <summary>Rejects pipes, because an archive is renamed when it is complete and is verified in full before a restore.</summary>
     private static void RequireFile(ArgumentResult file)
     {
         if (file.Tokens is [{ Value: "-" or "/dev/stdin" or "/dev/stdout" }])
@@ -85,7 +85,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         return null;
     }
 
-    /// <summary>The progress ends before the result is printed.</summary>
+    /// <summary>Runs the work with a progress log, which is stopped before the result is printed.</summary>
     private async Task<T> WithProgressAsync<T>(Func<ProgressLog, Task<T>> work)
     {
         await using ProgressLog progress = new(error, TimeProvider.System);

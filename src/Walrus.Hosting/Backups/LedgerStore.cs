@@ -10,8 +10,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Backups;
 
 /// <summary>
-/// The folder, schema or container of the ledger's journal. A restore leaves a note there, which tells every process of the cluster that
-/// the ledger is older on purpose.
+/// The folder, schema or container of the ledger's journal. A restore writes a marker there, which tells every process of the cluster that
+/// the ledger was rolled back on purpose.
 /// </summary>
 internal abstract class LedgerStore(ServerOptions options)
 {
@@ -23,7 +23,9 @@ internal abstract class LedgerStore(ServerOptions options)
     /// <summary>Returns null if the ledger is in memory, or belongs to another cluster.</summary>
     public static LedgerStore? Of(ServerOptions options) => options.Ledger is null ? OfJournal(options) : null;
 
-    /// <summary>The journal, also if it is a copy of another operator's. Returns null if it is in memory.</summary>
+    /// <summary>
+    /// Returns the journal's store, even if the journal is a copy of another operator's. Returns null if it is in memory.
+    /// </summary>
     public static LedgerStore? OfJournal(ServerOptions options) => options.Journal switch
     {
         StorageKind.Local => new LocalLedgerStore(options),
@@ -78,8 +80,8 @@ internal abstract class LedgerStore(ServerOptions options)
             $"The restore of the ledger in {Place} has not finished. If it was interrupted, run 'walrus restore --replace' again.");
     }
 
-    /// <summary>Keeps servers from starting, and moves the old journal aside if <paramref name="aside"/> names a place for it.</summary>
-    /// <returns>The new place of the old journal.</returns>
+    /// <summary>Prevents servers from starting. If <paramref name="aside"/> is given, moves the old journal there.</summary>
+    /// <returns>The new location of the old journal.</returns>
     public abstract Task<string?> BeginRestoreAsync(string? aside, CancellationToken cancellationToken);
 
     public Task FinishRestoreAsync(DateTimeOffset time, CancellationToken cancellationToken) =>
@@ -119,7 +121,7 @@ internal sealed class LocalLedgerStore(ServerOptions options) : LedgerStore(opti
         return folder;
     }
 
-    /// <summary>Replaces a small file in one step.</summary>
+    /// <summary>Replaces a small file atomically.</summary>
     public static void Replace(string file, string text)
     {
         string next = $"{file}.{Path.GetRandomFileName()}";
@@ -147,7 +149,7 @@ internal sealed class PostgresLedgerStore(ServerOptions options) : LedgerStore(o
 
     public override string Place => $"the database {_database.Host}:{_database.Port}/{_database.Database}";
 
-    /// <summary>The statements are one transaction.</summary>
+    /// <summary>Runs all statements in one transaction.</summary>
     public override async Task<string?> BeginRestoreAsync(string? aside, CancellationToken cancellationToken)
     {
         string? schema = aside is null ? null : $"{Schema}_{aside}";

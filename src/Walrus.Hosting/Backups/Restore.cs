@@ -23,13 +23,13 @@ internal enum BackupParts
     Names = 4,
 }
 
-/// <summary>The outcome of a restore: where each part went, and where the data that it replaced are now.</summary>
+/// <summary>The result of a restore: where each part was restored to, and where the replaced data was moved.</summary>
 internal sealed record RestoreResult(
     BackupManifest Backup, int Keys, string? Ledger, string? Names, long UnpackedFiles, List<string> SetAside);
 
 /// <summary>
-/// Puts a backup into the stores that the options name, which need not be of the kind that it came from. All checks come before the first
-/// change, and nothing is deleted: what is in the way is moved aside.
+/// Restores a backup into the configured stores, which may be of a different kind than the original ones. All checks run before the first
+/// change. Existing data is moved aside and never deleted.
 /// </summary>
 internal sealed class Restore(ServerOptions options, BackupArchive archive, TimeProvider time, ProgressLog progress)
 {
@@ -40,10 +40,10 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
     private readonly List<string> _setAside = [];
     private readonly Takeover _takeover = new(options);
 
-    // The names that were there before, if they can be read.
+    // The existing S3 catalog, if it is readable.
     private CatalogSummary? _existing;
 
-    /// <summary>The one part to restore; null restores all that the backup has.</summary>
+    /// <summary>The only part to restore, or null to restore all parts of the backup.</summary>
     public BackupParts? Only { get; init; }
 
     public bool Replaces { get; init; }
@@ -86,7 +86,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         if (options.ClusterSecret is { } secret)
             await RestoreClusterAsync(secret, founding, parts, cancellationToken);
 
-        // Servers refuse to start until here, so none runs with one half of the backup.
+        // Servers refuse to start before this step, so no server runs with a partially restored backup.
         if (withLedger)
             await _store!.FinishRestoreAsync(time.GetUtcNow(), cancellationToken);
         return new RestoreResult(Manifest, keys, withLedger ? _store!.Place : null, withNames ? catalog!.Place : null, unpacked, _setAside);
@@ -218,7 +218,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         return (hasLedger && parts.HasFlag(BackupParts.Ledger), hasNames && parts.HasFlag(BackupParts.Names));
     }
 
-    /// <summary>A server whose ledger was deleted under it still has its sliver folders and its S3 port.</summary>
+    /// <summary>A server whose ledger was deleted while it was running still holds its sliver folders and its S3 port.</summary>
     private async Task<string?> FindRunningServerAsync(bool hasLedger, CancellationToken cancellationToken)
     {
         if (hasLedger && await _store!.FindUserAsync(cancellationToken) is { } user)
@@ -270,7 +270,9 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         return missing.Length;
     }
 
-    /// <summary>A network with key files comes under the secret, so that its hosts need no files.</summary>
+    /// <summary>
+    /// Restores the cluster's registry. Key files are imported and sealed with the secret, so that the hosts need no files.
+    /// </summary>
     private async Task RestoreClusterAsync(
         ClusterSecret secret, SealedFounding? founding, BackupParts parts, CancellationToken cancellationToken)
     {
@@ -298,7 +300,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         }
     }
 
-    /// <summary>Any quilt that is not held may have been compacted since the backup, so its files come back as pending ones.</summary>
+    /// <summary>A quilt that is not held may have been compacted since the backup, so its files are restored as pending files.</summary>
     private async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {
         progress.Report($"Restoring S3's names", cancellationToken);
@@ -310,7 +312,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
             count => progress.Report($"Restored {count:N0} rows of S3's names", cancellationToken));
     }
 
-    /// <summary>Other archives depend on them, so they move into the restored catalog.</summary>
+    /// <summary>Exports the existing holds for the restored catalog, because other archives depend on them.</summary>
     private async Task<Stream> SaveExistingHoldsAsync(CatalogBackup catalog)
     {
         FileStream file = TemporaryFile.Create(Directory.Exists(options.DataFolder) ? options.DataFolder : null);

@@ -6,7 +6,7 @@ using Walrus.S3.Catalog;
 
 namespace Walrus.Hosting.Backups;
 
-/// <summary>The packed files that a backup has and lacks. <c>Gap</c> says why it lacks some.</summary>
+/// <summary>The numbers of packed files that were copied and that are missing. <c>Gap</c> explains why files are missing.</summary>
 internal sealed record PackedFileCopy(long Copied, long Missing, string? Gap = null, bool IsFaulty = false);
 
 /// <summary>The S3 server of a data folder, at the address and with the key that it wrote into <c>s3.env</c>.</summary>
@@ -40,12 +40,14 @@ internal sealed class RunningS3 : IDisposable
         string Value(string name) => lines[name].FirstOrDefault("");
     }
 
-    /// <summary>Whether it answers and accepts this folder's key. One that has lost its database answers with an error.</summary>
+    /// <summary>
+    /// Whether the server responds and accepts this folder's key. A server that has lost its database responds with an error.
+    /// </summary>
     public async Task<bool> IsRunningAsync(CancellationToken cancellationToken) =>
         await AskStatusAsync(cancellationToken) is (not null, _) or (_, { Code: "ServiceUnavailable" or "SlowDown" });
 
-    /// <summary>Returns false if nothing listens, or a server that does not know this folder's key.</summary>
-    /// <exception cref="BackupException">It cannot be asked.</exception>
+    /// <summary>Returns false if no server is listening, or if the server does not know this folder's key.</summary>
+    /// <exception cref="BackupException">The server's status cannot be queried.</exception>
     public async Task<bool> HasBucketsAsync(CancellationToken cancellationToken) => await AskStatusAsync(cancellationToken) switch
     {
         (_, { Code: not "InvalidAccessKeyId" } failure) when !ConnectionFailure.IsRefused(failure) => throw new BackupException(
@@ -87,7 +89,7 @@ internal sealed class RunningS3 : IDisposable
         }
     }
 
-    /// <summary>Copies the stored bytes of packed files. An encrypted one that has been deleted in the meantime is not missed.</summary>
+    /// <summary>Copies the stored bytes of packed files. An encrypted file that has since been deleted does not count as missing.</summary>
     public async Task<PackedFileCopy> CopyAsync(
         CatalogExport names, IEnumerable<PackedExtent> files, Stream content, ProgressLog progress, CancellationToken cancellationToken)
     {
@@ -172,7 +174,7 @@ internal sealed class RunningS3 : IDisposable
         return files;
     }
 
-    /// <summary>Null if the network cannot deliver it, or the server is of release 1.0, which lacks this call.</summary>
+    /// <summary>Returns null if the network cannot deliver the bytes, or if the server runs release 1.0, which lacks this call.</summary>
     private async Task<byte[]?> TryReadPlaceAsync(S3BlobPlace place, CancellationToken cancellationToken)
     {
         try
@@ -185,7 +187,7 @@ internal sealed class RunningS3 : IDisposable
         }
     }
 
-    /// <summary>Asks again after a failure: a read can fail for a moment, for example during a storage challenge.</summary>
+    /// <summary>Retries a read, which can fail temporarily, for example during a storage challenge.</summary>
     private async Task<T> RetryAsync<T>(Func<Task<T>> read, CancellationToken cancellationToken)
     {
         for (int attempt = 1; ; attempt++)

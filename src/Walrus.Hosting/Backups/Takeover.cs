@@ -8,8 +8,9 @@ using Walrus.Hosting.S3;
 namespace Walrus.Hosting.Backups;
 
 /// <summary>
-/// Keeps a restored copy of a server away from the stores of the original. Both ledgers belong to one network, so nothing else tells them
-/// apart, and each would delete what the other still needs. A data folder gets stores that it has never used only with <c>--take-over</c>.
+/// Prevents a restored copy of a server from using the original's stores. Both ledgers belong to the same network, so no other check can
+/// distinguish them, and each server would delete data that the other needs. A data folder may open stores that it has never used only with
+/// <c>--take-over</c>.
 /// </summary>
 internal sealed class Takeover(ServerOptions options)
 {
@@ -20,22 +21,26 @@ internal sealed class Takeover(ServerOptions options)
     /// <summary>The PostgreSQL database of S3's names; null if they are in the data folder.</summary>
     private string? NamesDatabase => S3Parts.PostgresOf(options) is null ? null : S3Parts.OpenCatalog(options)!.Place;
 
-    /// <summary>Whether the slivers that this process sees are its own. Other processes see those in a shared account.</summary>
+    /// <summary>
+    /// Whether this process opens the slivers that it can see. In a shared account, a process may also see those of other processes.
+    /// </summary>
     public bool OpensSlivers => options.Roles.HasFlag(ServerRoles.Node) && (options.ClusterSecret is null || options.HostsOneNode);
 
-    /// <summary>Whether the operator has said, now or since the last start, that this data folder replaces the original server.</summary>
+    /// <summary>
+    /// Whether the operator has confirmed, now or since the last start, that this data folder replaces the original server.
+    /// </summary>
     public bool IsAllowed => options.TakesOver || File.Exists(ConsentFile);
 
     /// <summary>Whether no server has run in the data folder.</summary>
     public bool IsNewFolder => options.DataFolder is not { } data
         || !(Directory.Exists(Path.Combine(data, "checkpoints")) || Directory.Exists(Path.Combine(data, "ledger", "events")));
 
-    /// <summary>The refusal, for data such as "the slivers in …".</summary>
+    /// <summary>Builds the error message for a description such as "the slivers in …".</summary>
     public static string Explain(string data) =>
         $"Another data folder has used {data}, and a restored copy would delete data that its server needs. "
         + "If this folder replaces that one, add --take-over. To practice a restore, leave out its disks and connection strings.";
 
-    /// <summary>Whether these are slivers outside the data folder that it has never opened.</summary>
+    /// <summary>Whether the trace refers to external slivers that this data folder has never opened.</summary>
     public bool IsOfAnotherFolder(LedgerTrace trace) => trace switch
     {
         { AzureNode: { } node } => !Directory.Exists(SliverAccounts.IndexFolder(options, node)),
@@ -55,28 +60,28 @@ internal sealed class Takeover(ServerOptions options)
         return null;
     }
 
-    /// <summary>Notes the flag in the data folder, so that it lasts until a start has succeeded.</summary>
+    /// <summary>Records <c>--take-over</c> in the data folder, so that it stays in effect until a start has succeeded.</summary>
     public void Remember()
     {
         if (options.TakesOver && ConsentFile is { } file && !File.Exists(file))
             DurableFile.Create(file, []);
     }
 
-    /// <summary>Ends the consent. The folder knows the stores that it has opened, and any others need the flag again.</summary>
+    /// <summary>Removes the recorded flag. Stores that the data folder has not opened by now require the flag again.</summary>
     public void Forget()
     {
         if (File.Exists(ConsentFile))
             File.Delete(ConsentFile);
     }
 
-    /// <summary>Notes in a new data folder which database the restore uses for S3's names.</summary>
+    /// <summary>Records in a new data folder which database the restore uses for S3's names.</summary>
     public void RememberNames()
     {
         if (NamesFile is { } file && (IsNewFolder || File.Exists(file)))
             LocalLedgerStore.Replace(file, NamesDatabase ?? "");
     }
 
-    /// <summary>Checks the first PostgreSQL database of names that a restored folder starts with.</summary>
+    /// <summary>Checks S3's PostgreSQL database the first time that a restored data folder starts with one.</summary>
     /// <exception cref="OptionException">The restore has not used that database.</exception>
     public void CheckNames()
     {

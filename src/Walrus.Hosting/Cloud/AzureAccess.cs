@@ -5,12 +5,14 @@ using Azure.Storage.Blobs;
 
 namespace Walrus.Hosting.Cloud;
 
-/// <summary>The process's identity in Azure, and the clients that use it. A connection string that is a bare address needs it.</summary>
+/// <summary>
+/// The process's Azure identity and the clients that use it. The identity is needed if a connection string is only a URL.
+/// </summary>
 internal sealed class AzureAccess
 {
     public Lazy<TokenCredential> Credential { get; init; } = new(static () => new DefaultAzureCredential());
 
-    /// <summary>Changes the options of every client for blobs.</summary>
+    /// <summary>Configures the options of every blob client.</summary>
     public Action<ClientOptions>? Configure { get; init; }
 
     /// <summary>How often PostgreSQL's token is fetched. The credential caches it, and renews it minutes before it expires.</summary>

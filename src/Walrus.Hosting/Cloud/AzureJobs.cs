@@ -24,7 +24,7 @@ internal static class AzureJobs
 /// <summary>Deletes and rewrites the bundles of this process's nodes, and notices when another process takes a store over.</summary>
 internal sealed class BundleMaintenance(LocalNodes nodes, NodeUpkeeps upkeeps, LedgerReplica replica, CommitteeDirectory committees) : IJob
 {
-    // Each store has its own round, so that one account's outage holds up no other node.
+    // Each store is maintained by its own task, so that an outage of one account does not delay the other nodes.
     private readonly Dictionary<AzureBundleStore, Task> _rounds = [];
     private readonly ConcurrentDictionary<AzureBundleStore, string?> _failures = new();
 

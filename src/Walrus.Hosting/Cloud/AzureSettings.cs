@@ -15,10 +15,10 @@ internal sealed record AzureSettings
 {
     private const string AccountPrefix = ServerOptions.AzureName + "_";
 
-    /// <summary>The storage accounts of single nodes, by <see cref="AccountName"/>.</summary>
+    /// <summary>The storage accounts of individual nodes, keyed by <see cref="AccountName"/>.</summary>
     public IReadOnlyDictionary<string, string> NodeAccounts { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>With <c>--postgres-auth entra</c>, all connection strings for PostgreSQL. Otherwise none.</summary>
+    /// <summary>All PostgreSQL connection strings if <c>--postgres-auth entra</c> is set; otherwise empty.</summary>
     public IReadOnlyList<string> EntraDatabases { get; init; } = [];
 
     /// <summary>Lazy, so that a server without Azure does not load its libraries.</summary>

@@ -22,8 +22,8 @@ internal sealed class EntraSignIn(AzureAccess access) : IJob
     public TimeSpan Period => access.TokenInterval;
 
     /// <summary>Applies <c>--postgres-auth</c>. Call it before anything connects.</summary>
-    /// <exception cref="OptionException">The connection strings do not fit the option.</exception>
-    /// <exception cref="IOException">The process gets no token.</exception>
+    /// <exception cref="OptionException">The connection strings are incompatible with the option.</exception>
+    /// <exception cref="IOException">The process cannot obtain a token.</exception>
     public static Task ApplyAsync(AzureSettings settings, CancellationToken cancellationToken) => settings.EntraDatabases is []
         ? Task.CompletedTask
         : new EntraSignIn(settings.Access.Value).RegisterAsync(settings.EntraDatabases, cancellationToken);
@@ -66,7 +66,7 @@ internal sealed class EntraSignIn(AzureAccess access) : IJob
         }
         catch (Exception error) when (error is ArgumentException or FormatException or KeyNotFoundException)
         {
-            // Its message may quote a password.
+            // The original exception's message may contain a password.
             throw new OptionException("--postgres-auth entra: a connection string for PostgreSQL is invalid.");
         }
     }

@@ -10,7 +10,7 @@ internal sealed class InUseMarks(BlobContainerClient container, string prefix)
 {
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(20), MaxSilence = 3 * Heartbeat;
 
-    /// <summary>Shows that this process uses the store, until the result is disposed.</summary>
+    /// <summary>Marks the store as in use by this process until the result is disposed.</summary>
     public async Task<IAsyncDisposable> AddAsync(TimeProvider time)
     {
         UserMark mark = new(container.GetBlobClient($"{prefix}{Environment.MachineName}/{Path.GetRandomFileName()}"));
@@ -19,7 +19,7 @@ internal sealed class InUseMarks(BlobContainerClient container, string prefix)
     }
 
     /// <summary>Returns the name of a host that has used the store within the last minute; null if there is none.</summary>
-    /// <exception cref="IOException">Azure has failed.</exception>
+    /// <exception cref="IOException">The request to Azure failed.</exception>
     public Task<string?> FindHostAsync(CancellationToken cancellationToken) =>
         AzureErrors.AskAsync(container.Uri, () => ListAsync(cancellationToken), cancellationToken);
 
@@ -28,7 +28,7 @@ internal sealed class InUseMarks(BlobContainerClient container, string prefix)
         AsyncPageable<BlobItem> marks = container.GetBlobsAsync(BlobTraits.None, BlobStates.None, prefix, cancellationToken);
         await foreach (Page<BlobItem> page in marks.AsPages())
         {
-            // Both times are Azure's.
+            // Both timestamps come from Azure's clock.
             DateTimeOffset? oldest = page.GetRawResponse().Headers.Date - MaxSilence;
             if (page.Values.FirstOrDefault(mark => mark.Properties.LastModified > oldest) is { } recent)
                 return recent.Name[prefix.Length..].Split('/')[0];

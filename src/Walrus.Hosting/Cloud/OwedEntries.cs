@@ -6,7 +6,9 @@ using Walrus.Storage.Slivers.Bundles;
 
 namespace Walrus.Hosting.Cloud;
 
-/// <summary>Answers a node's store from the ledger, once the node has made sure that the slivers belong to this ledger.</summary>
+/// <summary>
+/// Tells a node's store which entries the ledger still requires, once the node has verified that its slivers belong to this ledger.
+/// </summary>
 internal sealed class OwedEntries(NodeUpkeep upkeep, LedgerReplica replica, CommitteeDirectory committees) : IOwedEntries
 {
     public async Task<bool> TryCatchUpAsync(CancellationToken cancellationToken)

@@ -29,7 +29,10 @@ internal sealed class SliverAccounts(ServerOptions options)
 
     public ILedgerBookmark CreateBookmark(string node) => new AzureLedgerBookmark(ContainerOf(node), node + "/");
 
-    /// <summary>If all nodes got empty accounts at once, none could rebuild its data.</summary>
+    /// <summary>
+    /// Requires that the slivers were copied to the node's own account. If all nodes got empty accounts at once, none could rebuild its
+    /// data.
+    /// </summary>
     private async Task RequireMovedAsync(string node, BlobContainerClient shared, CancellationToken cancellationToken)
     {
         if (await AzureBundleStore.IsVisibleAsync(ContainerOf(node), node + "/", cancellationToken)

@@ -13,14 +13,14 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Clusters;
 
 /// <summary>
-/// Takes a process into a cluster with a secret: it finds its address and its node's name, imports any key files, announces the node, and
-/// waits for the genesis. With <c>--nodes</c> it writes the genesis itself once that many nodes are waiting.
+/// Joins a process to a cluster with a secret. It determines the process's address and node name, imports any key files, announces the
+/// node, and waits for the genesis. With <c>--nodes</c>, it writes the genesis itself once that many nodes are waiting.
 /// </summary>
 internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, TextWriter console)
 {
     private const string NameFile = "node-name";
 
-    /// <summary>Adds the name that the node of this data folder had before, if the options give none.</summary>
+    /// <summary>Adds the node name that this data folder used before, unless the options specify a node.</summary>
     /// <exception cref="OptionException">The folder holds several nodes.</exception>
     public static ServerOptions RecallName(ServerOptions options)
     {
@@ -36,9 +36,9 @@ internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, Tex
                 $"--node-name: {slivers} holds {stores.Length} nodes, and a process with a secret hosts one. Name it.");
     }
 
-    /// <summary>Returns the options with everything that was found out, and the cluster's genesis and keys.</summary>
+    /// <summary>Returns the options completed with the discovered values, and the cluster's genesis and keys.</summary>
     /// <param name="given">The content of <c>--genesis</c>, which a network with key files has.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<(ServerOptions Options, SealedFounding Founding)> EnterAsync(Genesis? given, CancellationToken cancellationToken)
     {
         await using ClusterRegistry registry = new(options.RegistryConnection!, options.ClusterSecret!);
@@ -58,7 +58,7 @@ internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, Tex
 
     private static int PortOf(ServerOptions options) => options.NodePort ?? options.NodeBasePort + (options.NodeIndex ?? 0);
 
-    /// <summary>A host that used key files brings them along, so adding the secret to its settings is all that its operator does.</summary>
+    /// <summary>Imports existing key files, so that an operator can migrate a host just by adding the secret to its settings.</summary>
     private async Task ImportAsync(ClusterRegistry registry, Genesis? given, CancellationToken cancellationToken)
     {
         await using ILedgerJournal journal = new StorageFactory(options).CreateJournal();
@@ -121,7 +121,10 @@ internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, Tex
         }
     }
 
-    /// <summary>On the database's own machine, the guess is loopback. A founded cluster may be moved there on purpose.</summary>
+    /// <summary>
+    /// Rejects a loopback address that other hosts cannot reach, as is guessed on the database's own machine. A founded cluster may still
+    /// be moved to loopback explicitly.
+    /// </summary>
     private void RequireReachable(ClusterState state, IPAddress address)
     {
         bool isIntended = options.ClusterAddress is not null && state.Founding is not null;

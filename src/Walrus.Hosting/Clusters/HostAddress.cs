@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace Walrus.Hosting.Clusters;
 
 /// <summary>
-/// Guesses the address at which other hosts reach this one: all of them reach the database, so it is the one on that route.
+/// Guesses the address at which other hosts reach this one. All hosts reach the database, so it uses the local address of that route.
 /// </summary>
 internal static class HostAddress
 {
@@ -14,7 +14,7 @@ internal static class HostAddress
     /// <param name="databaseHosts">
     /// The value of Host in a connection string: names, addresses or socket folders, with optional ports.
     /// </param>
-    /// <param name="cancellationToken">Ends the name lookup.</param>
+    /// <param name="cancellationToken">Cancels the name lookup.</param>
     /// <exception cref="IOException">No host has a route.</exception>
     public static async Task<IPAddress> GuessAsync(string databaseHosts, CancellationToken cancellationToken)
     {
@@ -44,7 +44,7 @@ internal static class HostAddress
         if (IPEndPoint.TryParse(host, out IPEndPoint? literal))
             return literal.Address;
         IPAddress[] addresses = await Dns.GetHostAddressesAsync(host.Split(':')[0], cancellationToken);
-        // Hosts must agree on one family, and more of them have IPv4.
+        // All hosts must use the same address family, and IPv4 is more widely available.
         return addresses.MinBy(static address => address.AddressFamily) ?? throw new SocketException((int)SocketError.HostNotFound);
     }
 }

@@ -3,7 +3,7 @@ using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Clusters;
 
-/// <summary>The settings of Orleans that a cluster secret implies. Whatever the operator has configured stays.</summary>
+/// <summary>The Orleans settings that a cluster secret implies. Values that the operator has configured take precedence.</summary>
 internal static class ImpliedSettings
 {
     public const string AddressKey = "Orleans:Endpoints:AdvertisedIPAddress";
@@ -17,7 +17,7 @@ internal static class ImpliedSettings
             return;
         Dictionary<string, string?> implied =
             new() { [AddressKey] = $"{options.ClusterAddress}", ["Orleans:Endpoints:SiloPort"] = SiloPort };
-        // An operator who chose where the members meet has chosen the other providers too.
+        // If the operator has configured a clustering provider, no other providers are implied either.
         if (!OrleansDefaults.IsCluster(configuration))
         {
             foreach (string section in Providers.Where(section => !configuration.GetSection(section).Exists()))

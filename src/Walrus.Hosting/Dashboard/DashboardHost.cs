@@ -23,7 +23,7 @@ using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting.Dashboard;
 
-/// <summary>The dashboard as a web application of its own inside the process.</summary>
+/// <summary>Hosts the dashboard as a separate web application inside the process.</summary>
 public sealed class DashboardHost(IServiceProvider services, DashboardParts parts) : IHostedService, IAsyncDisposable
 {
     private const long MaxBodySize = 1 << 20;
@@ -32,10 +32,10 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
     private WebApplication? _application;
     private Task<WebApplication>? _prepared;
 
-    /// <summary>Where browsers find it; null before it has started.</summary>
+    /// <summary>The dashboard's URL for browsers, or null before it has started.</summary>
     public Uri? Url { get; private set; }
 
-    /// <summary>Whether that is a proxy's address.</summary>
+    /// <summary>Whether the dashboard's URL is that of a proxy.</summary>
     public bool IsBehindProxy => parts.PublicUrl is not null;
 
     /// <inheritdoc/>
@@ -48,7 +48,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
         }
         catch (IOException taken) when (!parts.IsPortGiven && taken.InnerException is AddressInUseException)
         {
-            // Another network on this machine has the default port.
+            // Another network on this machine is using the default port.
             _application = await ListenAsync(Build(new IPEndPoint(parts.Endpoint.Address, port: 0)), cancellationToken);
         }
 
@@ -72,7 +72,9 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
     /// <summary>Builds the web application on another thread. That needs no ledger, so it can overlap with the silo's start.</summary>
     internal Task<WebApplication> PrepareAsync() => _prepared ??= Task.Run(() => Build(parts.Endpoint));
 
-    /// <summary>Browsers share cookies between the ports of a host, so a site could set those of a dashboard under its name.</summary>
+    /// <summary>
+    /// Browsers share cookies between the ports of a host, so a site could set the cookies of a dashboard with the same host name.
+    /// </summary>
     private static bool IsOfSite(SiteHosts sites, string host) =>
         sites.IsOrigin(host, out _) || host.Contains($"{S3Settings.WebsiteLabel}.", StringComparison.OrdinalIgnoreCase);
 
@@ -108,7 +110,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
         services.GetService<TrustedProxies>()?.Use(application);
         application.Use((http, next) => IsOfSite(sites, http.Request.Host.Host) ? RefuseSiteHostAsync(http) : next(http));
         IEndpointRouteBuilder routes = application.MapDefaultEndpoints().MapWalrusDashboard();
-        // Finding the pages is most of the work, and would otherwise be left to the start.
+        // Endpoint discovery is most of the work, so do it now instead of during startup.
         foreach (EndpointDataSource source in routes.DataSources)
             _ = source.Endpoints;
         return application;
@@ -129,7 +131,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
     }
 }
 
-/// <summary>Sends browsers that open the gateway's address to the dashboard. Other clients still find nothing there.</summary>
+/// <summary>Redirects browsers from the gateway's root URL to the dashboard. Other clients get 404.</summary>
 internal static class DashboardLink
 {
     public static void Map(IEndpointRouteBuilder gateway, DashboardHost dashboard) =>
@@ -140,7 +142,7 @@ internal static class DashboardLink
                 return Results.NotFound();
             if (dashboard.IsBehindProxy)
                 return Results.Redirect(url.ToString());
-            // The browser knows this machine by the name that it came with.
+            // Reuse the request's host name, because the browser is known to reach this machine by that name.
             UriBuilder link = new(url) { Host = request.Host.Host.Length > 0 ? request.Host.Host : url.Host };
             return Results.Redirect(link.Uri.ToString());
         });

@@ -15,8 +15,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Keeps each node's capacity vote in step with its disks, or with <c>--capacity</c>. A vote that the node neither began with nor got from
-/// this job is its operator's own, and stays.
+/// Keeps each node's capacity vote in line with its disks, or with <c>--capacity</c>. A vote that is neither the node's initial vote nor
+/// one cast by this job was set by the operator, and is left unchanged.
 /// </summary>
 internal sealed class CapacityVoter(
     ServerOptions options, ProcessDisks disks, LocalNodes nodes, LedgerReplica replica, ILedgerOrderer orderer) : IJob
@@ -54,7 +54,7 @@ internal sealed class CapacityVoter(
         return StepResult.FailedIf(failure);
     }
 
-    /// <summary>Nine tenths of the space that slivers take or could take. Nodes that share a file system get equal parts of it.</summary>
+    /// <summary>Returns 90% of the space that slivers use or could use. Nodes that share a file system get equal parts of it.</summary>
     private long MeasureCapacity(string node)
     {
         long capacity = 0;
@@ -79,7 +79,9 @@ internal sealed class CapacityVoter(
         return vote == (founded ?? registered ?? vote);
     }
 
-    /// <summary>Takes the nonce and the prices from one state, so the ledger refuses this if the operator votes meanwhile.</summary>
+    /// <summary>
+    /// Reads the nonce and the prices from the same state, so that the ledger rejects the vote if the operator votes meanwhile.
+    /// </summary>
     private static Ballot? Draft(LedgerMachine machine, LocalNode local, ulong wanted)
     {
         Address sender = local.Account.Address;
@@ -96,7 +98,7 @@ internal sealed class CapacityVoter(
     /// <summary>Returns why the vote failed, or null.</summary>
     private async Task<string?> VoteAsync(LocalNode local, Ballot ballot, CancellationToken cancellationToken)
     {
-        // Saved first: the ledger may apply a vote whose response is lost.
+        // Save the vote first, because the ledger may apply it even if the response is lost.
         ulong[] earlier = disks.FindAutomaticVotes(local.Name) ?? [];
         disks.SaveAutomaticVotes(local.Name, [ballot.Current, .. earlier.TakeLast(8), ballot.Wanted]);
         LedgerSubmission submission = new(local.Account.Sign(ballot.Transaction).ToBytes());

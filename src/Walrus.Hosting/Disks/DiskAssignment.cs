@@ -1,19 +1,19 @@
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Divides the disks among the nodes of a process, so that a failed disk takes as few shards with it as possible. Nodes keep their disks
-/// where that allows it, because every change moves data.
+/// Assigns disks to the nodes of a process so that a disk failure affects as few shards as possible. Nodes keep their current disks where
+/// possible, because every change moves data.
 /// </summary>
-/// <param name="disks">The disks, with the nodes that they had.</param>
+/// <param name="disks">The disks, with their previously assigned nodes.</param>
 /// <param name="shards">The nodes, with their number of shards.</param>
 internal sealed class DiskAssignment(IReadOnlyList<KnownDisk> disks, IReadOnlyDictionary<string, int> shards)
 {
     private readonly string[] _heaviestFirst = [.. shards.Keys.OrderByDescending(node => shards[node])];
 
-    /// <summary>The disks that have next to no room. A new disk goes to a node that has no other, before any node that has.</summary>
+    /// <summary>The disks that are nearly full. Nodes that have only such disks are the first to get a new one.</summary>
     public IReadOnlyCollection<KnownDisk> Full { get; init; } = [];
 
-    /// <summary>The nodes of each disk.</summary>
+    /// <summary>Returns the nodes assigned to each disk.</summary>
     public ILookup<KnownDisk, string> Plan()
     {
         if (disks.Count >= shards.Count)

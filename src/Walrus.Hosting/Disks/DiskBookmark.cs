@@ -7,16 +7,20 @@ using Walrus.Storage.Disks;
 
 namespace Walrus.Hosting.Disks;
 
-/// <summary>A node's bookmark on each of its disks, so that each one protects its slivers from a wrong ledger by itself.</summary>
+/// <summary>
+/// Stores a node's bookmark on each of its disks, so that every disk independently protects its slivers from a wrong ledger.
+/// </summary>
 internal sealed class DiskBookmark(DiskSet disks, NetworkId network, IDiskHardware hardware) : ILedgerBookmark
 {
     private readonly Dictionary<DiskStore, Copy> _copies =
         disks.All.ToDictionary(static disk => disk, disk => new Copy(disks, disk, hardware));
 
-    /// <summary>Whether the node has accepted the ledger in this run. Until then no blob moves, as it may be another network's.</summary>
+    /// <summary>
+    /// Whether the node has accepted the ledger in this run. No blobs are moved before that, as they may belong to another network.
+    /// </summary>
     public bool IsWritten { get; private set; }
 
-    /// <summary>The strictest of the copies: one of another network, or else the latest.</summary>
+    /// <summary>Returns the most restrictive copy: a bookmark of another network if there is one, otherwise the latest.</summary>
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(CancellationToken cancellationToken = default)
     {
         List<BlockHeader> headers = [];
@@ -38,7 +42,7 @@ internal sealed class DiskBookmark(DiskSet disks, NetworkId network, IDiskHardwa
         return BcsFormat.ToBytes(strictest);
     }
 
-    /// <summary>Fails only if no disk takes it. An earlier place on a full or hung disk is still true.</summary>
+    /// <summary>Fails only if the write fails on every disk. An older bookmark on a full or hung disk is still valid.</summary>
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> place, CancellationToken cancellationToken = default)
     {
         Task[] writes = [.. disks.InService.Select(disk => _copies[disk].WriteAsync(place, cancellationToken))];

@@ -7,7 +7,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Hosting.Disks;
 
-/// <summary>Runs the <see cref="BlobMover"/> of each node in turn. It rests during storage challenges, which need the disks.</summary>
+/// <summary>Runs the <see cref="BlobMover"/> of each node in turn. It pauses during storage challenges, which need the disks.</summary>
 internal sealed class DiskMoves : IJob
 {
     private readonly ProcessDisks _disks;
@@ -57,7 +57,7 @@ internal sealed class DiskMoves : IJob
         foreach (Disk disk in _disks.All)
             disk.ReleaseIfDone(areWhole);
 
-        // The next start must not take an emptied store for a lost one.
+        // Save the record so that the next start does not mistake an emptied store for a lost one.
         _disks.Save();
         return hasMoved ? StepResult.More : StepResult.FailedIf(failure);
     }

@@ -24,7 +24,7 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         List<Sighting> unlisted = [.. others.Select(Inspect)], inspected = [.. options.Disks!.Select(Inspect)];
         List<Sighting> listed = inspected.ConvertAll(sighting => RejectMountPoint(sighting, inspected));
 
-        // Labels first: a disk may now be at the path of another.
+        // Match by label first, because a disk may now be mounted at another disk's path.
         foreach (Sighting sighting in listed.Where(static sighting => sighting.Obstacle is null).OrderByDescending(IsKnown))
             AddListed(sighting, unlisted);
         foreach (Sighting sighting in unlisted.Where(MayHoldOurSlivers))
@@ -64,7 +64,7 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         Add(sighting, isListed: true, original?.Folder);
     }
 
-    /// <summary>A blank disk at the path of one that is gone replaces it, with its name and its nodes.</summary>
+    /// <summary>Adds a disk. A blank disk at the path of a missing one replaces it, and inherits its name and nodes.</summary>
     private void Add(Sighting sighting, bool isListed, string? original = null)
     {
         KnownDisk? before = Unmatched.FirstOrDefault(disk => disk.Id == sighting.Label)
@@ -130,7 +130,10 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         return _systemDisks.Contains(mount.FileSystem) && !belongsThere && folder != _data;
     }
 
-    /// <summary>In a container, empty mount points are on the host's file system. They show by sharing it, which they did not.</summary>
+    /// <summary>
+    /// Detects empty mount points in a container, which are on the host's file system: they share a file system with another disk although
+    /// they did not before.
+    /// </summary>
     private Sighting RejectMountPoint(Sighting sighting, List<Sighting> listed)
     {
         string slivers = DiskFolders.Slivers(sighting.Folder);
@@ -148,6 +151,6 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         (known.FirstOrDefault(disk => disk.Id == sighting.Label) ?? known.FirstOrDefault(disk => disk.Folder == sighting.Folder))
         ?.FileSystem;
 
-    /// <summary>What is at a path: either an obstacle, or a mount with its space and perhaps a label.</summary>
+    /// <summary>The result of inspecting a path: either an error, or a mount with its space and an optional label.</summary>
     private sealed record Sighting(string Folder, string? Obstacle, Guid? Label = null, Mount? Mount = null, DiskSpace? Space = null);
 }

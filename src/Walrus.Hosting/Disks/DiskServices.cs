@@ -10,7 +10,7 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Disks;
 
-/// <summary>Adds a server's disks to its status, and with <c>--disks</c> the jobs that look after them.</summary>
+/// <summary>Adds a server's disks to its status. With <c>--disks</c>, it also registers the disk maintenance jobs.</summary>
 internal static class DiskServices
 {
     private const string BootIdFile = "/proc/sys/kernel/random/boot_id";

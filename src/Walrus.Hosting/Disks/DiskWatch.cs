@@ -38,14 +38,16 @@ internal sealed class DiskWatch : IJob
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        // A disk that takes longer skips its next checks, and shows as hung if it still does not answer.
+        // A disk that takes longer skips its next checks, and is reported as hung if it still does not respond.
         Task checks = Task.WhenAll(_disks.All.Select(static disk => disk.StartCheck()));
         await await Task.WhenAny(checks, Task.Delay(Period, cancellationToken));
         _disks.Save();
         return StepResult.Done;
     }
 
-    /// <summary>An added disk goes to one node, and with more nodes than disks it may relieve no node of a full disk at all.</summary>
+    /// <summary>
+    /// Describes the full disks and the remedy. An added disk serves only one node, so it may not help if nodes share disks.
+    /// </summary>
     private string? ExplainFullDisks()
     {
         Disk[] full = [.. _disks.All.Where(static disk => disk is { State: DiskBody.Full, IsRelieved: false })];

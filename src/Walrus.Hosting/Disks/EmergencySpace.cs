@@ -11,8 +11,8 @@ namespace Walrus.Hosting.Disks;
 /// A deletion must be written to both before it frees anything.
 /// </summary>
 /// <remarks>
-/// One half is released once a disk stays full, so that the ledger continues. The other program may take that too, so the second half
-/// waits for a deletion. The files end with the process, so a server that restarts on a full disk has their space.
+/// Half of the space is released when a disk stays full, so that the ledger can continue. The other program may use that up too, so the
+/// second half is kept for a deletion. The space is freed when the process exits, so a server that restarts on a full disk can use it.
 /// </remarks>
 internal sealed partial class EmergencySpace(string[] folders, ILogger<EmergencySpace> logger) : IJob, IEmergencySpace, IDisposable
 {

@@ -2,7 +2,7 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Disks;
 
-/// <summary>The way in which a process reaches the disks of <c>--disks</c>. Any call may block for as long as its disk hangs.</summary>
+/// <summary>Provides access to the disks of <c>--disks</c>. Any call may block for as long as its disk hangs.</summary>
 internal interface IDiskHardware
 {
     /// <summary>How long a call may take before its disk counts as hung.</summary>

@@ -22,19 +22,19 @@ internal sealed class LocalHardware : IDiskHardware
 
     public void Probe(string store)
     {
-        // Either file will do, because a wipe replaces the identity, and a read-only disk takes no lock.
+        // Either file is sufficient, because a wipe replaces the identity file, and a read-only disk has no lock file.
         string identity = Path.Combine(store, LogFormat.IdentityFile);
         if (!File.Exists(Path.Combine(store, LogFormat.LockFile)) && !File.Exists(identity))
             throw new IOException($"The files in {store} are gone or unreadable.");
         try
         {
-            // The byte comes from the cache, but a file system that has shut down after an error refuses it.
+            // The byte comes from the cache, but the read fails if the file system has shut down after an error.
             using SafeFileHandle file = File.OpenHandle(identity, share: FileShare.ReadWrite | FileShare.Delete);
             RandomAccess.Read(file, stackalloc byte[1], fileOffset: 0);
         }
         catch (Exception error) when (error is UnauthorizedAccessException or IOException { HResult: not InputOutputError })
         {
-            // A wipe, a lack of handles or a changed permission says nothing about the disk.
+            // A wipe, a lack of handles or a changed permission does not indicate a disk failure.
         }
     }
 }

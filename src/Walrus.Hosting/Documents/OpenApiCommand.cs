@@ -5,7 +5,9 @@ using Walrus.OpenApi;
 
 namespace Walrus.Hosting.Documents;
 
-/// <summary><c>openapi FOLDER</c>: the documents of the server's interfaces as files, for code generators. The build runs it.</summary>
+/// <summary>
+/// <c>openapi FOLDER</c> writes the server's OpenAPI documents to files for code generators. The build runs this command.
+/// </summary>
 internal static class OpenApiCommand
 {
     private static readonly (string File, Func<ApiDocument> Describe)[] Documents =

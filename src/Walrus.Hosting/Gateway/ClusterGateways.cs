@@ -12,7 +12,7 @@ namespace Walrus.Hosting.Gateway;
 /// </summary>
 internal static class ClusterGateways
 {
-    /// <summary>Key of the metadata.</summary>
+    /// <summary>The key of the silo metadata entry.</summary>
     public const string MetadataKey = "gateway";
 
     /// <summary>The metadata value for a gateway.</summary>
@@ -23,12 +23,13 @@ internal static class ClusterGateways
     public static FindGateway Among(IServiceProvider services) => name =>
         Active(services).Select(found => Find(name, found.Gateway, found.Silo)).FirstOrDefault(static url => url is not null);
 
-    /// <summary>Trusts the certificates of those gateways, and no other.</summary>
+    /// <summary>Trusts only the certificates of the active silos' gateways.</summary>
     public static TrustGateways Trust(IServiceProvider services) =>
         new(InternalTls.Pin(shown => Active(services).Any(found => found.Gateway.Split(' ') is [_, _, string known] && known == shown)));
 
     /// <summary>
-    /// Where the gateway of a silo listens, if it has this name. One that listens on every address is reached where its silo is.
+    /// Returns the URL of a silo's gateway if it has the given name. A gateway that listens on a wildcard address is reached at the silo's
+    /// address.
     /// </summary>
     internal static Uri? Find(string name, string gateway, IPAddress silo)
     {

@@ -20,14 +20,14 @@ using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting.Gateway;
 
-/// <summary>How the gateway's web server is set up: on a socket, or in memory.</summary>
+/// <summary>Configures the gateway's web server to listen on a socket or in memory.</summary>
 public interface IGatewayListener
 {
     /// <summary>Sets up the web server before it is built.</summary>
     void Configure(IWebHostBuilder web);
 }
 
-/// <summary>The gateway on a socket.</summary>
+/// <summary>Configures the gateway to listen on a socket.</summary>
 public sealed class SocketGatewayListener(IPEndPoint endpoint) : IGatewayListener
 {
     // Requests to the ledger API are far shorter; uploads have a limit of their own.
@@ -36,11 +36,11 @@ public sealed class SocketGatewayListener(IPEndPoint endpoint) : IGatewayListene
     // Headers are a few hundred bytes and sent at once.
     private static readonly TimeSpan Headers = TimeSpan.FromSeconds(30);
 
-    // Slivers stay in memory until a reader has taken them. A pause of some minutes is allowed: that is what the 64 KiB that the server
-    // keeps for a connection may take at this rate.
+    // Slivers stay in memory until the client has read them. This rate still allows a pause of a few minutes, which is how long it takes to
+    // drain the connection's 64 KiB buffer.
     private static readonly MinDataRate Answers = new(bytesPerSecond: 240, gracePeriod: TimeSpan.FromMinutes(1));
 
-    /// <summary>Null for cleartext.</summary>
+    /// <summary>The TLS settings, or null for cleartext.</summary>
     internal ListenerTls? Tls { get; init; }
 
     /// <inheritdoc/>
@@ -49,15 +49,15 @@ public sealed class SocketGatewayListener(IPEndPoint endpoint) : IGatewayListene
         kestrel.Limits.MaxRequestBodySize = OtherBodies;
         kestrel.Limits.RequestHeadersTimeout = Headers;
         kestrel.Limits.MinResponseDataRate = Answers;
-        // Names of files are text of any language.
+        // File names may contain any Unicode characters.
         kestrel.ResponseHeaderEncodingSelector = static _ => Encoding.UTF8;
-        // An upload may be slow or pause; how long is an option.
+        // Uploads may be slow or pause. A separate option limits the length of a pause.
         kestrel.Limits.MinRequestBodyDataRate = null;
         kestrel.ListenOnSocket(endpoint, Tls is null ? null : Tls.Use);
     });
 }
 
-/// <summary>The gateway's HTTP API as a web application of its own inside the process.</summary>
+/// <summary>Hosts the gateway's HTTP API as a separate web application inside the process.</summary>
 public sealed class GatewayHost(IServiceProvider services, IGatewayListener listener) : IHostedService, IAsyncDisposable
 {
     private WebApplication? _application;

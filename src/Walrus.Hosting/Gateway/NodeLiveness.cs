@@ -12,8 +12,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Hosting.Gateway;
 
 /// <summary>
-/// Whether the storage nodes of the committee answer this gateway, and hold their data. Each scrape starts a probe, and the next scrape
-/// reports it: without scrapes, nothing is sent.
+/// Measures whether the committee's storage nodes respond to this gateway and hold their data. Each metrics scrape starts a probe, whose
+/// result the next scrape reports. No probes are sent without scrapes.
 /// </summary>
 internal sealed class NodeLiveness(
     CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, IMeterFactory meters, ILogger<NodeLiveness> logger)
@@ -82,7 +82,7 @@ internal sealed class NodeLiveness(
             new(shards is null ? 0 : 1, new KeyValuePair<string, object?>("node", member.Name));
     }
 
-    /// <summary>The member's shards that hold their data; null if it does not answer.</summary>
+    /// <summary>Counts the member's shards that hold their data. Returns null if the member does not respond.</summary>
     private async Task<int?> CountHeldAsync(CommitteeMember member, CancellationToken cancellationToken)
     {
         try
@@ -91,7 +91,7 @@ internal sealed class NodeLiveness(
             _outages.Answered(member.Name);
             return member.Weight - health.CountIncomplete(member.Weight);
         }
-        // Whatever the cause, a node without a valid answer counts as down.
+        // A node without a valid response counts as down, regardless of the cause.
         catch (Exception failure)
         {
             if (!_stopping.IsCancellationRequested)

@@ -3,7 +3,9 @@ using Walrus.Grains.Ledger;
 
 namespace Walrus.Hosting.Health;
 
-/// <summary>Reports that this process lacks the committee's blocks, or may. What follows from its old state is left unsaid.</summary>
+/// <summary>
+/// Reports that this process is, or may be, behind the committee. Problems derived from its outdated state are suppressed.
+/// </summary>
 internal static class CatchUpProblems
 {
     private static readonly HashSet<string> OfTheState =
@@ -13,7 +15,7 @@ internal static class CatchUpProblems
         "running_out",
     ];
 
-    // While the process replays, the committee that it asks may be an old one.
+    // While the process replays blocks, it may be probing an outdated committee.
     private static readonly HashSet<string> OfTheMembers = ["cut_off", "no_quorum", "nodes_down", "nodes_impaired", "not_voting"];
 
     public static void Watch(HealthBoard board, LedgerReplica replica)

@@ -33,14 +33,14 @@ internal sealed class NetworkProblems(
     private static readonly Problem NoQuorum = new("no_quorum") { Grace = TwoProbes };
     private static readonly Problem CutOff = new("cut_off", Stops: ListenerRoles.Gateway | ListenerRoles.S3) { Grace = TwoProbes };
 
-    // A node of this cluster that is starting answers a moment before the cluster knows it.
+    // A starting node of this cluster responds shortly before the cluster knows about it.
     private static readonly Problem RulesOutdated = new("rules_outdated") { Grace = TwoProbes };
 
     public JobOptions Options { get; } = new("node_probes");
 
     public TimeSpan Period => TimeSpan.FromSeconds(10);
 
-    /// <summary>Asks the nodes of other processes once. Those of this process report their own problems.</summary>
+    /// <summary>Probes the nodes of other processes once. The nodes of this process report their own problems.</summary>
     internal async Task ProbeAsync(CancellationToken cancellationToken)
     {
         using IDisposable untraced = SuppressInstrumentationScope.Begin();
@@ -65,7 +65,7 @@ internal sealed class NetworkProblems(
         bool isCutOff = servesClients && reached < toRead;
         board.Report(CutOff, isCutOff ? $"{reach}; a read needs {toRead}. {advice}" : null);
         board.Report(NoQuorum, reached < toStore && !isCutOff ? $"{reach}; a store needs {toStore}. {advice}" : null);
-        // Every node would repeat what the gateways say.
+        // Node-only processes do not report this, because they would all duplicate the gateways' report.
         board.Report(NodesDown, servesClients && down.Length > 0 ? $"No response from {Describe(down)}. See `walrus status`." : null);
     }
 
@@ -99,7 +99,9 @@ internal sealed class NetworkProblems(
         return string.Join(", ", named) + (down.Length > NamedNodes ? $" and {down.Length - NamedNodes} more" : "");
     }
 
-    /// <summary>Among independent operators, a process with only a node is all that some of them watch.</summary>
+    /// <summary>
+    /// Reports impaired nodes. With independent operators, node-only processes do so too, because some operators monitor nothing else.
+    /// </summary>
     private void ReportImpaired(ProbeResult[] results, ulong height)
     {
         string[] impaired = replica.Read(machine => (string[])
@@ -114,7 +116,9 @@ internal sealed class NetworkProblems(
         board.Report(NodesImpaired, isReported ? $"These nodes respond, but count as failed: {names}. `walrus status` shows more." : null);
     }
 
-    /// <summary>An operator that runs all nodes and orders alone has no use for a vote on rules against strangers.</summary>
+    /// <summary>
+    /// Reports outdated rules only if there are other operators. A sole operator does not need rules that protect against strangers.
+    /// </summary>
     private void ReportRules(ProbeResult[] results)
     {
         bool hasOthers = replica.IsRefilled || results.Any(result => result.IsReachable && !cluster.Hosts(result.Node.Name));
@@ -129,7 +133,7 @@ internal sealed class NetworkProblems(
             : null;
     }
 
-    // A stalled ledger stops the epochs too, and says so itself.
+    // A stalled ledger also stops the epochs, and is reported separately.
     private string? FindLateEpoch(LedgerMachine machine) =>
         machine.EpochStatus.NextDeadline() + Minute < clock.GetUtcNow() && replica.Trouble is null
             ? $"The next step of epoch {machine.Epoch} is overdue, so no shards move and no rewards are paid. Check that a process has WAL."

@@ -6,16 +6,16 @@ using Walrus.Ledger.Releases;
 
 namespace Walrus.Hosting.Health;
 
-/// <summary>Says what the operators of an older network have to do next to get the rules of a new one.</summary>
+/// <summary>Describes the next step that the operators of an older network must take to adopt the current rules.</summary>
 internal static class OutdatedRules
 {
     private const string Risk = "This network still has the rules of release 1.0, under which anybody with a few WAL can stop it.";
     private const string Propose = $"`walrus node enable-feature {nameof(Feature.OpenNetwork)} --propose --keys DIR`";
 
-    /// <summary>Null if there is nothing to do. The message names only what is on the ledger, so anybody may see it.</summary>
+    /// <summary>Returns null if no action is needed. The message contains only public ledger data, so anybody may see it.</summary>
     public static string? Explain(LedgerMachine machine) => ExplainOpenNetwork(machine) ?? ExplainNewRules(machine);
 
-    /// <summary>Silent until enough members have upgraded to win the vote.</summary>
+    /// <summary>Returns null until enough members have upgraded to win the vote.</summary>
     private static string? ExplainNewRules(LedgerMachine machine)
     {
         if (Features.NewRules.All(machine.HasAdopted))

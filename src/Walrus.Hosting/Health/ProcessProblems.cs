@@ -18,7 +18,7 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Hosting.Health;
 
-/// <summary>Puts the state of the parts of a process on its health board.</summary>
+/// <summary>Reports the problems of a process's components to its health board.</summary>
 internal sealed class ProcessProblems(
     HealthBoard board, LedgerReplica replica, NetworkClock time, ProcessParts parts, IServiceProvider services) : IHostedService
 {
@@ -27,7 +27,7 @@ internal sealed class ProcessProblems(
     private const double NearlySold = 0.9;
     private static readonly TimeSpan ContactGrace = TimeSpan.FromSeconds(10);
 
-    /// <summary>Registers everything that reports problems by watching other parts.</summary>
+    /// <summary>Registers the services that monitor other components and report their problems.</summary>
     public static void Register(IServiceCollection services, ProcessParts parts)
     {
         services.AddSingleton(provider => Identify(parts, provider));
@@ -104,7 +104,9 @@ internal sealed class ProcessProblems(
             : null);
     }
 
-    /// <summary>Prices and capacity are not known before the first committee, and a process that catches up sees only the past.</summary>
+    /// <summary>
+    /// Returns null before the first committee, when prices and capacity are unknown, and while the process is catching up.
+    /// </summary>
     private string? Read(Func<LedgerMachine, string?> find) =>
         replica.Position == 0 ? null : replica.Read(machine => machine.Epoch.Value == 0 || IsBehind(machine) ? null : find(machine));
 

@@ -11,8 +11,8 @@ using Walrus.Storage;
 namespace Walrus.Hosting.Health;
 
 /// <summary>
-/// Reports that blobs cannot be read, from what the nodes of this process find while they heal. It tries those blobs again, because a long
-/// repair may not return to them for hours.
+/// Reports the unreadable blobs that this process's nodes encounter while they heal. It retries those blobs, because a long repair may not
+/// return to them for hours.
 /// </summary>
 internal sealed class UnreadableProblem : IJob
 {
@@ -55,7 +55,8 @@ internal sealed class UnreadableProblem : IJob
         }
         catch (Exception failure) when (failure is StorageException or IOException or NodeUnavailableException)
         {
-            // This node has a problem of its own, and says nothing about the blob. The other nodes that lack it will add it again.
+            // This failure is local to the node and does not indicate that the blob is unreadable. Other nodes that lack the blob will
+            // report it again.
             return false;
         }
     }
@@ -71,7 +72,9 @@ internal sealed class UnreadableProblem : IJob
                 + "Bring back any missing disks and nodes. Otherwise delete these blobs, or let them expire.";
     }
 
-    /// <summary>After older copies of many disks were put back, a repair may check millions of blobs before it meets a lost one.</summary>
+    /// <summary>
+    /// After many disks were restored from older copies, a repair may check millions of blobs before it finds a lost one.
+    /// </summary>
     private string? FindTooFewShards()
     {
         int total = _replica.Read(static machine => machine.Genesis.Shards);

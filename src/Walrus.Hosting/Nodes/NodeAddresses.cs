@@ -13,8 +13,8 @@ namespace Walrus.Hosting.Nodes;
 
 /// <summary>
 /// Records the nodes' current URLs and network keys on the ledger. With a stale URL, uploads would go to whichever program listens there
-/// now; with a stale key, every client would refuse the node. Where others order the ledger, a process has to catch up first, and does
-/// not make its start depend on them.
+/// now; with a stale key, every client would reject the node. If other operators order the ledger, the process has to catch up first, and
+/// its startup does not depend on them.
 /// </summary>
 internal sealed class NodeAddresses(
     IReadOnlyList<HostedNode> nodes, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters accounts, HealthBoard board,
@@ -51,12 +51,12 @@ internal sealed class NodeAddresses(
             for (Task moved = replica.NextMove(); Find(hosted) is null; moved = replica.NextMove())
                 await moved.WaitAsync(stoppingToken);
 
-            // The URL of its registration is newer than that of its start.
+            // The node registered after this process started, so the registered URL takes precedence.
             await KeepTryingAsync(hosted with { IsUrlGiven = false }, stoppingToken);
         }));
     }
 
-    /// <summary>A node that was told nothing starts even if the ledger is unreachable.</summary>
+    /// <summary>Skips nodes without a configured URL or TLS setting, so that they can start even if the ledger is unreachable.</summary>
     private async Task<HostedNode[]> FindOutdatedAsync(CancellationToken cancellationToken)
     {
         HostedNode[] told = [.. nodes.Where(
@@ -95,7 +95,7 @@ internal sealed class NodeAddresses(
     }
 
     /// <exception cref="TimeoutException">Another attempt may succeed.</exception>
-    /// <exception cref="OptionException">It will not.</exception>
+    /// <exception cref="OptionException">The failure is permanent.</exception>
     private async Task RegisterAsync(HostedNode hosted, CancellationToken cancellationToken)
     {
         StorageNode known = Find(hosted)!;
@@ -121,7 +121,7 @@ internal sealed class NodeAddresses(
         or LedgerRefusedException { Reason: Reason.EExpiredTransaction or Reason.EWrongNonce or SubmissionRefusals.ResourceExhausted }
         or LedgerRefusedException { Reason: Reason.EFeeTooLow or Reason.EBlockFull };
 
-    /// <summary>The profile that the node should have; null if it has it.</summary>
+    /// <summary>Returns the profile that the node should have, or null if its profile is up to date.</summary>
     private static NodeProfile? FindChange(HostedNode hosted, StorageNode known)
     {
         if (!known.NetworkKey.IsEmpty && hosted is { NetworkKey: null, RemovesNetworkKey: false })
@@ -135,7 +135,7 @@ internal sealed class NodeAddresses(
         return profile.Url == known.Url.TrimEnd('/') && profile.NetworkKey.Span.SequenceEqual(known.NetworkKey.Span) ? null : profile;
     }
 
-    /// <summary>The URL of this start if it names one; otherwise that of the ledger, with the scheme that the node speaks now.</summary>
+    /// <summary>Returns the configured URL if there is one, otherwise the ledger's URL with the scheme that the node now uses.</summary>
     private static string UrlOf(HostedNode hosted, StorageNode known)
     {
         if (hosted.IsUrlGiven)

@@ -26,7 +26,7 @@ internal sealed class NodeControlGrain(
         if (!NodeFault.TryParseKind(fault, out NodeFaultKind kind))
             throw new NotSupportedException($"Storage node '{this.GetPrimaryKeyString()}' does not know the fault '{fault}'.");
         await RequireDevelopment().Faults.InjectAsync(new NodeFault(kind, rate, seed), CancellationToken.None);
-        // A node that was wiped looks at once what it owes.
+        // Wake the node, so that it immediately checks which slivers it is missing after a wipe.
         GrainFactory.GetGrain<INodeGrain>(this.GetPrimaryKeyString()).WakeAsync().Ignore();
     }
 
@@ -65,5 +65,5 @@ internal sealed class NodeControlGrain(
             $"Storage node '{this.GetPrimaryKeyString()}' has no development controls: its process was started without --dev true.");
 }
 
-/// <summary>Whether the storage nodes of this process may be made to fail.</summary>
+/// <summary>Whether faults may be injected into the storage nodes of this process.</summary>
 internal sealed record DevelopmentMode(bool IsOn);

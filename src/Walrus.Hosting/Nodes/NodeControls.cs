@@ -9,8 +9,8 @@ using Walrus.Grains.Placement;
 namespace Walrus.Hosting.Nodes;
 
 /// <summary>
-/// Development and operator controls for the storage nodes of the cluster, whichever process hosts them: those of the genesis, and those
-/// that joined later and are in this process.
+/// Development and operator controls for the cluster's storage nodes. They cover the genesis nodes in any process, and the nodes of this
+/// process that joined later.
 /// </summary>
 internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, CommitteeDirectory committees, IGrainFactory grains)
     : INodeControls, INodeAdministration
@@ -80,7 +80,7 @@ internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, Co
         };
     }
 
-    /// <summary>How the node is; nothing when it is stopped, or its process has ended.</summary>
+    /// <summary>Returns the node's status, or nulls if the node is stopped or its process has exited.</summary>
     private async Task<(NodeReport? Report, ScrubState? Scrub)> ReportAsync(string name)
     {
         try

@@ -9,8 +9,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Hosting.Nodes;
 
 /// <summary>
-/// Faults of one storage node for development and tests: at once in its store, or from now on in what its endpoints answer, before the
-/// node itself has any part in it.
+/// Injects faults into one storage node for development and tests. A fault either damages the store immediately, or affects later responses
+/// through middleware that runs before the node's own code.
 /// </summary>
 internal sealed class NodeFaults(LocalNode node, TimeProvider time)
 {
@@ -19,7 +19,7 @@ internal sealed class NodeFaults(LocalNode node, TimeProvider time)
 
     private volatile Dice? _answers;
 
-    /// <summary>Whether a fault acts in the endpoints, so that reads must not bypass them.</summary>
+    /// <summary>Whether a fault affects the HTTP endpoints. In that case, reads must not bypass them.</summary>
     public bool AffectsAnswers => _answers is not null;
 
     /// <summary>Injects a fault, replacing the previous one.</summary>
@@ -42,7 +42,7 @@ internal sealed class NodeFaults(LocalNode node, TimeProvider time)
             await Rotting().RotAsync(fault.Rate, fault.Seed, cancellationToken);
     }
 
-    /// <summary>Middleware before the node's endpoints.</summary>
+    /// <summary>The middleware that runs before the node's endpoints.</summary>
     public Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         if (_answers is not { } fault)
@@ -89,7 +89,7 @@ internal sealed class NodeFaults(LocalNode node, TimeProvider time)
         return context.Response.Body.WriteAsync(envelope.ToJsonUtf8(), context.RequestAborted).AsTask();
     }
 
-    /// <summary>Flips a bit in the middle half of an answer in bytes: of data or a proof, rather than of a length.</summary>
+    /// <summary>Flips a bit in the middle half of a binary response, so that it hits data or a proof rather than a length.</summary>
     private static async Task LieAsync(HttpContext context, RequestDelegate next, Dice dice)
     {
         Stream body = context.Response.Body;

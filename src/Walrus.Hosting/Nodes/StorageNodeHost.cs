@@ -28,8 +28,8 @@ using Walrus.ServiceDefaults;
 namespace Walrus.Hosting.Nodes;
 
 /// <summary>
-/// The HTTP API of one storage node as a web application of its own inside the process: closing its listener is what
-/// "the node is stopped" means, to clients and peers alike (interfaces 4).
+/// Hosts the HTTP API of one storage node as a separate web application inside the process. For both clients and peers, a node is stopped
+/// when its listener is closed (interfaces 4).
 /// </summary>
 internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider services) : IAsyncDisposable
 {
@@ -43,7 +43,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
 
     public HostedNode Hosted => hosted;
 
-    /// <summary>Faults of this node; they outlast a stop and a start.</summary>
+    /// <summary>The faults injected into this node. They persist when the node is stopped and started.</summary>
     public NodeFaults Faults { get; } = new(hosted.Node, services.GetRequiredService<NetworkClock>().Underlying);
 
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -53,7 +53,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         await OpenAsync(cancellationToken);
     }
 
-    /// <summary>Serves what the node holds while its process cannot join the cluster. Reads need the ledger, but no actor.</summary>
+    /// <summary>Serves reads while the process cannot join the cluster. Reads need the ledger, but no actor.</summary>
     public async Task ServeReadsAsync(CancellationToken cancellationToken)
     {
         LedgerReplica replica = services.GetRequiredService<LedgerReplica>();
@@ -66,7 +66,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
 
     public async Task StopAsync(CancellationToken cancellationToken) => await CloseAsync();
 
-    /// <summary>Listens, follows the ledger again and heals. Nothing happens when it runs already.</summary>
+    /// <summary>Starts listening, and resumes following the ledger and healing. Does nothing if the node is already running.</summary>
     public async Task OpenAsync(CancellationToken cancellationToken)
     {
         if (await ListenAsync(cancellationToken))
@@ -92,7 +92,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         }
     }
 
-    /// <summary>Refuses connections and signs nothing from now on. Nothing happens when it is stopped already.</summary>
+    /// <summary>Stops accepting connections and signing. Does nothing if the node is already stopped.</summary>
     public async Task CloseAsync()
     {
         await _switch.WaitAsync();

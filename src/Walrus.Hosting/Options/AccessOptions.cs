@@ -4,7 +4,9 @@ using Walrus.Hosting.Tls;
 
 namespace Walrus.Hosting.Options;
 
-/// <summary>Reads the options for TLS and sign-in. They come in groups, and an incomplete group never leaves a listener open.</summary>
+/// <summary>
+/// Reads the options for TLS and sign-in. An incomplete group of options is an error, so it never leaves a listener unprotected.
+/// </summary>
 internal sealed class AccessOptions(IConfiguration configuration)
 {
     private static readonly ServerOption[] OpenId =
@@ -13,7 +15,7 @@ internal sealed class AccessOptions(IConfiguration configuration)
         OptionTable.OidcClientSecret.Option, OptionTable.OidcAllow.Option,
     ];
 
-    /// <summary>The PEM files, checked; null for cleartext. A host with only storage nodes need not have the files.</summary>
+    /// <summary>Returns the validated PEM files, or null for cleartext. A host with only storage nodes does not need the files.</summary>
     public PemFiles? ReadTls(ServerRoles roles)
     {
         (string? certificate, string? key) = (Get(OptionTable.TlsCert), Get(OptionTable.TlsKey));
@@ -28,7 +30,7 @@ internal sealed class AccessOptions(IConfiguration configuration)
         return files;
     }
 
-    /// <summary>Null for a dashboard that is open to all.</summary>
+    /// <summary>Returns null if the dashboard does not require sign-in.</summary>
     public SignInOptions? ReadSignIn()
     {
         (bool? isOn, string? token) = (Get(OptionTable.DashboardSignIn), Get(OptionTable.DashboardToken));

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Walrus.Hosting.Options;
 
 /// <summary>
-/// Reads <c>--oidc-allow</c>: a comma-separated list of claim=value. A value has commas of its own if it is in double quotes, or if it is a
-/// distinguished name, as directories call their groups.
+/// Parses <c>--oidc-allow</c>, a comma-separated list of claim=value. A value may contain commas if it is in double quotes, or if it is a
+/// distinguished name, which directories use for groups.
 /// </summary>
 internal static partial class ClaimRules
 {
@@ -16,7 +16,7 @@ internal static partial class ClaimRules
     public static ValueFormat<IReadOnlyList<(string Claim, string Value)>?> Format { get; } =
         new("a comma-separated list of claim=value; double quotes keep the commas of a value", TryParse);
 
-    /// <summary>Null if the text has another form, or if the rest of a distinguished name would become a rule.</summary>
+    /// <summary>Returns null if the string is malformed, or if the rest of a distinguished name would be parsed as another rule.</summary>
     private static IReadOnlyList<(string Claim, string Value)>? TryParse(string text)
     {
         string list = text.TrimEnd(',', ' ');

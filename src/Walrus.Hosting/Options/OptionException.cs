@@ -1,8 +1,8 @@
 namespace Walrus.Hosting.Options;
 
-/// <summary>An option has a value the server cannot work with; the message is the one line shown before exit code 2.</summary>
+/// <summary>Thrown when an option has an unusable value. The server prints the one-line message and exits with code 2.</summary>
 public sealed class OptionException : Exception
 {
-    /// <summary>With the line to show.</summary>
+    /// <summary>Creates the exception with the message to print.</summary>
     public OptionException(string message) : base(message) { }
 }

@@ -9,8 +9,8 @@ namespace Walrus.Hosting.Options;
 /// <summary>Opens the files and folders that options name. Each error names its option.</summary>
 internal static class OptionFiles
 {
-    /// <summary>Makes the folder when it does not exist. One that exists is not written to: its disk may be full.</summary>
-    /// <exception cref="OptionException">There can be no such folder, or this process may not use it.</exception>
+    /// <summary>Creates the folder if it does not exist. Nothing is written to an existing folder, because its disk may be full.</summary>
+    /// <exception cref="OptionException">The folder cannot be created or accessed.</exception>
     public static void PrepareDataFolder(string folder)
     {
         if (File.Exists(folder))
@@ -49,8 +49,8 @@ internal static class OptionFiles
         }
     }
 
-    /// <summary>Reads the token. White space around it does not count.</summary>
-    /// <exception cref="OptionException">The file is unreadable or has no valid token. The message never has the token.</exception>
+    /// <summary>Reads the token, ignoring surrounding white space.</summary>
+    /// <exception cref="OptionException">The file is unreadable or has no valid token. The message never contains the token.</exception>
     public static AdminToken ReadAdminToken(string file)
     {
         try
@@ -63,7 +63,7 @@ internal static class OptionFiles
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
-            // The name may be the token itself.
+            // Do not print the file name, because the user may have passed the token itself.
             throw new OptionException("--admin-token-file: there is no file of this name. Expected a file that holds the token.");
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)

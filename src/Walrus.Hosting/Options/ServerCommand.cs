@@ -6,7 +6,7 @@ using Walrus.Hosting.Process;
 
 namespace Walrus.Hosting.Options;
 
-/// <summary>The server's options on the command line: each becomes a configuration value, and nothing else is accepted.</summary>
+/// <summary>Parses the server's command line. Each option becomes a configuration value, and other arguments are rejected.</summary>
 internal sealed class ServerCommand
 {
     private readonly RootCommand _root = new("A Walrus storage network: storage nodes, publisher, aggregator and ledger. "
@@ -21,8 +21,8 @@ internal sealed class ServerCommand
         _arguments = new ServerArguments(_root, isShown: static _ => true);
     }
 
-    /// <summary>Runs <paramref name="serve"/> with the values that were given; --help and --version answer by themselves.</summary>
-    /// <returns>Exit code: 2 when the command line is wrong.</returns>
+    /// <summary>Runs <paramref name="serve"/> with the given values, unless --help or --version was requested.</summary>
+    /// <returns>The exit code, which is 2 if the command line is invalid.</returns>
     public async Task<int> RunAsync(string[] args, Func<IReadOnlyDictionary<string, string?>, Task<int>> serve)
     {
         _root.SetAction((result, _) => serve(_arguments.Given(result)));
@@ -38,10 +38,10 @@ internal sealed class ServerCommand
     }
 }
 
-/// <summary>The server's options as the options of a command.</summary>
+/// <summary>Adds the server's options to a command, and reads their values.</summary>
 internal sealed class ServerArguments
 {
-    /// <summary>A value may begin with @; it is not the name of a file with more arguments.</summary>
+    /// <summary>Disables response files, so that a value may begin with @.</summary>
     public static readonly ParserConfiguration Parsing = new() { ResponseFileTokenReplacer = null };
 
     private readonly Dictionary<Option<string?>, ServerOption> _options = [];
@@ -53,7 +53,7 @@ internal sealed class ServerArguments
         {
             Option<string?> argument = new($"--{option.Name}")
             {
-                // A flag may stand alone.
+                // A flag may be given without a value.
                 Arity = option.Values == ValueFormats.Flag.Expected ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne,
                 Description = $"{option.Meaning} [{option.Values}; default: {option.Default}]",
                 HelpName = "value",
@@ -70,7 +70,9 @@ internal sealed class ServerArguments
         .Where(pair => parsed.GetResult(pair.Key) is { Implicit: false })
         .ToDictionary(static pair => pair.Value.Key, pair => (string?)(parsed.GetValue(pair.Key) ?? "true"));
 
-    /// <summary>The first error. An argument that nothing has taken may be a secret, so only the name of an option is repeated.</summary>
+    /// <summary>
+    /// Describes the first error. An unmatched argument may be a secret, so only option names are included in the message.
+    /// </summary>
     public static string DescribeError(ParseResult parsed, string[] args)
     {
         if (parsed.CommandResult.Children.SelectMany(static child => child.Errors).FirstOrDefault() is { } error)
@@ -84,7 +86,9 @@ internal sealed class ServerArguments
             : $"{(index < 0 ? "An argument" : $"Argument {index + 1}")} belongs to no option. It is not shown, because it may be a secret.";
     }
 
-    /// <summary>After an empty variable, the parser takes the next option for the value, and an error would print both.</summary>
+    /// <summary>
+    /// Rejects a value that is an option. After an empty shell variable, the parser consumes the next option, and an error would print it.
+    /// </summary>
     private static void RequireValue(OptionResult result)
     {
         if (result.Tokens is [{ } value] && ServerOption.All.Any(option => $"--{option.Name}" == NameIn(value.Value)))

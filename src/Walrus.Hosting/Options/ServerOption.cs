@@ -2,27 +2,31 @@ using Microsoft.Extensions.Configuration;
 
 namespace Walrus.Hosting.Options;
 
-/// <summary>One option of the server: on the command line, and as configuration.</summary>
-/// <param name="Name">Without dashes: <c>gateway-port</c> is <c>--gateway-port</c>, <c>Walrus:GatewayPort</c> and
-/// <c>Walrus__GatewayPort</c>.</param>
-/// <param name="Default">As <c>--help</c> shows it.</param>
-/// <param name="Meaning">One line.</param>
+/// <summary>A server option, which can be set on the command line or in the configuration.</summary>
+/// <param name="Name">
+/// The name without leading dashes. For example, <c>gateway-port</c> stands for <c>--gateway-port</c>, <c>Walrus:GatewayPort</c> and
+/// <c>Walrus__GatewayPort</c>.
+/// </param>
+/// <param name="Default">The default value as shown by <c>--help</c>.</param>
+/// <param name="Meaning">A one-line description.</param>
 public sealed record ServerOption(string Name, string Default, string Meaning)
 {
-    /// <summary>Configuration key.</summary>
+    /// <summary>The configuration key.</summary>
     public string Key => "Walrus:" + string.Concat(Name.Split('-').Select(static word => char.ToUpperInvariant(word[0]) + word[1..]));
 
     /// <summary>All options, in the order of <c>--help</c>.</summary>
     public static IReadOnlyList<ServerOption> All => OptionTable.All;
 
-    /// <summary>The values that it accepts, in words.</summary>
+    /// <summary>A description of the accepted values.</summary>
     internal string Values { get; init; } = "";
 }
 
 /// <summary>An option with the type of its value. <see cref="OptionTable"/> declares them all.</summary>
 internal sealed record TypedOption<T>(ServerOption Option, Func<string, T> Parse, T Default)
 {
-    /// <summary>A blank value, such as an unset variable gives, usually means the default. For a guard, that would turn it off.</summary>
+    /// <summary>
+    /// Whether a blank value, as from an unset variable, is rejected. Using the default instead would disable a protection.
+    /// </summary>
     public bool IsGuard { get; init; }
 
     /// <summary>The configured value, or the default.</summary>

@@ -15,7 +15,7 @@ using Walrus.S3;
 
 namespace Walrus.Hosting.Options;
 
-/// <summary>A part that a process plays.</summary>
+/// <summary>The roles that a server process can run.</summary>
 [Flags]
 public enum ServerRoles
 {
@@ -31,113 +31,113 @@ public enum ServerRoles
     /// <summary>Serves S3, and keeps the blobs of its buckets alive.</summary>
     S3 = 8,
 
-    /// <summary>Everything in one process.</summary>
+    /// <summary>Runs all roles in one process.</summary>
     All = Node | Gateway | Dashboard | S3,
 }
 
-/// <summary>Where bytes of a kind rest.</summary>
+/// <summary>The kind of storage that holds the journal or the slivers.</summary>
 public enum StorageKind
 {
     /// <summary>On this machine's disk, under the data folder.</summary>
     Local,
 
-    /// <summary>In memory: gone with the process.</summary>
+    /// <summary>In memory. The data is lost when the process exits.</summary>
     Memory,
 
-    /// <summary>In a PostgreSQL database; the journal alone.</summary>
+    /// <summary>In a PostgreSQL database. Only the journal supports this.</summary>
     Postgres,
 
     /// <summary>In Azure Blob Storage.</summary>
     Azure,
 }
 
-/// <summary>The server's options, checked. Network-wide settings (shards, epoch) are fixed by the first start on a data folder.</summary>
+/// <summary>The validated server options. Network-wide settings (shards, epoch) are fixed by the first start on a data folder.</summary>
 public sealed record ServerOptions
 {
-    /// <summary>Port of the dashboard, unless asked for otherwise.</summary>
+    /// <summary>The default port of the dashboard.</summary>
     public const int DefaultDashboardPort = 31416;
 
-    /// <summary>Port of S3, unless asked for otherwise.</summary>
+    /// <summary>The default port of S3.</summary>
     public const int DefaultS3Port = 31417;
 
-    /// <summary>Name of the connection string of a database for S3 alone. Without it, S3 uses <see cref="PostgresName"/>.</summary>
+    /// <summary>The name of the connection string for a dedicated S3 database. Without it, S3 uses <see cref="PostgresName"/>.</summary>
     public const string S3Name = "s3db";
 
-    /// <summary>Storage nodes of a new network, unless asked for otherwise.</summary>
+    /// <summary>The default number of storage nodes in a new network.</summary>
     public const int DefaultNodes = 10;
 
-    /// <summary>Shards of a new network, unless asked for otherwise.</summary>
+    /// <summary>The default number of shards in a new network.</summary>
     public const int DefaultShards = 301;
 
-    /// <summary>Epoch duration of a new network, unless asked for otherwise.</summary>
+    /// <summary>The default epoch duration of a new network.</summary>
     public static readonly TimeSpan DefaultEpoch = TimeSpan.FromDays(1);
 
-    /// <summary>Name of the database's connection string.</summary>
+    /// <summary>The name of the database's connection string.</summary>
     public const string PostgresName = "walrusdb";
 
-    /// <summary>Name of the blob storage's connection string.</summary>
+    /// <summary>The name of the blob storage's connection string.</summary>
     public const string AzureName = "blobs";
 
     private static readonly TimeSpan MaxRetention = TimeSpan.FromHours(24);
 
-    /// <summary>Parts this process plays.</summary>
+    /// <summary>The roles that this process runs.</summary>
     public required ServerRoles Roles { get; init; }
 
-    /// <summary>Folder of what survives a restart; null keeps nothing.</summary>
+    /// <summary>The folder for persistent data, or null to keep everything in memory.</summary>
     public required string? DataFolder { get; init; }
 
-    /// <summary>Storage nodes of a network founded by this process; null when not asked for, then <see cref="DefaultNodes"/>.</summary>
+    /// <summary>The number of storage nodes if this process founds a network, or null for <see cref="DefaultNodes"/>.</summary>
     public required int? Nodes { get; init; }
 
-    /// <summary>Shards of the network; null when not asked for, then <see cref="DefaultShards"/> at founding.</summary>
+    /// <summary>The number of shards. If it is null, a new network uses <see cref="DefaultShards"/>.</summary>
     public required int? Shards { get; init; }
 
-    /// <summary>Epoch duration; null when not asked for, then <see cref="DefaultEpoch"/> at founding.</summary>
+    /// <summary>The epoch duration. If it is null, a new network uses <see cref="DefaultEpoch"/>.</summary>
     public required TimeSpan? Epoch { get; init; }
 
-    /// <summary>Port of the gateway.</summary>
+    /// <summary>The port of the gateway.</summary>
     public required int GatewayPort { get; init; }
 
-    /// <summary>Port of the dashboard; null: the usual one, or a free one if that is taken.</summary>
+    /// <summary>The port of the dashboard. If it is null, the default port is used, or a free one if that is taken.</summary>
     public int? DashboardPort { get; init; }
 
-    /// <summary>Where browsers reach the dashboard; null: where it listens.</summary>
+    /// <summary>The dashboard's public URL, or null to use the address on which it listens.</summary>
     public Uri? DashboardUrl { get; init; }
 
-    /// <summary>Port of storage node 0.</summary>
+    /// <summary>The port of storage node 0.</summary>
     public required int NodeBasePort { get; init; }
 
-    /// <summary>Port of the one storage node of this process; null: that of <see cref="NodeBasePort"/> for its index.</summary>
+    /// <summary>The port of this process's only storage node, or null for <see cref="NodeBasePort"/> plus the node's index.</summary>
     public int? NodePort { get; init; }
 
-    /// <summary>Address of all listeners.</summary>
+    /// <summary>The address on which all listeners bind.</summary>
     public required IPAddress Bind { get; init; }
 
     /// <summary>The certificate of the gateway, S3 and the dashboard; null for cleartext.</summary>
     internal PemFiles? Tls { get; init; }
 
     /// <summary>
-    /// Name of the one storage node of this process; null when <see cref="NodeIndex"/> names it, or when it hosts all of them.
+    /// The name of this process's only storage node. It is null if <see cref="NodeIndex"/> selects the node, or if the process hosts all
+    /// nodes.
     /// </summary>
     public required string? NodeName { get; init; }
 
     /// <summary>
-    /// Position of that node in the genesis; null when <see cref="NodeName"/> names it, or when this process hosts all of them.
+    /// The genesis index of this process's only storage node. It is null if <see cref="NodeName"/> selects the node, or if the process
+    /// hosts all nodes.
     /// </summary>
     public required int? NodeIndex { get; init; }
 
-    /// <summary>Whether this process hosts one storage node and not all of the genesis.</summary>
+    /// <summary>Whether this process hosts a single storage node instead of all nodes of the genesis.</summary>
     public bool HostsOneNode => NodeName is not null || NodeIndex is not null;
 
-    /// <summary>Name of the account that a process with a gateway pays with.</summary>
+    /// <summary>The name of the account from which the gateway pays.</summary>
     public required string Account { get; init; }
 
-    /// <summary>
-    /// Whether this process is one of several, which find each other by the configuration of Orleans and share the journal.
-    /// </summary>
+    /// <summary>Whether this process is part of a cluster, whose processes find each other through Orleans and share the journal.</summary>
     public required bool IsCluster { get; init; }
 
-    /// <summary>A gateway of the cluster that orders the ledger, if that is another one.</summary>
+    /// <summary>A gateway of the cluster that orders the ledger, or null if this cluster orders it.</summary>
     public required Uri? Ledger { get; init; }
 
     /// <summary>All URLs of <c>--ledger</c>; <see cref="Ledger"/> is the first.</summary>
@@ -148,65 +148,65 @@ public sealed record ServerOptions
     /// <summary>The URLs of <c>--peers</c>, by node name.</summary>
     internal IReadOnlyDictionary<string, Uri>? Peers { get; init; }
 
-    /// <summary>Whether <c>--dev true</c> was given. Its default does not accept another operator's clock.</summary>
+    /// <summary>Whether to accept another operator's clock. This requires an explicit <c>--dev true</c>, not just the default.</summary>
     internal bool FollowsAnyClock { get; init; }
 
     /// <summary>Whether a new follower begins at a signed snapshot instead of the genesis.</summary>
     internal bool JoinsFromSnapshot { get; init; }
 
-    /// <summary>Roughly the most bytes of the ledger's events to keep; null to keep all.</summary>
+    /// <summary>The approximate maximum size of the ledger's event log in bytes, or null to keep all events.</summary>
     internal long? EventLogSize { get; init; }
 
     /// <summary>Whether a follower accepts the ledger's time as it is at this start.</summary>
     internal bool ClockCatchUp { get; init; }
 
-    /// <summary>URL of that node as others reach it; null: bind address and port.</summary>
+    /// <summary>The node's public URL, or null to derive it from the bind address and port.</summary>
     public required Uri? PublicUrl { get; init; }
 
-    /// <summary>Whether the nodes speak TLS; null if neither the operator nor a cluster secret says.</summary>
+    /// <summary>Whether the nodes use TLS, or null if neither an option nor a cluster secret determines it.</summary>
     internal bool? NodeTls { get => field ?? (ClusterSecret is null ? null : true); init; }
 
     /// <summary>The secret from which all keys of the cluster derive; null when keys are files.</summary>
     internal ClusterSecret? ClusterSecret { get; init; }
 
-    /// <summary>The address at which the other processes of such a cluster reach this one; null until it is guessed.</summary>
+    /// <summary>The address at which the other processes of a cluster with a secret reach this one, or null until it is detected.</summary>
     internal IPAddress? ClusterAddress { get; init; }
 
     /// <summary>Whether the operator chose <see cref="Bind"/>. If not, a process with a secret listens on its cluster address.</summary>
     internal bool IsBindGiven { get; init; }
 
-    /// <summary>The database in which such a cluster's hosts announce themselves. A cluster on Azure has only that of S3.</summary>
+    /// <summary>The database in which the hosts of a cluster with a secret register. A cluster on Azure has only S3's database.</summary>
     internal string? RegistryConnection => PostgresConnection ?? S3Connection;
 
-    /// <summary>Encoded bytes that each node offers; null: most of the free space.</summary>
+    /// <summary>The capacity of each node in encoded bytes, or null to use most of the free space.</summary>
     internal long? Capacity { get; init; }
 
-    /// <summary>The storage nodes that this process expects to host.</summary>
+    /// <summary>The number of storage nodes that this process expects to host.</summary>
     internal int HostedNodes =>
         !Roles.HasFlag(ServerRoles.Node) ? 0 : HostsOneNode || ClusterSecret is not null ? 1 : Nodes ?? DefaultNodes;
 
-    /// <summary>Folder of key files; null when keys are not kept.</summary>
+    /// <summary>The folder of the key files, or null if keys are not persisted.</summary>
     public required string? KeysFolder { get; init; }
 
-    /// <summary>Genesis file; null when made from options.</summary>
+    /// <summary>The genesis file, or null if the genesis is created from the options.</summary>
     public required string? GenesisFile { get; init; }
 
-    /// <summary>Where the journal rests.</summary>
+    /// <summary>Where the journal is stored.</summary>
     public required StorageKind Journal { get; init; }
 
-    /// <summary>Folder of a local journal; null when not asked for, then it is in the data folder.</summary>
+    /// <summary>The folder of a local journal, or null to keep it in the data folder.</summary>
     public string? LedgerFolder { get; init; }
 
-    /// <summary>Whether to continue with a ledger that lacks blocks which the slivers followed.</summary>
+    /// <summary>Whether to continue with a ledger that lacks blocks that the storage nodes have already processed.</summary>
     public bool LedgerWasRestored { get; init; }
 
     /// <summary>Whether a restored ledger may use the stores of another data folder.</summary>
     internal bool TakesOver { get; init; }
 
-    /// <summary>Where slivers rest.</summary>
+    /// <summary>Where slivers are stored.</summary>
     public required StorageKind Slivers { get; init; }
 
-    /// <summary>The full paths of the folders for local slivers; null: the data folder.</summary>
+    /// <summary>The full paths of the folders for local slivers, or null to use the data folder.</summary>
     internal IReadOnlyList<string>? Disks { get; init; }
 
     /// <summary>Whether to start with the disks as they are, although that may leave blobs unreadable.</summary>
@@ -215,12 +215,10 @@ public sealed record ServerOptions
     /// <summary>How the process reaches <see cref="Disks"/>. Tests replace it with disks that can fail.</summary>
     internal IDiskHardware Hardware { get; init; } = LocalHardware.Instance;
 
-    /// <summary>How to reach the database, from <c>ConnectionStrings:walrusdb</c>; null when there is none.</summary>
+    /// <summary>The value of <c>ConnectionStrings:walrusdb</c>, or null if it is not set.</summary>
     public string? PostgresConnection { get; init; }
 
-    /// <summary>
-    /// How to reach the blob storage, from <c>ConnectionStrings:blobs</c>: a connection string or a bare address; null when there is none.
-    /// </summary>
+    /// <summary>The value of <c>ConnectionStrings:blobs</c>, which is a connection string or a URL, or null if it is not set.</summary>
     public string? AzureConnection { get; init; }
 
     internal AzureSettings AzureSettings { get; init; } = new();
@@ -228,13 +226,13 @@ public sealed record ServerOptions
     /// <summary>Unencoded bytes that readers may owe the gateway before it settles.</summary>
     public required long ReadBatch { get; init; }
 
-    /// <summary>File with the token of the admin API; null: there is none.</summary>
+    /// <summary>The file that contains the admin API's token, or null to disable that API.</summary>
     public string? AdminTokenFile { get; init; }
 
-    /// <summary>Seed of the keys; null: random keys.</summary>
+    /// <summary>The seed from which keys are generated, or null for random keys.</summary>
     public required ulong? Seed { get; init; }
 
-    /// <summary>Whether the development controls exist.</summary>
+    /// <summary>Whether the development controls are enabled.</summary>
     public required bool Dev { get; init; }
 
     /// <summary>Settings of the gateway.</summary>
@@ -249,10 +247,10 @@ public sealed record ServerOptions
     /// <summary>Settings of S3.</summary>
     public S3Settings S3Settings { get; init; } = new();
 
-    /// <summary>Port of S3; null: the usual one, or a free one if that is taken.</summary>
+    /// <summary>The port of S3. If it is null, the default port is used, or a free one if that is taken.</summary>
     public int? S3Port { get; init; }
 
-    /// <summary>Where clients reach S3; null: where it listens.</summary>
+    /// <summary>The public URL of S3, or null to use the address on which it listens.</summary>
     public Uri? S3Url { get; init; }
 
     /// <summary>The database of S3's names, from <c>ConnectionStrings:s3db</c>; null when there is none.</summary>
@@ -267,16 +265,16 @@ public sealed record ServerOptions
     /// <summary>The WAL that may go from the treasury to S3's account in a year; null for the default.</summary>
     internal int? S3Refill { get; init; }
 
-    // Existing programs use the shorthands below. A new setting needs none.
+    // The shorthand properties below exist for compatibility. New settings do not need one.
 
-    /// <summary>Bytes a second that each node reads to find damage; 0: never.</summary>
+    /// <summary>The bytes per second that each node reads to detect damage. Zero disables scrubbing.</summary>
     public long ScrubRate
     {
         get => NodeSettings.Scrub?.BytesPerSecond ?? 0;
         init => NodeSettings = NodeSettings with { Scrub = value > 0 ? new ScrubPlan(value) : null };
     }
 
-    /// <summary>How long storage nodes keep uploads whose blob is not registered yet; zero: not at all.</summary>
+    /// <summary>How long storage nodes keep uploads whose blob is not registered yet. Zero disables pending uploads.</summary>
     public TimeSpan PendingRetention
     {
         get => NodeSettings.Pending.Retention;

@@ -2,16 +2,16 @@ using Microsoft.Extensions.Configuration;
 
 namespace Walrus.Hosting.Options;
 
-/// <summary>Finds misspelt options in files and variables. One that is ignored may be the one that keeps people out.</summary>
+/// <summary>Detects misspelled options in files and environment variables, because an ignored option might be a security setting.</summary>
 internal static class UnknownOptions
 {
     private const string Section = "Walrus";
 
-    // AppHost's own, which the servers that it starts inherit.
+    // These settings belong to AppHost, and are inherited by the servers that it starts.
     private static readonly string[] OfAppHost = ["Topology", "Image"];
 
-    /// <summary>Accepts the keys of <see cref="ServerOption.All"/>, in upper and lower case alike.</summary>
-    /// <exception cref="OptionException">There is another one. The message names the nearest, and no value.</exception>
+    /// <summary>Accepts only the keys of <see cref="ServerOption.All"/>, ignoring case.</summary>
+    /// <exception cref="OptionException">A key is unknown. The message names the closest match, and omits the value.</exception>
     public static void Refuse(IConfiguration configuration)
     {
         string[] known = [.. ServerOption.All.Select(static option => option.Key[(Section.Length + 1)..])];
@@ -27,7 +27,7 @@ internal static class UnknownOptions
                 + $"The closest match is {Section}:{nearest}, or {Section}__{nearest} in the environment. See --help.");
     }
 
-    /// <summary>How many characters must be added, removed or replaced to make one word of the other.</summary>
+    /// <summary>Computes the edit distance between two strings.</summary>
     private static int Distance(string one, string other)
     {
         int[] row = [.. Enumerable.Range(0, other.Length + 1)];

@@ -11,7 +11,7 @@ namespace Walrus.Hosting.Options;
 /// <param name="Show">Writes a default as a user would type it.</param>
 internal sealed record ValueFormat<T>(string Expected, Func<string, T> TryParse, Func<T, string>? Show = null)
 {
-    /// <summary>Errors leave the value out.</summary>
+    /// <summary>Whether error messages omit the value.</summary>
     public bool IsSecret { get; init; }
 
     /// <exception cref="OptionException">The value is invalid.</exception>
@@ -92,7 +92,7 @@ internal static class ValueFormats
         text => Quantity.TryParseDuration(text, out TimeSpan duration) && duration >= min ? duration : null,
         static duration => ShowDuration(duration!.Value));
 
-    /// <summary>Members of an enumeration, by their names in any case.</summary>
+    /// <summary>Parses the members of an enumeration by name, ignoring case.</summary>
     public static ValueFormat<T?> OneOf<T>(params T[] choices) where T : struct, Enum
     {
         // Acronyms keep their capitals.

@@ -14,20 +14,19 @@ using Walrus.Hosting.Process;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// The silo of one process of a cluster: where it listens unless the configuration says so, and how
-/// soon a dead one is noticed (interfaces 7.4).
+/// Configures the silo of a clustered process: its default endpoints, and how quickly a dead silo is detected (interfaces 7.4).
 /// </summary>
 internal static class ClusterSilo
 {
     private const string Endpoints = "Orleans:Endpoints";
     private const string DefaultId = "walrus";
 
-    // For machines that fall silent. A process that ends is noticed by others whose connections are refused (DeadSilos), so a probe can be
-    // patient: on a machine with more to do than it can, an answer takes seconds, and who does not answer is not dead.
+    // These probes detect unresponsive machines. DeadSilos detects exited processes by their refused connections, so the timeout can be
+    // generous: an overloaded machine may take seconds to respond.
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
     private const int MissedProbes = 3;
 
-    // Orleans votes against none whose messages came within as many of the longest probes as may be missed: 15 s, and not a minute.
+    // Orleans does not suspect a silo that was heard from within MissedProbes times this timeout. This makes it 15 s instead of a minute.
     private static readonly TimeSpan MaxProbeTimeout = ProbeTimeout;
     private static readonly TimeSpan AliveSign = TimeSpan.FromSeconds(5);
 
@@ -46,7 +45,7 @@ internal static class ClusterSilo
             if (endpoints["AdvertisedIPAddress"] is null && IPAddress.IsLoopback(options.Bind))
                 endpoint.AdvertisedIPAddress = options.Bind;
             endpoint.SiloPort = reservedPort ?? endpoint.SiloPort;
-            // Every process that calls an actor is a silo itself: there are no clients to let in.
+            // Every process that calls an actor is a silo itself, so no Orleans client gateway is needed.
             if (endpoints["GatewayPort"] is null)
                 endpoint.GatewayPort = 0;
         });
@@ -97,8 +96,9 @@ internal static class ClusterSilo
 }
 
 /// <summary>
-/// Ends a process that the cluster works without: it was frozen or cut off for so long that the others gave it up, or the table of members
-/// was lost. Its actors may live elsewhere by then, so it ends at once, and its supervisor restarts it.
+/// Terminates a process that is no longer a cluster member, because it was frozen or disconnected until the others declared it dead, or
+/// because the membership table was lost. Its actors may already be active elsewhere, so it exits immediately and its supervisor restarts
+/// it.
 /// </summary>
 internal sealed class GivenUpProcess : IFatalErrorHandler
 {

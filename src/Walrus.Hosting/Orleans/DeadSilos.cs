@@ -7,20 +7,20 @@ using Walrus.Grains.Jobs;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// Declares processes dead that are certainly gone (interfaces 7.4). A live machine refuses connections to a port that has no listener,
-/// which never happens to a process that is only slow. A silent machine is left to the cluster's own, slower probes. A firewall refuses
-/// connections too, so two machines must agree where there are two.
+/// Declares processes dead that have definitely exited (interfaces 7.4). A running machine refuses connections to a port without a
+/// listener, which never happens for a process that is merely slow. Unresponsive machines are left to Orleans' slower probes. A firewall
+/// also refuses connections, so two machines must agree if the cluster has that many.
 /// </summary>
 internal sealed partial class DeadSilos(
     IClusterMembershipService membership, IMembershipTable table, ILocalSiloDetails self, HealthBoard health, TimeProvider time,
     ILogger<DeadSilos> logger) : IJob
 {
-    /// <summary>Each process watches this many successors in the ring of addresses, so this many may die at once.</summary>
+    /// <summary>The number of successors in the address ring that each process monitors, and so the number that may fail at once.</summary>
     private const int Watched = 3;
     private const int RefusalsForDeath = 3;
     private static readonly Problem PeerUnreachable = new("peer_unreachable") { Grace = TimeSpan.FromSeconds(5) };
 
-    /// <summary>How long a suspicion counts, as long as one of Orleans' own.</summary>
+    /// <summary>How long a suspicion remains valid. This is the same duration that Orleans uses.</summary>
     private static readonly TimeSpan SuspicionLife = TimeSpan.FromMinutes(2);
 
     private readonly Dictionary<SiloAddress, int> _refusals = [];
@@ -60,7 +60,7 @@ internal sealed partial class DeadSilos(
             if (_fallen.Add(silo))
                 Log.Fallen(logger, silo.Endpoint);
             await membership.TryKill(silo);
-            // It may fail for a moment, and is asked for again then.
+            // If TryKill failed temporarily, it is retried after the next series of refusals.
             _refusals[silo] = 0;
         }
     }
@@ -83,8 +83,8 @@ internal sealed partial class DeadSilos(
     }
 
     /// <summary>
-    /// Whether another machine suspects this process as well, or none is there that could. Else the table of members learns that this one
-    /// does, as Orleans itself notes suspicions: one for a machine, since all processes on it are behind the same firewall.
+    /// Returns whether another machine also suspects the silo, or no other machine exists. Otherwise, records this process's suspicion in
+    /// the membership table, as Orleans does. Suspicions count once per machine, because its processes share a firewall.
     /// </summary>
     private async Task<bool> IsWitnessedAsync(SiloAddress silo, CancellationToken stop)
     {
@@ -111,8 +111,8 @@ internal sealed partial class DeadSilos(
     private bool IsHere(SiloAddress silo) => silo.Endpoint.Address.Equals(self.SiloAddress.Endpoint.Address);
 
     /// <summary>
-    /// Those that follow <paramref name="self"/> in the ring of ports and addresses, at most <paramref name="count"/>: processes with the
-    /// same port are on several machines.
+    /// Returns up to <paramref name="count"/> silos that follow <paramref name="self"/> in the ring. The ring is ordered by port first,
+    /// because silos with the same port are on different machines.
     /// </summary>
     internal static IReadOnlyList<SiloAddress> Successors(SiloAddress self, IEnumerable<SiloAddress> silos, int count)
     {
@@ -142,7 +142,7 @@ internal enum PortState
     Silent,
 }
 
-/// <summary>Tries whether another process of the cluster accepts connections.</summary>
+/// <summary>Checks whether another process of the cluster accepts connections.</summary>
 internal static class SiloPort
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);

@@ -4,8 +4,8 @@ using Orleans.Storage;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// Grain state that can do without its file: an actor whose state cannot be read begins without one, and one whose state cannot be
-/// written continues. A damaged file is replaced.
+/// Grain storage that tolerates failures of its file. A grain whose state cannot be read starts with empty state, and a grain whose state
+/// cannot be written continues. A damaged file is replaced.
 /// </summary>
 internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainStateFile file, ILogger<DerivedGrainStorage> logger)
     : IGrainStorage, ILifecycleParticipant<ISiloLifecycle>
@@ -51,7 +51,7 @@ internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainSt
         }
         catch (InconsistentStateException) when (known > 0 && grainState.ETag is not null)
         {
-            // The version is one of the file that was replaced.
+            // The ETag refers to the file that was replaced.
             grainState.ETag = null;
             await change();
         }
@@ -73,7 +73,7 @@ internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainSt
 
         lock (_replacing)
         {
-            // Many actors meet the same damage.
+            // Many grains encounter the same damage, but only the first replaces the file.
             if (_replaced != known)
                 return;
             _replaced++;

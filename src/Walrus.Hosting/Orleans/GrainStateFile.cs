@@ -4,21 +4,20 @@ using Walrus.Core.Files;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// The SQLite file in which actors remember where they were. The ledger and the slivers know everything in it better, so it must never
-/// keep a server from working: a damaged file is put aside and a new one made.
+/// The SQLite file in which grains save their progress. The ledger and the slivers are authoritative for all of it, so this file must never
+/// prevent a server from working. A damaged file is moved aside and recreated.
 /// </summary>
-/// <param name="path">The file.</param>
 internal sealed class GrainStateFile(string path)
 {
     private const string Aside = ".damaged";
     private static readonly string[] Companions = ["-wal", "-shm"];
 
-    /// <summary>How to reach it.</summary>
+    /// <summary>The connection string for the file.</summary>
     public string ConnectionString { get; } = new SqliteConnectionStringBuilder { DataSource = path }.ConnectionString;
 
-    /// <summary>Gets the file ready, or makes one.</summary>
+    /// <summary>Prepares the file, and creates it if necessary.</summary>
     /// <param name="warn">Receives a warning when a file is set aside, or the disk cannot be written.</param>
-    /// <returns>False when there can be no file: state is kept in memory then.</returns>
+    /// <returns>False if the file cannot be written. Grain state is then kept in memory.</returns>
     public bool TryPrepare(Action<string> warn)
     {
         try
@@ -34,13 +33,13 @@ internal sealed class GrainStateFile(string path)
         }
     }
 
-    /// <summary>Puts the file aside, under a name beside its own, and makes a new one.</summary>
+    /// <summary>Renames the file with the suffix <c>.damaged</c>, and creates a new one.</summary>
     public void Replace()
     {
         using (SqliteConnection pooled = new(ConnectionString))
             SqliteConnection.ClearPool(pooled);
         PortableFile.Move(path, path + Aside, overwrite: true);
-        // They belong to the file that is gone, and would damage the new one.
+        // The companion files belong to the old database, and would corrupt the new one.
         foreach (string companion in Companions)
             File.Delete(path + companion);
         OrleansSqliteSchema.Apply(ConnectionString);

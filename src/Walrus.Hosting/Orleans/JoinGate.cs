@@ -4,14 +4,10 @@ using Walrus.Grains.Health;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// Keeps a process from joining while it cannot reach a running member. The members would declare it dead, so it would exit and
-/// restart for as long as the cut lasts. While it waits, its storage nodes serve what they hold.
+/// Prevents a process from joining while it cannot reach a running member. The members would declare it dead, so it would keep exiting and
+/// restarting for the duration of the partition. While it waits, its storage nodes serve reads. <c>beforeWait</c> is called once if the
+/// process has to wait.
 /// </summary>
-/// <param name="table">The cluster's members.</param>
-/// <param name="self">This process.</param>
-/// <param name="health">Gets the reason for the wait.</param>
-/// <param name="time">The clock.</param>
-/// <param name="beforeWait">Called once, if there is a wait.</param>
 internal sealed class JoinGate(
     IMembershipTable table, ILocalSiloDetails self, HealthBoard health, TimeProvider time, Func<CancellationToken, Task> beforeWait)
     : ILifecycleParticipant<ISiloLifecycle>
@@ -19,12 +15,13 @@ internal sealed class JoinGate(
     private static readonly Problem NotJoined = new("cluster_not_joined");
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    // Members write a heartbeat into the table every five seconds. One without is gone, and Orleans removes it when this process joins.
+    // Members write a heartbeat to the table every five seconds. A member that stopped doing so is gone, and Orleans removes it when this
+    // process joins.
     private static readonly TimeSpan HeartbeatLimit = TimeSpan.FromSeconds(15);
 
     private readonly Dictionary<SiloAddress, (DateTime Written, DateTime Seen)> _heartbeats = [];
 
-    /// <summary>Runs before Orleans opens the table, because it then calls every member and waits for the silent ones.</summary>
+    /// <summary>Runs before Orleans opens the table, because Orleans then calls every member and waits for unresponsive ones.</summary>
     public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(
         nameof(JoinGate),
         ServiceLifecycleStage.RuntimeGrainServices - 1,
@@ -71,7 +68,7 @@ internal sealed class JoinGate(
 
     private static string Describe(MembershipEntry member) => $"{member.HostName} ({member.SiloAddress.Endpoint})";
 
-    /// <summary>There is no network between processes on one machine, so one that does not answer has exited.</summary>
+    /// <summary>Ignores members on this machine. They cannot be cut off by the network, so one that does not respond has exited.</summary>
     private bool IsRunningElsewhere(MembershipEntry member)
     {
         IPAddress address = member.SiloAddress.Endpoint.Address;

@@ -8,8 +8,8 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// The clients that the Orleans providers for Azure ask for. Aspire names a client by a key
-/// (<c>Orleans:Clustering:ServiceKey</c> …) and puts its address at <c>ConnectionStrings:KEY</c>.
+/// Registers the clients that Orleans' Azure providers require. Aspire identifies each client by a key, such as
+/// <c>Orleans:Clustering:ServiceKey</c>, and puts its address in <c>ConnectionStrings:KEY</c>.
 /// </summary>
 internal static class KeyedAzureClients
 {
@@ -26,7 +26,7 @@ internal static class KeyedAzureClients
             Add(builder, providerType, serviceKey, azure.Access.Value);
     }
 
-    /// <summary>A method of its own: a server that uses no Azure does not load the libraries for it.</summary>
+    /// <summary>This is a separate method so that a server without Azure does not load the Azure libraries.</summary>
     private static void Add(IHostApplicationBuilder builder, string providerType, string serviceKey, AzureAccess access)
     {
         if (providerType == "AzureBlobStorage")

@@ -6,9 +6,9 @@ using Walrus.Grains.Ledger;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// Says once when the table in which the processes of a cluster find each other cannot be read, and once when it can again. Orleans writes
-/// a stack for each of its tries, which the console leaves out (<see cref="Process.ConsoleLog"/>). A process that has vanished from the
-/// table, as from a Redis that was restarted without its data, ends: those that start now would never find it.
+/// Logs once when the cluster's membership table becomes unreadable, and once when it recovers. Orleans logs a stack trace for every
+/// attempt, which <see cref="Process.ConsoleLog"/> filters out. A process exits if its row disappears from the table, for example after
+/// Redis restarted without its data, because new processes would never find it.
 /// </summary>
 internal sealed partial class MembersWatch(
     IMembershipTable table, ILocalSiloDetails self, IFatalErrorHandler end, LedgerReplica replica, TimeProvider time,
@@ -16,10 +16,10 @@ internal sealed partial class MembersWatch(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
-    // One failure may be a connection that the server has closed.
+    // A single failure may only mean that the database server has closed a connection.
     private static readonly Problem Unreadable = new("membership_unreadable") { Grace = 1.5 * Interval, IsLogged = false };
 
-    // Within half a minute the ledger writes a block, and says so itself when its database is the one that is away.
+    // The ledger writes a block within 30 seconds, and reports the outage itself if it uses the same database.
     private const int FailuresToSay = 7;
 
     private bool _isMember, _isLogged;

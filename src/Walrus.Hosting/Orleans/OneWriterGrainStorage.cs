@@ -3,8 +3,8 @@ using Orleans.Storage;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// Lets one write at a time into a storage of grain state whose database knows one writer. A second one finds the file of SQLite
-/// locked, and its provider then sleeps for a tenth of a second and more, on a thread that others need; here it waits its turn.
+/// Serializes writes to a grain storage whose database allows only one writer. Otherwise a second writer would find the SQLite file locked,
+/// and the provider would block a thread pool thread for 100 ms or more.
 /// </summary>
 internal sealed class OneWriterGrainStorage(IGrainStorage storage) : IGrainStorage, ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {

@@ -7,10 +7,9 @@ using Walrus.Storage;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// Where Orleans keeps grain state and reminders when the configuration does not say: a SQLite file in the data folder, or
-/// memory. Every other provider is chosen by configuration alone, with the keys that Aspire emits
-/// (<c>Orleans:GrainStorage:Default:ProviderType</c>, <c>Orleans:Reminders:ProviderType</c> …). A PostgreSQL database or a SQLite
-/// file that it names gets its tables.
+/// Sets the default storage for Orleans grain state and reminders: a SQLite file in the data folder, or memory. Other providers are
+/// selected only through configuration, with the keys that Aspire emits, such as <c>Orleans:GrainStorage:Default:ProviderType</c> and
+/// <c>Orleans:Reminders:ProviderType</c>. The tables of a configured PostgreSQL database or SQLite file are created automatically.
 /// </summary>
 public static class OrleansDefaults
 {
@@ -22,7 +21,7 @@ public static class OrleansDefaults
     private const string Reminders = "Orleans:Reminders";
     private const string Npgsql = "Npgsql";
 
-    /// <summary>Whether the configuration names where the silos of a cluster find each other.</summary>
+    /// <summary>Whether the configuration specifies an Orleans clustering provider.</summary>
     public static bool IsCluster(IConfiguration configuration)
     {
         ArgumentNullException.ThrowIfNull(configuration);
@@ -30,19 +29,19 @@ public static class OrleansDefaults
     }
 
     /// <summary>
-    /// Completes the configuration, and prepares the SQLite file when it is used. Call it when all sources of configuration
-    /// are in place and before <c>UseOrleans</c>, which reads them.
+    /// Adds the default settings, and prepares the SQLite file if it is used. Call this method after all configuration sources have been
+    /// added, and before <c>UseOrleans</c> reads them.
     /// </summary>
-    /// <param name="configuration">The host's configuration. A section that has anything in it is left as it is.</param>
-    /// <param name="dataFolder">Folder for the file; null keeps everything in memory.</param>
+    /// <param name="configuration">The host's configuration. Sections that are not empty are left unchanged.</param>
+    /// <param name="dataFolder">The folder for the file, or null to keep everything in memory.</param>
     /// <exception cref="GrainStateFormatException">A database that the configuration names cannot be used.</exception>
-    /// <exception cref="OptionException">A section names a database without saying how to reach it.</exception>
+    /// <exception cref="OptionException">A section selects a database but has no connection string.</exception>
     /// <exception cref="IOException">The database cannot be reached.</exception>
     public static void Apply(IConfigurationManager configuration, string? dataFolder) => Apply(configuration, dataFolder, static _ => { });
 
-    /// <summary>As the other overload.</summary>
-    /// <param name="configuration">The host's configuration. A section that has anything in it is left as it is.</param>
-    /// <param name="dataFolder">Folder for the file; null keeps everything in memory.</param>
+    /// <summary>Adds the default settings, prepares the SQLite file if it is used, and reports warnings to a callback.</summary>
+    /// <param name="configuration">The host's configuration. Sections that are not empty are left unchanged.</param>
+    /// <param name="dataFolder">The folder for the file, or null to keep everything in memory.</param>
     /// <param name="warn">Receives a warning when a damaged file is replaced, or a file cannot be written.</param>
     public static void Apply(IConfigurationManager configuration, string? dataFolder, Action<string> warn)
     {
@@ -85,7 +84,7 @@ public static class OrleansDefaults
             }
             catch (ArgumentException)
             {
-                // Its text may hold a password.
+                // The original exception's message may contain a password.
                 throw new OptionException("The connection string of the Orleans database is invalid.");
             }
         }
@@ -98,7 +97,7 @@ public static class OrleansDefaults
 
     private static Dictionary<string, string?> InMemory() => new() { ["ProviderType"] = "Memory" };
 
-    // Reminders need no turn: no actor has any.
+    // Reminders do not need the single-writer provider, because no grain uses them.
     private static Dictionary<string, string?> InSqlite(string section, string file) => new()
     {
         ["ProviderType"] = section == GrainStorage ? SqliteGrainStorageProvider.ProviderType : "AdoNet",

@@ -13,12 +13,12 @@ public static class OrleansPostgresSchema
     /// <summary>Version of the tables, kept in <c>orleans_schema</c>.</summary>
     public const int Version = 1;
 
-    /// <summary>Key of the lock under which one process at a time looks and changes: "WLRSACTR".</summary>
+    /// <summary>The key of the advisory lock that serializes schema checks and changes across processes: "WLRSACTR".</summary>
     private const long LockKey = 0x574C_5253_4143_5452;
 
     /// <summary>
-    /// A role that may not write to <c>public</c> gets a schema of its own name, where the default search path of PostgreSQL looks first.
-    /// Tables that are found already stay where they are. A process that is frozen here keeps the others waiting for seconds only.
+    /// A role that cannot write to <c>public</c> gets a schema named after it, which comes first in PostgreSQL's default search path.
+    /// Existing tables are not moved. The timeout ensures that a frozen process blocks the others for only a few seconds.
     /// </summary>
     private const string MakeRoom = """
         SET LOCAL idle_in_transaction_session_timeout = '15s';
@@ -37,12 +37,12 @@ public static class OrleansPostgresSchema
     private static readonly OrleansScripts Scripts = new("Postgres");
 
     /// <summary>
-    /// Creates the tables, or brings them up to <see cref="Version"/>, and puts the queries of this program in place. May be called at
-    /// every start, and by several processes at once.
+    /// Creates the tables or upgrades them to <see cref="Version"/>, and installs this release's queries. It is safe to call at every
+    /// start, and from several processes at once.
     /// </summary>
-    /// <param name="connectionString">Connection string of Npgsql.</param>
+    /// <param name="connectionString">An Npgsql connection string.</param>
     /// <exception cref="GrainStateFormatException">The tables are of a newer version.</exception>
-    /// <exception cref="NpgsqlException">The database cannot be reached, or refuses.</exception>
+    /// <exception cref="NpgsqlException">The database cannot be reached, or rejects a command.</exception>
     public static void Apply(string connectionString)
     {
         ArgumentException.ThrowIfNullOrEmpty(connectionString);
@@ -71,7 +71,7 @@ public static class OrleansPostgresSchema
         return (int)command.ExecuteScalar()!;
     }
 
-    /// <summary>Leaves queries that are the same alone: other processes are reading them.</summary>
+    /// <summary>Updates only the queries that have changed, because other processes are reading the table.</summary>
     private static void ReplaceQueries(NpgsqlConnection connection)
     {
         foreach ((string key, string text) in Scripts.Queries())

@@ -4,8 +4,8 @@ using System.Reflection;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// The SQL of one kind of database for the ADO.NET providers of Orleans. These bring none: they read it from the table
-/// <c>OrleansQuery</c>, which the schemas fill.
+/// The SQL scripts of one kind of database for Orleans' ADO.NET providers. The providers contain no SQL. They read it from the table
+/// <c>OrleansQuery</c>, which the schema classes fill.
 /// </summary>
 /// <param name="database">Folder of the scripts: <c>Sqlite</c> or <c>Postgres</c>.</param>
 internal sealed class OrleansScripts(string database)
@@ -19,7 +19,7 @@ internal sealed class OrleansScripts(string database)
     /// <summary>The script that adds the membership tables if they are missing.</summary>
     public string Membership => Read($"{database}/Membership{Extension}");
 
-    /// <summary>The queries by the key under which a provider looks for them.</summary>
+    /// <summary>Returns the queries with the keys by which the providers look them up.</summary>
     public IEnumerable<KeyValuePair<string, string>> Queries()
     {
         string folder = $"{database}/Queries/";

@@ -6,7 +6,7 @@ namespace Walrus.Hosting;
 
 /// <summary>
 /// The tables and queries that the ADO.NET providers of Orleans need to keep grain state and reminders in a SQLite file.
-/// The providers bring no SQL: they read it from the table <c>OrleansQuery</c>, which this class fills.
+/// The providers contain no SQL. They read it from the table <c>OrleansQuery</c>, which this class fills.
 /// </summary>
 public static class OrleansSqliteSchema
 {
@@ -19,11 +19,11 @@ public static class OrleansSqliteSchema
     private static readonly OrleansScripts Scripts = new("Sqlite");
 
     /// <summary>
-    /// Creates the tables, or brings them up to <see cref="Version"/>, and puts the queries of this program in place.
-    /// May be called at every start, and by several processes at once.
+    /// Creates the tables or upgrades them to <see cref="Version"/>, and installs this release's queries. It is safe to call at every
+    /// start, and from several processes at once.
     /// </summary>
     /// <param name="connectionString">Connection string of Microsoft.Data.Sqlite; the file is created when absent.</param>
-    /// <exception cref="GrainStateFormatException">The file is of a newer version, or is not one of grain state.</exception>
+    /// <exception cref="GrainStateFormatException">The file has a newer version, or is not a grain state file.</exception>
     public static void Apply(string connectionString)
     {
         ArgumentException.ThrowIfNullOrEmpty(connectionString);
@@ -32,12 +32,12 @@ public static class OrleansSqliteSchema
         // Read one consistent state, because another process may be creating the tables, and do so before changing the file.
         using (connection.BeginTransaction(deferred: true))
         {
-            // A start that finds everything in place writes nothing: it must succeed on a full disk.
+            // Write nothing if the schema is up to date, so that the server can start on a full disk.
             if (CheckFormat(connection) == Version && HasQueries(connection))
                 return;
         }
 
-        // Readers and the one writer do not wait for each other; the mode is kept in the file.
+        // In WAL mode, readers and the writer do not block each other. The mode is stored in the file.
         Execute(connection, "PRAGMA journal_mode = WAL");
         using SqliteTransaction transaction = connection.BeginTransaction(deferred: false);
         for (int version = CheckFormat(connection) + 1; version <= Version; version++)

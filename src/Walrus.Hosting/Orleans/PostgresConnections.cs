@@ -9,7 +9,9 @@ using Walrus.Storage;
 
 namespace Walrus.Hosting;
 
-/// <summary>Puts Orleans' providers on the process's PostgreSQL pool, and reports a server that its clients could exhaust.</summary>
+/// <summary>
+/// Makes Orleans' providers use the process's PostgreSQL pool, and reports if clients could exhaust the server's connections.
+/// </summary>
 internal sealed class PostgresConnections(ServerOptions options) : IDisposable
 {
     private readonly Dictionary<string, PostgresPool> _pools = [];
@@ -60,7 +62,7 @@ internal sealed class PostgresConnections(ServerOptions options) : IDisposable
     }
 }
 
-/// <summary>Checks at the start, and then twice a minute, that all processes fit into PostgreSQL's connections.</summary>
+/// <summary>Checks at startup, and then every 30 seconds, that PostgreSQL allows enough connections for all processes.</summary>
 internal sealed class ConnectionBudget(PostgresConnections connections, HealthBoard health) : IJob
 {
     private static readonly Problem Shortage = new("database_connections");
@@ -79,7 +81,7 @@ internal sealed class ConnectionBudget(PostgresConnections connections, HealthBo
         }
         catch (NpgsqlException)
         {
-            // The ledger and the membership report an outage. The last result stands until it ends.
+            // The ledger and membership checks report outages. The last result is kept until the outage ends.
         }
 
         return pools is [] ? StepResult.Finished : StepResult.Done;

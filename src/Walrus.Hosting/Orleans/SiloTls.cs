@@ -10,8 +10,8 @@ using Walrus.Core.Signatures;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// Mutual TLS between the silos of a cluster with a secret. All of them derive the same key, and each accepts only a peer that proves
-/// it: a process without the secret can neither call an actor nor answer for one.
+/// Mutual TLS between the silos of a cluster with a secret. All silos derive the same key, and accept only peers that have it. A process
+/// without the secret can therefore neither call an actor nor impersonate one.
 /// </summary>
 internal sealed partial class SiloTls(ClusterSecret secret)
 {
@@ -50,7 +50,7 @@ internal sealed partial class SiloTls(ClusterSecret secret)
     private bool Accepts(X509Certificate2 peer)
     {
         bool isMember = NetworkKey.PublicKeyOf(peer).Span.SequenceEqual(_key.PublicKey.Span);
-        // A refused process tries again and again.
+        // Warn only once, because a rejected process keeps retrying.
         if (Interlocked.Exchange(ref _hasWarned, isMember ? 0 : 1) == 0 && !isMember)
             LogRefused(_logger, ClusterSecret.Variable);
         return isMember;

@@ -5,17 +5,17 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// SQLite files that the configuration of Orleans names as it names other databases: provider <c>AdoNet</c>, invariant
-/// <c>Microsoft.Data.Sqlite</c>, and a connection string. The processes of one machine find each other in such a file.
+/// Prepares SQLite files that are configured for Orleans like any other database: with the provider <c>AdoNet</c>, the invariant
+/// <c>Microsoft.Data.Sqlite</c> and a connection string. Processes on one machine can use such a file for cluster membership.
 /// </summary>
 internal static class SqliteDatabases
 {
-    /// <summary>Name of the provider, as the package is called.</summary>
+    /// <summary>The provider's invariant name, which matches its package name.</summary>
     private const string Invariant = "Microsoft.Data.Sqlite";
 
     private static readonly OrleansScripts Scripts = new("Sqlite");
 
-    /// <summary>Gets the files of these sections ready.</summary>
+    /// <summary>Creates or upgrades the SQLite files of these sections.</summary>
     /// <exception cref="GrainStateFormatException">A file is of a newer version, or holds something else.</exception>
     /// <exception cref="OptionException">A connection string names no file.</exception>
     /// <exception cref="IOException">A file cannot be written.</exception>
@@ -25,7 +25,7 @@ internal static class SqliteDatabases
         foreach (IConfigurationSection section in sections.Where(IsSqlite).ToList())
         {
             Prepare(section, connectionOf(section));
-            // Orleans knows it by the name of an older package.
+            // Orleans identifies SQLite by the name of an older package.
             configuration.AddInMemoryCollection(
                 [KeyValuePair.Create($"{section.Path}:Invariant", (string?)SqliteGrainStorageProvider.Invariant)]);
         }
@@ -65,7 +65,8 @@ internal static class SqliteDatabases
     }
 
     /// <summary>
-    /// These tables are in the files that need them; the version of the others stays, so that older programs can read those.
+    /// Adds the membership tables only to files that need them. The schema version is unchanged, so older releases can still read the
+    /// files.
     /// </summary>
     private static void AddMembership(string connectionString)
     {

@@ -12,8 +12,8 @@ using Walrus.Hosting;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// Grain state in a SQLite file with the tables of <see cref="OrleansSqliteSchema"/>: the ADO.NET provider of Orleans, with one writer
-/// at a time, and going on without the file when it must. Chosen by <c>ProviderType</c> "Sqlite" and <c>ConnectionString</c>.
+/// Stores grain state in a SQLite file with the tables of <see cref="OrleansSqliteSchema"/>. It wraps Orleans' ADO.NET provider to
+/// serialize writes and to tolerate file failures. Select it with the <c>ProviderType</c> "Sqlite" and a <c>ConnectionString</c>.
 /// </summary>
 internal sealed class SqliteGrainStorageProvider : IProviderBuilder<ISiloBuilder>
 {

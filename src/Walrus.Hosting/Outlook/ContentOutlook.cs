@@ -7,7 +7,7 @@ using Walrus.Ledger.Publishing;
 
 namespace Walrus.Hosting.Outlook;
 
-/// <summary>The sites and kept collections that end next. They belong to users, so they never affect health.</summary>
+/// <summary>Lists the sites and kept collections that expire next. They belong to users, so they never affect health.</summary>
 internal sealed class ContentOutlook(LedgerReplica replica) : IOutlookSource
 {
     private const int Candidates = 100, MaxUpcoming = 3, MaxOffline = 2, MaxNameLength = 63;

@@ -30,7 +30,7 @@ internal sealed class DiskOutlook(DiskUser[] users) : IOutlookSource, ISliverDis
         return GroupByDisk(all).Any(static disk => disk.Any(HasSlivers) && !disk.All(HasSlivers));
     }
 
-    /// <summary>Leaves out network shares on Windows, which have no <see cref="DriveInfo"/>.</summary>
+    /// <summary>Groups the users by file system. Skips network shares on Windows, which have no <see cref="DriveInfo"/>.</summary>
     internal static DiskUser[][] GroupByDisk(DiskUser[] users) =>
     [
         .. from user in users

@@ -9,7 +9,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.Hosting.Outlook;
 
-/// <summary>Watches S3's blobs from a process that has S3's key but does not run S3, in case no other process renews them.</summary>
+/// <summary>Monitors S3's blobs from a process that has S3's key but does not run S3, in case no other process renews them.</summary>
 internal sealed class IdleS3Outlook(KeyRing keys, LedgerReplica replica, HealthBoard health, NetworkClock clock) : IOutlookSource
 {
     private static readonly OutlookEntry UnreadableKey =

@@ -8,12 +8,12 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Hosting.Outlook;
 
-/// <summary>What runs out on the ledger: the capacity for sale, and the gateway's balance.</summary>
+/// <summary>Reports the ledger resources that can run out: the capacity for sale, and the gateway's balance.</summary>
 internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity identity) : IOutlookSource
 {
     private const string AddCapacity = "Add a node with `walrus node add`, or raise the nodes' capacity with `walrus node set-votes`.";
 
-    // Every node would repeat what the gateways report.
+    // Node-only processes would all duplicate the gateways' report.
     private bool ServesClients => identity.Roles is not ["node"];
 
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) => new(replica.Read(Describe));

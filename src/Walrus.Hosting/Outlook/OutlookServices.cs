@@ -31,7 +31,7 @@ internal static class OutlookServices
         services.AddJob<OutlookJob>();
     }
 
-    /// <summary>Watches a server's disks, and keeps the history in its data folder. Call it before <see cref="AddOutlook"/>.</summary>
+    /// <summary>Monitors a server's disks, and keeps the history in its data folder. Call it before <see cref="AddOutlook"/>.</summary>
     public static void AddDiskOutlook(this IServiceCollection services, ServerOptions options, ProcessParts parts)
     {
         if (options.DataFolder is not { } data)

@@ -5,7 +5,9 @@ using Walrus.Grains.Outlook;
 
 namespace Walrus.Hosting.Outlook;
 
-/// <summary>The renewals that each payer of this process has to make. They get a date only if they fall behind.</summary>
+/// <summary>
+/// Reports the renewals that are due for each payer of this process. An entry has a deadline only if renewals fall behind.
+/// </summary>
 internal sealed class RenewalOutlook(RenewalService renewals, LedgerReplica replica) : IOutlookSource
 {
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) =>

@@ -6,9 +6,9 @@ using OpenTelemetry.Logs;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// The console shows our own warnings, and the errors of libraries while the server serves. What they say of a start that
-/// fails or of connections that a stop cuts is said in one line, or expected. A collector gets the errors of libraries always, and their
-/// warnings while the server serves. Levels in the configuration (<c>Logging:LogLevel</c>) replace all this.
+/// Filters the logs. The console shows Walrus warnings, and library errors only while the server is serving: a failed start is summarized
+/// in one line, and aborted connections are expected during shutdown. A collector always receives library errors, and library warnings
+/// while the server is serving. Levels configured in <c>Logging:LogLevel</c> replace these filters.
 /// </summary>
 internal sealed class ConsoleLog
 {
@@ -16,19 +16,19 @@ internal sealed class ConsoleLog
 
     private static readonly string[] Repetitive =
     [
-        // DerivedGrainStorage says what a failure of the provider means.
+        // DerivedGrainStorage reports failures of the provider.
         "Orleans.Storage",
-        // The last line says what ended the server.
+        // The server prints the cause of its exit as its last line.
         "Microsoft.Extensions.Hosting",
-        // The answer of /health says it.
+        // The response of /health contains the same information.
         "Microsoft.Extensions.Diagnostics.HealthChecks",
         // A page that stayed open over a restart sends the token of the previous process, and gets a new one.
         "Microsoft.AspNetCore.Antiforgery",
-        // DeadSilos, MembersWatch and GivenUpProcess say once who lives and who does not; Orleans writes a stack for each try.
+        // DeadSilos, MembersWatch and GivenUpProcess report membership changes once. Orleans logs a stack trace for each attempt.
         "Orleans.Runtime.MembershipService",
         // Each probe of DeadSilos is a failed handshake. SiloTls reports a wrong certificate.
         "Orleans.Connections.Security",
-        // A stack for each call to a process that is gone. The caller gets the same failure, and DeadSilos names the process.
+        // These log a stack trace for each call to a dead process. The caller gets the same failure, and DeadSilos names the process.
         "Orleans.Messaging",
         "Orleans.Runtime.GrainCallCancellationManager",
         // Orleans retries the placement of such calls.
@@ -47,13 +47,15 @@ internal sealed class ConsoleLog
         set => _isServing = value;
     }
 
-    /// <summary>From now on requests are cut short on purpose: their warnings are not shown.</summary>
+    /// <summary>Hides warnings from now on, because shutdown aborts requests on purpose.</summary>
     public void Stop() => (_isStopping, _isServing) = (true, false);
 
-    /// <summary>Whether the configuration names levels: then the operator is debugging, and failures show their stack.</summary>
+    /// <summary>
+    /// Whether log levels are configured. If so, the operator is assumed to be debugging, and failures include stack traces.
+    /// </summary>
     public bool HasLevels { get; private set; }
 
-    /// <summary>Adds the levels to a host's log.</summary>
+    /// <summary>Adds the log filters to a host.</summary>
     public void Configure(ILoggingBuilder logging, IConfiguration configuration)
     {
         logging.SetMinimumLevel(LogLevel.Warning);

@@ -11,8 +11,8 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// Deploys the contracts for <c>AddAnvil</c>, whose package has the server but not the <c>walrus</c> command. It trusts the gateway, so it
-/// is hidden: everybody else uses <c>walrus evm deploy</c>.
+/// Deploys the contracts for <c>AddAnvil</c>, whose package contains the server but not the <c>walrus</c> command. This command is hidden
+/// because it trusts the gateway. Users should run <c>walrus evm deploy</c> instead.
 /// </summary>
 internal static class DevelopmentDeployment
 {

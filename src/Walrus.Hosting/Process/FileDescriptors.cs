@@ -3,28 +3,29 @@ using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Process;
 
-/// <summary>Files, sockets included, that the system lets this process open. The runtime has raised its limit as far as it may.</summary>
+/// <summary>The limit on this process's open files and sockets. The runtime has already raised the limit as far as it can.</summary>
 internal static class FileDescriptors
 {
-    /// <summary>How to get more.</summary>
+    /// <summary>Tells the operator how to raise the limit.</summary>
     public const string Advice = "A higher limit (ulimit -n; LimitNOFILE= of a systemd unit) allows more.";
 
     private const string LimitName = "Max open files";
     private const string Descriptors = "/dev/fd";
 
-    // The runtime keeps the program's libraries open. Each node has a listener, the files of its index and those of its slivers.
+    // The runtime keeps the program's libraries open. Each node needs a listener, its index files and its sliver files.
     private const int OfProgram = 500;
     private const int OfNode = 10;
 
-    // Below it a gateway has room for some hundred connections.
+    // Below this limit, a gateway can accept only a few hundred connections.
     private const int Comfortable = 4096;
 
     /// <summary>
-    /// How many it may have open. Where Linux does not say it, no process has reached it with as many connections as a gateway takes.
+    /// The maximum number of open files. It is treated as unlimited where the system does not report it, because a gateway's connections
+    /// have never reached the limit there.
     /// </summary>
     public static long Limit { get; } = Read();
 
-    /// <summary>How many it has open.</summary>
+    /// <summary>Counts the files that the process has open.</summary>
     public static int Count() => Directory.Exists(Descriptors) ? Directory.EnumerateFileSystemEntries(Descriptors).Count() : 0;
 
     /// <summary>Reports before the start if there are too few descriptors, or barely enough.</summary>

@@ -11,13 +11,13 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// <c>--ledger-was-restored</c> for a follower: cuts its journal back to the last block that the orderer still has. The whole old journal
-/// is moved aside, as a restore does.
+/// Implements <c>--ledger-was-restored</c> for a follower by truncating its journal to the last block that the orderer still has. As in a
+/// restore, the whole old journal is moved aside.
 /// </summary>
 internal static class FollowerRewind
 {
     /// <summary>Returns whether the journal has blocks to compare the slivers with.</summary>
-    /// <exception cref="OptionException">The orderer cannot be asked, or the journal is in use. Nothing was changed.</exception>
+    /// <exception cref="OptionException">The orderer cannot be queried, or the journal is in use. Nothing was changed.</exception>
     public static async Task<bool> RunAsync(ServerOptions options, TimeProvider time, CancellationToken cancellationToken)
     {
         if (LedgerStore.OfJournal(options) is not { } store || !await store.HasJournalAsync(cancellationToken))
@@ -44,7 +44,9 @@ internal static class FollowerRewind
         return true;
     }
 
-    /// <summary>The last height that the journal shares with the first contact; below its first block if there is none.</summary>
+    /// <summary>
+    /// Returns the last height that the journal shares with the first contact, or the height before its first block if none is shared.
+    /// </summary>
     private static async Task<ulong> FindSharedAsync(
         ServerOptions options, ILedgerJournal journal, ulong last, CancellationToken cancellationToken)
     {

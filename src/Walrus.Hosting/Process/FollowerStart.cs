@@ -33,7 +33,7 @@ internal sealed class FollowerStart : IDisposable
         }
         catch (JournalLockedException)
         {
-            // Another process of this operator shares the journal, and writes the same.
+            // Another process of this operator shares the journal, and is writing the same genesis.
         }
     }
 

@@ -3,8 +3,8 @@ using Walrus.Core.Files;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// A file in the data folder while a network is being founded there. Keys are written before the ledger: with the note they are those of a
-/// founding that was cut short, and serve the next one; without it they are those of a network whose ledger is missing.
+/// A marker file that exists in the data folder while a network is being founded. Keys are written before the ledger. If the marker exists,
+/// the keys are from an interrupted founding and can be reused. Otherwise they belong to a network whose ledger is missing.
 /// </summary>
 internal static class FoundingNote
 {

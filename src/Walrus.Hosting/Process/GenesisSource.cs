@@ -6,12 +6,12 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Process;
 
-/// <summary>Finds the genesis of a process: the one in the journal, else the one in the file, else a new one from the options.</summary>
+/// <summary>Reads the genesis from the journal or, failing that, from the genesis file. Otherwise creates one from the options.</summary>
 internal sealed class GenesisSource(ServerOptions options, KeyRing keys)
 {
     /// <param name="journal">The journal that this process's cluster writes.</param>
     /// <param name="given">The content of the genesis file, if there is one.</param>
-    /// <param name="cancellationToken">Ends the start.</param>
+    /// <param name="cancellationToken">Cancels the startup.</param>
     /// <exception cref="OptionException">The options contradict the journal, or cannot found a network.</exception>
     public async Task<Genesis> ResolveAsync(ILedgerJournal journal, Genesis? given, CancellationToken cancellationToken)
     {

@@ -13,8 +13,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// Compares the ledger that the options name with the one that this process's data followed, before anything is opened for writing. By a
-/// ledger that is not theirs the slivers of all blobs would be deleted, and a network founded instead would know none of them.
+/// Compares the configured ledger with the one that this process's data followed, before anything is opened for writing. With the wrong
+/// ledger, the nodes would delete all slivers, and a newly founded network would not know any of the blobs.
 /// </summary>
 internal sealed class LedgerComparison(ServerOptions options)
 {
@@ -22,15 +22,17 @@ internal sealed class LedgerComparison(ServerOptions options)
 
     private readonly Takeover _takeover = new(options);
 
-    /// <summary>The end of the ledger, the data that followed it further, and the time of a restore that is new to this process.</summary>
+    /// <summary>
+    /// The ledger's last block, the data that is ahead of it, and the time of a restore that this process has not seen yet.
+    /// </summary>
     private sealed record Outcome(BlockHeader? End, List<LedgerTrace> Ahead, DateTimeOffset? NewRestore)
     {
-        /// <summary>The data that have not followed this ledger since it was restored; empty if it never was.</summary>
+        /// <summary>The data that has not followed this ledger since it was restored. Empty if the ledger was never restored.</summary>
         public List<LedgerTrace> FromBeforeRestore { get; init; } = [];
     }
 
     /// <summary>Returns whether the process continues with a restored ledger, which lacks blocks that its data followed.</summary>
-    /// <exception cref="OptionException">The ledger is not that of the data. Nothing was changed.</exception>
+    /// <exception cref="OptionException">The data belongs to a different ledger. Nothing was changed.</exception>
     /// <exception cref="IOException">The ledger cannot be read.</exception>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
@@ -40,7 +42,7 @@ internal sealed class LedgerComparison(ServerOptions options)
         if (outcome.Ahead.Count > 0)
             await ContinueFromAsync(outcome.End, outcome.Ahead, cancellationToken);
 
-        // A restore excuses missing blocks once. An old copy of the ledger that is put back later is refused again.
+        // A restore permits missing blocks only once. If an old copy of the ledger is put back later, it is rejected again.
         if (outcome.NewRestore is { } time && LastRestoreFile is { } file)
             LocalLedgerStore.Replace(file, time.ToString("O", CultureInfo.InvariantCulture));
         return outcome.Ahead.Count > 0;
@@ -51,7 +53,7 @@ internal sealed class LedgerComparison(ServerOptions options)
 
     private async Task<Outcome> CompareAsync(bool recovers, CancellationToken cancellationToken)
     {
-        // Read the data first: a growing ledger then has at least the blocks that they followed.
+        // Read the data first, so that a growing ledger contains at least the blocks that the data has followed.
         IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(options).ReadAsync(cancellationToken);
         await using ILedgerJournal? journal = OpenJournal();
         Genesis? genesis = journal is null ? null : await LedgerFounding.FindAsync(journal, cancellationToken);
@@ -93,20 +95,20 @@ internal sealed class LedgerComparison(ServerOptions options)
             throw Refuse(ahead[0], end?.Height ?? 0);
         return new Outcome(end, ahead, newRestore) { FromBeforeRestore = [.. traces.Where(IsFromBeforeRestore)] };
 
-        // A journal that was put back by hand has no note. Only a data folder can then tell whose the slivers are.
+        // A journal that was restored manually has no restore marker. Only a data folder can then identify the owner of the slivers.
         bool IsFromBeforeRestore(LedgerTrace trace) => restored is { } moment
             ? ahead.Contains(trace) || (long)(trace.Last?.TimestampMs ?? 0) < moment.ToUnixTimeMilliseconds()
             : ahead.Contains(trace) && options.DataFolder is not null;
     }
 
-    /// <summary>Refuses slivers that may still belong to the server of which this one is a restored copy.</summary>
+    /// <summary>Rejects slivers that may still belong to the original server, if this server is a restored copy.</summary>
     private async Task CheckTakeoverAsync(Outcome outcome, CancellationToken cancellationToken)
     {
         if (!_takeover.OpensSlivers)
             return;
         List<LedgerTrace> others = outcome.FromBeforeRestore.FindAll(_takeover.IsOfAnotherFolder);
 
-        // A folder that has used copies of the stores takes the originals for its own.
+        // A data folder that has used copies of the stores would mistake the originals for its own.
         List<LedgerTrace> suspects = [.. others.Union(outcome.Ahead)];
         if (await _takeover.FindUserAsync(suspects, cancellationToken) is { } user)
             throw new OptionException($"{user}. To practice a restore, leave out its connection strings. Nothing was changed.");
@@ -132,7 +134,8 @@ internal sealed class LedgerComparison(ServerOptions options)
     }
 
     /// <summary>
-    /// The journal's height if the committee orders, so that later blocks come back from other operators; otherwise null.
+    /// Returns the journal's height if the committee orders the ledger, in which case other operators can supply later blocks. Otherwise
+    /// returns null.
     /// </summary>
     private async Task<ulong?> FindCommitteeHeadAsync(ILedgerJournal? journal, Genesis? genesis, CancellationToken cancellationToken)
     {
@@ -169,7 +172,7 @@ internal sealed class LedgerComparison(ServerOptions options)
         _ => StorageFactory.JournalFolder(options),
     };
 
-    /// <summary>The journal, to be read only; null when there can be nothing in it.</summary>
+    /// <summary>Opens the journal for reading, or returns null if it is known to be empty.</summary>
     private ILedgerJournal? OpenJournal() => options.Journal switch
     {
         StorageKind.Memory => null,
@@ -207,7 +210,7 @@ internal sealed class LedgerComparison(ServerOptions options)
                 + "Nothing was changed.");
     }
 
-    /// <summary>Takes back what was noted and signed of blocks that the ledger lost.</summary>
+    /// <summary>Rolls back the bookmarks, checkpoints and snapshots that refer to blocks that the ledger has lost.</summary>
     private async Task ContinueFromAsync(BlockHeader? end, List<LedgerTrace> ahead, CancellationToken cancellationToken)
     {
         new PendingGrace(options).Note();
@@ -221,7 +224,7 @@ internal sealed class LedgerComparison(ServerOptions options)
                 Directory.Delete(snapshots, recursive: true);
         }
 
-        // Last, so that a start that is cut short is refused and repeated.
+        // Rewind the bookmarks last, so that the next start repeats these steps if this one is interrupted.
         BlockHeader[] toNote = [.. from trace in ahead where trace.Folder is not null || IsHostedElsewhere(trace) select trace.Last!];
         bool isNoted = end is not null && toNote.Length > 0 && new RewoundBookmarks(options).TrySave(toNote, end);
         foreach (LedgerTrace trace in ahead.Where(trace => trace.Bookmark is not null && !(isNoted && IsHostedElsewhere(trace))))
@@ -232,7 +235,7 @@ internal sealed class LedgerComparison(ServerOptions options)
             }
             catch (Exception refused) when (isNoted && trace.Folder is not null && refused is IOException or UnauthorizedAccessException)
             {
-                // The note in the data folder stands in for this bookmark, and the health check reports the disk.
+                // The record in the data folder overrides this bookmark, and the health check reports the disk.
             }
         }
     }

@@ -10,13 +10,13 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Process;
 
-/// <summary>Reads what the data of a process say of their ledger. Changes nothing.</summary>
+/// <summary>Reads the evidence of which ledger a process's data has followed. It changes nothing.</summary>
 internal sealed class LedgerTraces(ServerOptions options)
 {
     private const string SegmentPattern = "*.slivers", LockFile = "lock";
     private const int SegmentHeaderLength = 64;
 
-    /// <summary>Everything that followed a ledger, or shows that there was one.</summary>
+    /// <summary>Returns a trace for all data that has followed a ledger or shows that one existed.</summary>
     public async Task<IReadOnlyList<LedgerTrace>> ReadAsync(CancellationToken cancellationToken)
     {
         List<LedgerTrace> traces = options.Slivers == StorageKind.Azure
@@ -116,7 +116,7 @@ internal sealed class LedgerTraces(ServerOptions options)
     {
         if (await bookmark.ReadAsync(cancellationToken) is not { } place)
             return holdsAnything() ? new LedgerTrace(data, null, bookmark) : null;
-        // An empty one was left by a ledger that was kept in memory, and is gone for good.
+        // An empty bookmark was left by an in-memory ledger, which no longer exists.
         return place.IsEmpty ? null : new LedgerTrace(data, BcsFormat.FromBytes<BlockHeader>(place.Span), bookmark);
     }
 
@@ -124,10 +124,10 @@ internal sealed class LedgerTraces(ServerOptions options)
         Directory.EnumerateFiles(store, SegmentPattern).Any(static file => new FileInfo(file).Length > SegmentHeaderLength);
 }
 
-/// <summary>Evidence in this process's data of the ledger that they belong to.</summary>
-/// <param name="Data">The data, as the middle of a sentence: "the slivers in …".</param>
-/// <param name="Last">The last block that is known to have been followed; null when the data are of a version that did not note it.</param>
-/// <param name="Bookmark">Where that is noted; null when it was signed.</param>
+/// <summary>Evidence of the ledger to which some of this process's data belongs.</summary>
+/// <param name="Data">A description of the data for use within a sentence, such as "the slivers in …".</param>
+/// <param name="Last">The last block that the data is known to have followed, or null if its release did not record that.</param>
+/// <param name="Bookmark">The bookmark that records that block, or null if it comes from a signed checkpoint.</param>
 internal sealed record LedgerTrace(string Data, BlockHeader? Last, ILedgerBookmark? Bookmark = null)
 {
     /// <summary>The store's folder, if the data are slivers on a disk.</summary>

@@ -4,7 +4,7 @@ using Walrus.Hosting.Tls;
 
 namespace Walrus.Hosting.Process;
 
-/// <summary>Where the roles of a process listen.</summary>
+/// <summary>Computes the endpoints on which the roles of a process listen.</summary>
 internal sealed class Listeners(ServerOptions options)
 {
     /// <summary>An address at which this machine reaches a listener. Clients cannot dial the wildcards 0.0.0.0 and [::].</summary>
@@ -20,7 +20,7 @@ internal sealed class Listeners(ServerOptions options)
 
     public IPEndPoint Node(int index) => new(options.Bind, options.NodePort ?? options.NodeBasePort + index);
 
-    /// <summary>The URL of a node whose operator gave none.</summary>
+    /// <summary>Returns the URL of a node that has no configured URL.</summary>
     public Uri DefaultNodeUrl(int index) => UrlOf(options.Bind, Node(index).Port, tls: null);
 
     /// <summary>The URL of a node in a network that this process founds.</summary>

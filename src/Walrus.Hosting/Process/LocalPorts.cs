@@ -4,10 +4,10 @@ using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Process;
 
-/// <summary>Ports of this machine.</summary>
+/// <summary>Checks the availability of local ports.</summary>
 internal static class LocalPorts
 {
-    /// <summary>Says which option to change when a port is taken, before anything else has started.</summary>
+    /// <summary>Checks that a port is free before anything starts. The error names the option to change.</summary>
     /// <exception cref="OptionException">The port cannot be listened on.</exception>
     public static void RequireFree(IPEndPoint endpoint, string option)
     {
@@ -18,7 +18,7 @@ internal static class LocalPorts
         }
         catch (SocketException missing) when (missing.SocketErrorCode == SocketError.AddressNotAvailable)
         {
-            // A network that is not up yet brings it.
+            // This may be temporary, because the network interface may not be up yet.
             throw new IOException($"{option}: this machine has no address {endpoint.Address}.", missing);
         }
         catch (SocketException taken)

@@ -8,8 +8,8 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// The keys of a network's members. Those that the network knows must be there: with a new one, a node could not sign and a gateway could
-/// not pay. Only a member that joins gets a new key.
+/// Provides the keys of a network's members. Keys that the network already knows must exist, because with a new key a node could not sign
+/// and a gateway could not pay. Only a joining member gets a new key.
 /// </summary>
 internal sealed class MemberKeys(KeyRing keys, Genesis genesis)
 {

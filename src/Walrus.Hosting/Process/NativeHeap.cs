@@ -18,7 +18,7 @@ internal sealed class NativeHeap : IJob
 
     public TimeSpan Period => TimeSpan.FromSeconds(20);
 
-    /// <summary>Call it before the process has many threads. An operator's own limit stays.</summary>
+    /// <summary>Call this before the process has many threads. A limit that the operator has set takes precedence.</summary>
     public static void LimitArenas()
     {
         if (IsGlibc && Environment.GetEnvironmentVariable("MALLOC_ARENA_MAX") is null)

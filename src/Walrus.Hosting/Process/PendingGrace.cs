@@ -6,8 +6,8 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// Remembers a restore from the moment that the bookmarks are rewound until the nodes have saved their grace period. Without this note,
-/// a start that fails in between would leave no sign of the restore.
+/// Records a restore from the time that the bookmarks are rewound until the nodes have saved their grace period. Without this marker, a
+/// start that fails in between would leave no sign of the restore.
 /// </summary>
 internal sealed class PendingGrace(ServerOptions options)
 {
@@ -21,7 +21,7 @@ internal sealed class PendingGrace(ServerOptions options)
             DurableFile.Create(_file, []);
     }
 
-    /// <summary>Removes the note, and the consent to a takeover, once each of the nodes has saved its state.</summary>
+    /// <summary>Removes the marker and the recorded <c>--take-over</c> flag once every node has saved its state.</summary>
     public void EndAfter(IReadOnlyCollection<LocalNode> nodes)
     {
         HashSet<string> waiting = [.. nodes.Select(static node => node.Name)];

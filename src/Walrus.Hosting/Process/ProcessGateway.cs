@@ -15,7 +15,9 @@ internal sealed class ProcessGateway(ServerOptions options, MemberKeys keys)
 
     private string? VoucherFolder => options.DataFolder is { } folder ? Path.Combine(folder, "vouchers") : null;
 
-    /// <summary>The account that pays. Only a gateway that never ran here gets a new key; every genesis has that of the first.</summary>
+    /// <summary>
+    /// Opens the paying account. Only a gateway that has never run here gets a new key. The first gateway's account is in every genesis.
+    /// </summary>
     public Ed25519Account OpenAccount()
     {
         bool isFounder = options.Ledger is null && options.Account == NetworkFounder.GatewayAccount;

@@ -8,7 +8,7 @@ using Walrus.ServiceDefaults;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// The answer of one listener's <c>/health</c>: all problems of the process, and Unhealthy if one of them stops its role.
+/// The health check of one listener. It lists all problems of the process, and is Unhealthy if any of them stops the listener's role.
 /// </summary>
 internal sealed class ProcessHealth(HealthBoard board, ListenerRoles role) : IHealthCheck
 {
@@ -19,7 +19,7 @@ internal sealed class ProcessHealth(HealthBoard board, ListenerRoles role) : IHe
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
         Task.FromResult(Check());
 
-    /// <summary>Answers for a listener that has no routing, and so no health check middleware.</summary>
+    /// <summary>Writes the health response for a listener that has no routing, and therefore no health check middleware.</summary>
     public Task AnswerAsync(HttpContext http)
     {
         HealthCheckResult result = Check();

@@ -18,7 +18,7 @@ namespace Walrus.Hosting.Process;
 /// <summary>A storage node that a process is to host.</summary>
 /// <param name="Index">Its position in the genesis; beyond the end for a node that joined later.</param>
 /// <param name="Name">Its name on the ledger.</param>
-/// <param name="Url">Where others reach it.</param>
+/// <param name="Url">Its public URL.</param>
 internal sealed record PlannedNode(int Index, string Name, Uri Url);
 
 /// <summary>Decides which storage nodes a process hosts, and opens and closes their stores.</summary>
@@ -39,12 +39,15 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
 
     private Uri? NotedUrl => OperatorNote.Find(options.KeysFolder) is { } note && note.Name == options.NodeName ? note.Url : null;
 
-    /// <summary>A network that was founded from options has its nodes wherever the current options say.</summary>
+    /// <summary>
+    /// Whether the network was founded from options. Its node URLs then follow the current options instead of the genesis.
+    /// </summary>
     private bool IsLocalNetwork => genesis.Name == NetworkPlan.LocalName;
 
     /// <summary>
-    /// The capacity of so many nodes: what the operator says, else nine tenths of the free disk space, or half of the memory. Azure has no
-    /// limit. Nor has development, where many small blobs, each charged for all its shards, would use it up long before the disk.
+    /// Returns the total capacity of the given number of nodes: the configured value, or else 90% of the free disk space or half of the
+    /// memory. Azure is unlimited. So is development mode, where many small blobs, each charged for all its shards, would exhaust the
+    /// capacity long before the disk is full.
     /// </summary>
     public static long FindCapacity(ServerOptions options, int nodes = 1)
     {
@@ -73,7 +76,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     }
 
     /// <summary>
-    /// Opens all nodes at once, since each waits for its disk. One whose disk fails is left out, unless none would remain.
+    /// Opens all nodes in parallel, because each waits for its disk. A node whose disk fails is skipped, unless all nodes fail.
     /// </summary>
     public async Task<List<HostedNode>> OpenAsync(IReadOnlyList<PlannedNode> planned, CancellationToken cancellationToken)
     {
@@ -110,7 +113,9 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         Disks?.Dispose();
     }
 
-    /// <summary>The ledger is not open yet, so nodes weigh as much as their stake in the genesis gives them.</summary>
+    /// <summary>
+    /// Assigns the disks. The ledger is not open yet, so each node's shard count is estimated from its stake in the genesis.
+    /// </summary>
     private void AssignDisks(IReadOnlyList<PlannedNode> planned)
     {
         if (options.Disks is null)
@@ -141,7 +146,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
 
     private async Task<HostedNode> OpenAsync(PlannedNode node, CancellationToken cancellationToken)
     {
-        // Check before the store makes its folder.
+        // Check this before the store creates its folder.
         string? folder = options is { Slivers: StorageKind.Local, Disks: null } ? StorageFactory.SliverFolder(options, node.Name) : null;
         bool ranBefore = Disks?.HasRun(node.Name) ?? Directory.Exists(folder);
         bool joins = node.Index >= genesis.Nodes.Length && (!ranBefore || options.ClusterSecret is not null);
@@ -172,7 +177,9 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         };
     }
 
-    /// <summary>The planned URL with the scheme that the node speaks now. Without a network key, https means a proxy and stays.</summary>
+    /// <summary>
+    /// Returns the planned URL with the scheme that the node now uses. Without a network key, https indicates a proxy and is kept.
+    /// </summary>
     private Uri UrlOf(PlannedNode node)
     {
         bool wasFoundedWithTls = genesis.Nodes.ElementAtOrDefault(node.Index) is { NetworkKey.IsEmpty: false };
@@ -187,7 +194,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
             : _storage.CreateBookmark(node);
         if (options.Journal != StorageKind.Memory)
             return bookmark;
-        // The slivers outlive a ledger in memory: the next start must not look for it.
+        // The slivers outlive an in-memory ledger, so clear the bookmark to keep the next start from expecting that ledger.
         await bookmark.WriteAsync(default, cancellationToken);
         return new MemoryLedgerBookmark();
     }

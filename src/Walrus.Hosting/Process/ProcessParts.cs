@@ -24,14 +24,14 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// The parts of one process, opened and checked before its host is built. The server makes them from options, a
-/// test network by hand; everything after it is the same for both.
+/// The components of a process, which are opened and validated before its host is built. The server creates them from options, and a test
+/// network creates them directly. The rest of the startup is the same for both.
 /// </summary>
 public sealed record ProcessParts
 {
     /// <summary>
-    /// What the actors need. The properties of the same names read and write this record, and the required ones replace its nulls.
-    /// <see cref="ToActorParts"/> adds the nodes and the spool folder.
+    /// The actors' dependencies. The properties with the same names read and write this record, and the required properties replace its
+    /// nulls. <see cref="ToActorParts"/> adds the nodes and the spool folder.
     /// </summary>
     internal ActorParts Actors { get; init; } = new()
     {
@@ -50,16 +50,16 @@ public sealed record ProcessParts
     /// <summary>Journal of the ledger. The caller closes it.</summary>
     public required ILedgerJournal Journal { get => Actors.Journal; init => Actors = Actors with { Journal = value }; }
 
-    /// <summary>A gateway of the cluster that orders the ledger; null when this one does.</summary>
+    /// <summary>A gateway of the cluster that orders the ledger, or null if this cluster orders it.</summary>
     public LedgerClient? RemoteLedger { get => Actors.RemoteLedger; init => Actors = Actors with { RemoteLedger = value }; }
 
     /// <summary>Set if another operator orders the ledger, whose blocks are then copied into <see cref="Journal"/>.</summary>
     internal FollowSettings? Following { get => Actors.Following; init => Actors = Actors with { Following = value }; }
 
-    /// <summary>Where states of the ledger are kept, so that a start need not execute all history; null to keep none.</summary>
+    /// <summary>The store of ledger snapshots, which spare a start from replaying the whole history, or null to keep none.</summary>
     public ILedgerSnapshots? Snapshots { get => Actors.Snapshots; init => Actors = Actors with { Snapshots = value }; }
 
-    /// <summary>Where the ledger's events are kept, so that those of any age can be read. The caller closes it.</summary>
+    /// <summary>The log that keeps the ledger's events, so that old events can be read. The caller closes it.</summary>
     public ILedgerEventLog Events { get => Actors.Events; init => Actors = Actors with { Events = value }; }
 
     /// <summary>Where the committee's signatures are kept. The caller closes it.</summary>
@@ -68,7 +68,7 @@ public sealed record ProcessParts
     /// <summary>The network's time.</summary>
     public required NetworkClock Clock { get => Actors.Clock; init => Actors = Actors with { Clock = value }; }
 
-    /// <summary>How nodes listen and are reached.</summary>
+    /// <summary>The transport through which nodes listen and are reached.</summary>
     public required INodeTransport Transport { get; init; }
 
     /// <summary>Storage nodes that this process hosts. The caller closes their stores.</summary>
@@ -95,7 +95,7 @@ public sealed record ProcessParts
     /// <summary>Whether these nodes state their release on the ledger.</summary>
     internal bool StatesRelease { get; init; } = true;
 
-    /// <summary>The account that pays for what this process does: storing, and the permissionless steps of epochs.</summary>
+    /// <summary>The account that pays for this process's transactions: storing blobs, and the permissionless epoch steps.</summary>
     public required Ed25519Account Account { get => Actors.Account; init => Actors = Actors with { Account = value }; }
 
     /// <summary>The gateway of this process; null when it has none.</summary>
@@ -110,7 +110,7 @@ public sealed record ProcessParts
     /// <summary>The keeper of this process; null when it has none.</summary>
     internal KeeperParts? Keeper { get; init; }
 
-    /// <summary>The surroundings for ordering by the committee.</summary>
+    /// <summary>The dependencies for ordering the ledger by committee consensus.</summary>
     internal ConsensusParts Consensus { get => Actors.Consensus; init => Actors = Actors with { Consensus = value }; }
 
     /// <summary>Why S3 is off although the operator expects it to run; null otherwise.</summary>
@@ -123,13 +123,13 @@ public sealed record ProcessParts
     };
 }
 
-/// <summary>Where the dashboard of a process listens.</summary>
-/// <param name="Endpoint">Address and port.</param>
-/// <param name="IsPortGiven">Whether it must be this port; if not, a free port replaces one that is in use.</param>
+/// <summary>The endpoint and settings of a process's dashboard.</summary>
+/// <param name="Endpoint">The address and port to listen on.</param>
+/// <param name="IsPortGiven">Whether the port was set explicitly. If not, a free port is used when this one is taken.</param>
 /// <param name="GatewayPort">Port of the gateway in this process; null when it has none.</param>
 public sealed record DashboardParts(IPEndPoint Endpoint, bool IsPortGiven, int? GatewayPort)
 {
-    /// <summary>Where browsers reach it; null: where it listens.</summary>
+    /// <summary>The dashboard's public URL, or null to use the address on which it listens.</summary>
     public Uri? PublicUrl { get; init; }
 
     /// <summary>Settings of its pages.</summary>
@@ -148,18 +148,18 @@ public sealed record GatewayParts : GatewaySettings
     /// <summary>Where uploads are spooled.</summary>
     public required string SpoolFolder { get; init; }
 
-    /// <summary>Where transcripts of storage challenges are kept; null: below the spool folder.</summary>
+    /// <summary>The folder for transcripts of storage challenges, or null to use a subfolder of the spool folder.</summary>
     public string? ChallengeFolder { get; init; }
 
     /// <summary>Where vouchers of readers are kept until they are settled.</summary>
     public required IVoucherStore Vouchers { get; init; }
 
-    /// <summary>When they are settled.</summary>
+    /// <summary>Controls when vouchers are settled.</summary>
     public SettlementOptions Settlement { get; init; } = new();
 
-    /// <summary>The funded account behind the faucet; null: no development controls.</summary>
+    /// <summary>The account that funds the faucet, or null to disable the development controls.</summary>
     public Ed25519Account? Development { get; init; }
 
-    /// <summary>Opens the admin API; null: there is none.</summary>
+    /// <summary>The token for the admin API, or null to disable that API.</summary>
     public AdminToken? AdminToken { get; init; }
 }

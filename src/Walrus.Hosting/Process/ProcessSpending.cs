@@ -9,7 +9,7 @@ namespace Walrus.Hosting.Process;
 /// <summary>Opens what a server needs to limit its fees and to refill S3's account.</summary>
 internal static class ProcessSpending
 {
-    /// <exception cref="OptionException">Refills were asked for, but the treasury's key is missing or unusable.</exception>
+    /// <exception cref="OptionException">Refills are configured, but the treasury's key is missing or unusable.</exception>
     public static SpendingParts Open(ServerOptions options, KeyRing keys, Genesis genesis)
     {
         SpendingParts parts = new()

@@ -6,8 +6,9 @@ using Walrus.Ledger.Blocks;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// The bookmarks that restores have rewound, as noted in the data folder. A disk that was read-only or absent at that time still names
-/// the lost block, which then counts as the last block of the restored ledger. So does the bookmark of a node that another process hosts.
+/// Records in the data folder which bookmarks restores have rewound. A disk that was read-only or absent during a restore still names a
+/// lost block, which is then treated as the last block of the restored ledger. The same applies to the bookmark of a node that another
+/// process hosts.
 /// </summary>
 internal sealed class RewoundBookmarks
 {
@@ -33,10 +34,10 @@ internal sealed class RewoundBookmarks
         }
     }
 
-    /// <summary>Returns the block for which a bookmark stands.</summary>
+    /// <summary>Returns the block to which the bookmark was rewound, or the bookmark itself if it was not rewound.</summary>
     public BlockHeader Correct(BlockHeader bookmark) => _targets.GetValueOrDefault(bookmark, bookmark);
 
-    /// <summary>Notes durably that these bookmarks stand for the end of the ledger. Returns false without a data folder.</summary>
+    /// <summary>Durably records that these bookmarks were rewound to the end of the ledger. Returns false without a data folder.</summary>
     public bool TrySave(IReadOnlyCollection<BlockHeader> lost, BlockHeader end)
     {
         if (_file is null)

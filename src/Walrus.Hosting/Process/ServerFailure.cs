@@ -14,10 +14,10 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Hosting.Process;
 
-/// <summary>Why a server did not start, or ended by itself, in one line.</summary>
+/// <summary>Explains and classifies the failures that prevent a server from starting or make it exit.</summary>
 internal static class ServerFailure
 {
-    /// <summary>The line.</summary>
+    /// <summary>Describes the failure in one line.</summary>
     public static string Explain(Exception failure)
     {
         for (Exception? cause = failure; cause is not null; cause = cause.InnerException)
@@ -32,8 +32,8 @@ internal static class ServerFailure
     }
 
     /// <summary>
-    /// Whether another start would say the same, because an option or a file is wrong. What a server says, or that it says nothing, may be
-    /// different then; and so may an unexpected failure, unless it is the configuration.
+    /// Returns whether a restart would fail in the same way, because an option or a file is wrong. Errors and timeouts of remote servers
+    /// are considered transient, as are unexpected failures other than configuration errors.
     /// </summary>
     public static bool IsLasting(Exception failure)
     {
@@ -48,7 +48,7 @@ internal static class ServerFailure
         return isLasting;
     }
 
-    /// <summary>Whether PostgreSQL did not answer in time. The cause may also be that this process had too little CPU to ask.</summary>
+    /// <summary>Whether a request to PostgreSQL timed out. This can also happen if this process is starved of CPU.</summary>
     public static bool IsDatabaseTimeout(Exception failure)
     {
         for (Exception? cause = failure; cause is not null; cause = cause.InnerException)

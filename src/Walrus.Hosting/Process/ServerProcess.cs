@@ -25,8 +25,8 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// A server process made from its options: data folder, keys, journal, genesis and stores, opened and checked before anything
-/// listens, so that what is wrong is one line and exit code 2.
+/// A server process created from its options. The data folder, keys, journal, genesis and stores are opened and validated before anything
+/// listens, so that a problem results in a one-line error and exit code 2.
 /// </summary>
 public sealed class ServerProcess : IAsyncDisposable
 {
@@ -56,10 +56,10 @@ public sealed class ServerProcess : IAsyncDisposable
     /// <summary>The parts that the host is built from.</summary>
     public ProcessParts Parts { get; private set; } = null!;
 
-    /// <summary>The development account, where there is one.</summary>
+    /// <summary>The development account, or null if there is none.</summary>
     public DevelopmentAccountNote? Development { get; private set; }
 
-    /// <summary>The options, completed with what a cluster with a secret finds out: the address and the node's name.</summary>
+    /// <summary>The options, including the address and node name that a cluster with a secret determines at startup.</summary>
     internal ServerOptions Options => _options;
 
     /// <summary>The reason why S3 does not run although the roles include it.</summary>
@@ -69,7 +69,7 @@ public sealed class ServerProcess : IAsyncDisposable
     internal Exception? StateFailure => _state?.Failure;
 
     /// <summary>Opens everything the options name.</summary>
-    /// <exception cref="OptionException">The options do not fit what is there.</exception>
+    /// <exception cref="OptionException">The options do not match the existing data.</exception>
     public static async Task<ServerProcess> OpenAsync(ServerOptions options, TimeProvider time, CancellationToken cancellation)
     {
         if (options.DataFolder is { } folder)
@@ -122,8 +122,8 @@ public sealed class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>
-    /// A server that is not told which node it hosts runs that of <c>walrus operator init</c>. The URL stays as the ledger has it, because
-    /// the node may have moved since.
+    /// If the options do not select a node, selects the node that <c>walrus operator init</c> created. The URL on the ledger is left
+    /// unchanged, because the node may have moved since then.
     /// </summary>
     private static ServerOptions RecallOperator(ServerOptions options)
     {
@@ -182,7 +182,9 @@ public sealed class ServerProcess : IAsyncDisposable
             Parts = Parts with { Dashboard = PlanDashboard() };
     }
 
-    /// <summary>Tells the nodes what earlier restores have rewound, and shows later ones that their slivers are in use.</summary>
+    /// <summary>
+    /// Gives the nodes the bookmarks that earlier restores have rewound, and marks their slivers as in use for later restores.
+    /// </summary>
     private async Task PrepareForRestoresAsync(List<HostedNode> nodes, TimeProvider time)
     {
         RewoundBookmarks rewound = new(_options);
@@ -230,13 +232,13 @@ public sealed class ServerProcess : IAsyncDisposable
         Parts = Parts with { S3 = s3, S3Fault = isFault ? S3Obstacle : null };
     }
 
-    /// <summary>Where this process keeps the ledger's state, events and snapshots; null when they end with the process.</summary>
+    /// <summary>The folder for the ledger's state, events and snapshots, or null if they are kept in memory.</summary>
     private string? LedgerFolder =>
         _options.DataFolder is { } folder && _options.Journal != StorageKind.Memory ? Path.Combine(folder, "ledger") : null;
 
     private LocalLedgerSnapshots SnapshotsIn(string folder) => new(Path.Combine(LedgerFolder!, "snapshots", folder));
 
-    /// <summary>Starts a journal that others fill from a snapshot, if it is new and no other process shares it.</summary>
+    /// <summary>Initializes a replicated journal from a snapshot, if the journal is new and no other process shares it.</summary>
     private async Task JoinAsync(Genesis genesis, TimeProvider time, CancellationToken cancellationToken)
     {
         bool isShared = _options.IsCluster && (_options.Journal != StorageKind.Local || _options.LedgerFolder is not null);
@@ -269,7 +271,7 @@ public sealed class ServerProcess : IAsyncDisposable
 
     private bool Has(ServerRoles role) => _options.Roles.HasFlag(role);
 
-    /// <summary>Writes the genesis to the journal if this process has just made it.</summary>
+    /// <summary>Writes the genesis to the journal if this process has just created it.</summary>
     private async Task<LedgerFounding> FoundAsync(Genesis genesis, CancellationToken cancellationToken)
     {
         LedgerFounding founding = new(genesis, new RememberingAggregateVerifier(new BlsAggregateVerifier()));
@@ -290,7 +292,7 @@ public sealed class ServerProcess : IAsyncDisposable
         };
 }
 
-/// <summary>The funded account of a development network, as the start announces it.</summary>
+/// <summary>The funded account of a development network, as printed at startup.</summary>
 /// <param name="Address">The account.</param>
 /// <param name="KeyFile">The path of its key; null when keys are not kept.</param>
 public sealed record DevelopmentAccountNote(Walrus.Core.Identifiers.Address Address, string? KeyFile);

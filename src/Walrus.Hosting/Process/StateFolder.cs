@@ -54,7 +54,7 @@ internal sealed class StateFolder : IStateFolder, IDisposable
     private string StorePath => Path.Combine(_device.Location, "store");
 
     /// <summary>Returns the folder, or the reason why the state has to be in memory. A small server thus starts on a full disk.</summary>
-    /// <exception cref="StateStoreException">The store cannot be opened, and is too large to do without.</exception>
+    /// <exception cref="StateStoreException">The store cannot be opened, and the state is too large for memory.</exception>
     public static (StateFolder? Folder, string? Obstacle) TryOpen(string folder, bool isExpected)
     {
         if (!RocksLibrary.TryLoad())

@@ -5,8 +5,8 @@ using Walrus.Core.Platforms;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// Ctrl-C and SIGTERM, from the first moment of the process on. A stop that takes too long is cut short: everything that was
-/// acknowledged is on the disk, as it has to be for a process that is killed.
+/// Handles Ctrl-C and SIGTERM from the very start of the process. If shutdown takes too long, the process exits immediately. That is safe
+/// because all acknowledged data is already on disk, as it must be to survive a kill.
 /// </summary>
 internal sealed class StopRequest : IHostLifetime, IDisposable
 {
@@ -62,7 +62,7 @@ internal sealed class StopRequest : IHostLifetime, IDisposable
     {
         if (Interlocked.Increment(ref _requests) > 1)
             return;
-        // A thread of its own: those of the pool may all be busy, and be the reason why the stop takes so long.
+        // Use a dedicated thread, because an exhausted thread pool may be the reason why the shutdown is slow.
         new Thread(EndInTime) { IsBackground = true, Name = "stop" }.Start();
         _source.Cancel();
     }

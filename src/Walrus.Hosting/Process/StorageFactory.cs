@@ -8,13 +8,13 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Hosting.Process;
 
-/// <summary>Makes the journal and the sliver stores of the kinds that the options name.</summary>
+/// <summary>Creates the journal and the sliver stores of the configured kinds.</summary>
 internal sealed class StorageFactory(ServerOptions options)
 {
     private const string LedgerContainer = "walrus-ledger";
 
-    /// <summary>The journal, not opened yet.</summary>
-    /// <exception cref="OptionException">A connection string is not of its form.</exception>
+    /// <summary>Creates the journal without opening it.</summary>
+    /// <exception cref="OptionException">A connection string is malformed.</exception>
     public ILedgerJournal CreateJournal() => options.Journal switch
     {
         StorageKind.Local => new LocalLedgerJournal(JournalFolder(options), new LocalJournalOptions { IsShared = options.IsCluster }),
@@ -29,7 +29,7 @@ internal sealed class StorageFactory(ServerOptions options)
             .GetBlobContainerClient(LedgerContainer);
 
     /// <summary>The sliver store of a node.</summary>
-    /// <exception cref="OptionException">A connection string is not of its form.</exception>
+    /// <exception cref="OptionException">A connection string is malformed.</exception>
     public async ValueTask<ISliverStore> OpenSliversAsync(string node, CancellationToken cancellationToken) => options.Slivers switch
     {
         StorageKind.Local => await EmbeddedSliverStore.OpenAsync(
@@ -38,7 +38,7 @@ internal sealed class StorageFactory(ServerOptions options)
         _ => new MemorySliverStore(),
     };
 
-    /// <summary>Where the sliver store of a node notes how far it followed the ledger.</summary>
+    /// <summary>Creates the bookmark that records how far a node's sliver store has followed the ledger.</summary>
     public ILedgerBookmark CreateBookmark(string node) => options.Slivers switch
     {
         StorageKind.Local => new LocalLedgerBookmark(SliverFolder(options, node)),
@@ -46,31 +46,31 @@ internal sealed class StorageFactory(ServerOptions options)
         _ => new MemoryLedgerBookmark(),
     };
 
-    /// <summary>The highest header that a node of this process has signed.</summary>
+    /// <summary>Creates the record of the highest header that a node of this process has signed.</summary>
     public ILedgerBookmark CreateSignedNote() => CreateNote("signed");
 
-    /// <summary>The time of this process's last confirmation in each epoch.</summary>
+    /// <summary>Creates the record of the time of this process's last confirmation in each epoch.</summary>
     public ILedgerBookmark CreateConfirmedNote() => CreateNote("confirmed");
 
-    /// <summary>How much of this process's fee budget is spent.</summary>
+    /// <summary>Creates the record of how much of this process's fee budget is spent.</summary>
     public ILedgerBookmark CreateFeeNote() => CreateNote("fees");
 
     private ILedgerBookmark CreateNote(string name) => options.DataFolder is { } data && options.Journal != StorageKind.Memory
         ? new LocalLedgerBookmark(Path.Combine(data, "checkpoints")) { FileName = name, IsSynced = true }
         : new MemoryLedgerBookmark();
 
-    /// <summary>Where a local journal is.</summary>
+    /// <summary>Returns the folder of a local journal.</summary>
     public static string JournalFolder(ServerOptions options) => options.LedgerFolder ?? Path.Combine(options.DataFolder!, "ledger");
 
-    /// <summary>Where local sliver stores are without <c>--disks</c>, one folder for each node.</summary>
+    /// <summary>Returns the folder that contains each node's local sliver store if <c>--disks</c> is not set.</summary>
     public static string SliverFolder(ServerOptions options) => DiskFolders.Slivers(options.DataFolder!);
 
-    /// <summary>Where the local slivers of a node are.</summary>
+    /// <summary>Returns the folder of a node's local slivers.</summary>
     public static string SliverFolder(ServerOptions options, string node) => Path.Combine(SliverFolder(options), node);
 
     /// <summary>
-    /// Callers of the ledger wait for seconds, while the client's defaults are for large uploads: an answer that got lost is not waited
-    /// for longer than it takes to send a block on a slow link.
+    /// The client's defaults suit large uploads, but callers of the ledger wait only a few seconds. The timeout for a lost response is
+    /// therefore just long enough to send a block over a slow link.
     /// </summary>
     private static BlobClientOptions ForShortCalls() => new()
     {
@@ -91,7 +91,7 @@ internal sealed class StorageFactory(ServerOptions options)
         }
         catch (Exception error) when (error is ArgumentException or FormatException)
         {
-            // Its text may hold a password.
+            // The original exception's message may contain a password.
             throw new OptionException($"ConnectionStrings:{name} is not a valid connection string.");
         }
     }

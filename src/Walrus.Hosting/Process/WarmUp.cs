@@ -12,7 +12,9 @@ using Walrus.Ledger;
 
 namespace Walrus.Hosting.Process;
 
-/// <summary>A start is mostly compilation, on one thread. These dry runs have another processor compile code before it is needed.</summary>
+/// <summary>
+/// Startup time is mostly single-threaded JIT compilation. These dry runs compile code on another core before it is needed.
+/// </summary>
 internal static class WarmUp
 {
     /// <summary>Serves one request in memory. It must end before the host starts, whose metrics would otherwise include it.</summary>

@@ -24,7 +24,7 @@ using Walrus.S3.Protocol.Requests;
 namespace Walrus.Hosting.S3;
 
 /// <summary>
-/// S3 as a web application of its own inside the process. Many clients refuse an endpoint with a path, so it has its own port.
+/// Hosts S3 as a separate web application inside the process. It has its own port, because many clients reject an endpoint with a path.
 /// </summary>
 internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHostedService, IAsyncDisposable
 {
@@ -55,7 +55,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
         }
         catch (IOException taken) when (!parts.IsPortGiven && taken.InnerException is AddressInUseException)
         {
-            // Another network on this machine has the default port.
+            // Another network on this machine is using the default port.
             await DisposeAsync();
             await (_application = Build(new IPEndPoint(endpoint.Address, port: 0))).StartAsync(cancellationToken);
         }
@@ -71,10 +71,12 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
 
     public ValueTask DisposeAsync() => _application?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    /// <summary>A development server without a data folder has no file for <c>walrus s3 env</c>, so its gateway tells its owner.</summary>
+    /// <summary>
+    /// Serves the variables to the server's owner, because without a data folder there is no file for <c>walrus s3 env</c> to read.
+    /// </summary>
     public void MapDevelopmentRoute(IEndpointRouteBuilder gateway) => gateway.MapGet("/dev/v1/s3", DevelopmentEndpoints.Guarded(http =>
     {
-        // A page whose own name resolves to this machine sends no Origin.
+        // Guard against DNS rebinding: a page whose own host name resolves to this machine sends no Origin header.
         if (http.Request.Host.Host != "localhost" && !IPAddress.TryParse(http.Request.Host.Host, out _))
             return Results.Text("Use the server's IP address or localhost as the host name.", statusCode: StatusCodes.Status403Forbidden)
                 .ExecuteAsync(http);
@@ -100,7 +102,9 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
         }
     }
 
-    /// <summary>It has no logger: the web server would log presigned links. S3 logs its failures through the process.</summary>
+    /// <summary>
+    /// Builds the application without a logger, because Kestrel would log presigned URLs. S3 logs failures with the process's logger.
+    /// </summary>
     private WebApplication Build(IPEndPoint endpoint)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -108,7 +112,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
 
         builder.WebHost.UseKestrelCore().UseSockets(static sockets =>
         {
-            // A connection that waits for its turn holds this much of its body. The default is 1 MiB.
+            // A queued request buffers this much of its body. The default is 1 MiB.
             sockets.MaxReadBufferSize = 256 << 10;
 
             // Room for two flushes, so that one is decrypted while the other is sent. The default is 64 KiB.

@@ -18,7 +18,7 @@ internal sealed record S3Obstacle(string Reason, bool IsKeyLost);
 /// <summary>The S3 interface of a process. Without an endpoint it does not listen, and the host calls it in memory.</summary>
 internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
 {
-    /// <summary>Whether it must be this port; if not, a free port replaces one that is in use.</summary>
+    /// <summary>Whether the port was set explicitly. If not, a free port is used when this one is taken.</summary>
     public bool IsPortGiven { get; init; }
 
     /// <summary>The address of a proxy in front of it.</summary>
@@ -27,14 +27,14 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
     /// <summary>The file from which <c>walrus s3</c> takes the address and the root key.</summary>
     public string? EnvironmentFile { get; init; }
 
-    /// <summary>Whether the names end with the process, as its ledger does.</summary>
+    /// <summary>Whether S3's names are discarded when the process exits, because its ledger is in memory.</summary>
     public bool IsTemporary { get; init; }
 
-    /// <summary>True if the process has no other listener for them.</summary>
+    /// <summary>Whether S3 serves the metrics, because the process has no other listener.</summary>
     public bool ServesMetrics { get; init; }
 
     /// <summary>
-    /// Opens the key and chooses the database. If S3 cannot run, the process serves its other roles, and the reason is one line.
+    /// Opens the key and chooses the database. If S3 cannot run, returns a one-line reason, and the process serves its other roles.
     /// </summary>
     public static (S3Parts? Parts, S3Obstacle? Obstacle) Open(
         ServerOptions options, KeyRing keys, string spoolFolder, Ed25519Account? sponsor)
@@ -87,7 +87,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
             : (null, new S3Obstacle(reason, isKeyLost));
     }
 
-    /// <summary>The database of names for a backup or a restore; null if the options give it no place.</summary>
+    /// <summary>Opens the database of S3's names for a backup or a restore. Returns null if no database is configured.</summary>
     public static CatalogBackup? OpenCatalog(ServerOptions options) => PostgresOf(options) switch
     {
         { } postgres => CatalogBackup.ForPostgres(postgres),

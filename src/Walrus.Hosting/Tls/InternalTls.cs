@@ -7,12 +7,12 @@ using System.Security.Cryptography.X509Certificates;
 namespace Walrus.Hosting.Tls;
 
 /// <summary>
-/// TLS for the calls that a cluster makes to its own listeners: from the dashboard to S3, and from one gateway to another. They dial IP
-/// addresses, which the operator's certificate rarely covers. So they ask for a certificate that the process made at its start, and pin it.
+/// TLS for calls within a cluster: from the dashboard to S3, and between gateways. These calls use IP addresses, which the operator's
+/// certificate rarely covers. Callers therefore request and pin a certificate that the process generates at startup.
 /// </summary>
 internal sealed class InternalTls
 {
-    /// <summary>The name by which a caller asks for this certificate.</summary>
+    /// <summary>The server name with which a caller requests this certificate.</summary>
     public const string ServerName = "walrus-internal.invalid";
 
     public InternalTls()

@@ -15,7 +15,7 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.Tls;
 
 /// <summary>
-/// TLS for the gateway, S3 and the dashboard. Each handshake takes the current certificate, so a renewal touches no open connection.
+/// TLS for the gateway, S3 and the dashboard. Each handshake uses the current certificate, so renewals do not affect open connections.
 /// </summary>
 internal sealed class ListenerTls(PemFiles files, TimeProvider time)
 {
@@ -35,14 +35,14 @@ internal sealed class ListenerTls(PemFiles files, TimeProvider time)
     /// <summary>The certificate for calls from this process and the others of its cluster.</summary>
     public InternalTls Internal { get; } = new();
 
-    /// <summary>Switches to the files if they have changed.</summary>
-    /// <exception cref="OptionException">They are unusable. The previous certificate stays.</exception>
+    /// <summary>Reloads the certificate if its files have changed.</summary>
+    /// <exception cref="OptionException">The files are unusable. The previous certificate stays in use.</exception>
     public void Reload() => _current = PemCertificate.Read(files, time.GetUtcNow(), _current);
 
     /// <summary>Adds TLS to a listener.</summary>
     public void Use(ListenOptions listener)
     {
-        // Uploads that wait for their turn are not read. They must not use up the window of those that share their connection.
+        // Queued uploads are not read, so they must not exhaust the flow control window of other streams on the same connection.
         Http2Limits http2 = listener.KestrelServerOptions.Limits.Http2;
         http2.MaxStreamsPerConnection = StreamsPerConnection;
         http2.InitialStreamWindowSize = StreamWindow;
@@ -72,7 +72,7 @@ internal sealed class ListenerTls(PemFiles files, TimeProvider time)
 
     private SslStreamCertificateContext Select(string name) => name == InternalTls.ServerName ? Internal.Context : _current.Context;
 
-    /// <summary>Answers cleartext HTTP with the reason. A failed handshake would only close the connection.</summary>
+    /// <summary>Responds to cleartext HTTP with an explanation. A failed handshake would only close the connection.</summary>
     private static async Task RequireTlsAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         switch (await PeekAsync(connection.Transport.Input))
@@ -86,7 +86,7 @@ internal sealed class ListenerTls(PemFiles files, TimeProvider time)
         }
     }
 
-    /// <summary>The first byte; null if the client leaves or stays silent, as TCP probes do.</summary>
+    /// <summary>Returns the first byte, or null if the client disconnects or sends nothing, as TCP probes do.</summary>
     private static async Task<byte?> PeekAsync(PipeReader input)
     {
         using CancellationTokenSource silence = new(HandshakeTimeout);

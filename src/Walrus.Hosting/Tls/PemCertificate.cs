@@ -54,7 +54,7 @@ internal sealed class PemCertificate
 
     /// <summary>
     /// .NET sends only the shortest path to a root that this machine trusts, without the cross-signed certificates that old clients need.
-    /// It has no setting for that (dotnet/runtime#59906), so the rest of the file is added behind its path. Only OpenSSL sends that list.
+    /// It has no setting for that (dotnet/runtime#59906), so the rest of the file is appended to the path. Only OpenSSL sends that list.
     /// </summary>
     private static SslStreamCertificateContext CreateContext(X509Certificate2 leaf, X509Certificate2Collection rest)
     {

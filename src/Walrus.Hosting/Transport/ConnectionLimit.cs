@@ -5,17 +5,17 @@ using Walrus.Hosting.Process;
 namespace Walrus.Hosting.Transport;
 
 /// <summary>
-/// Keeps connections from taking the last files that this process may open: without any, stores fail and the runtime ends the process. When
-/// there is not enough room, the oldest connection makes way for a new one: at once if it is idle, else after its request. One for all
-/// listeners of a process.
+/// Prevents connections from using up the process's file descriptors, which would make stores fail and the runtime abort. At the limit, the
+/// oldest connection is closed to admit a new one: immediately if it is idle, otherwise after its current request. All listeners of a
+/// process share one instance.
 /// </summary>
-/// <param name="limit">Files that the process may have open.</param>
-/// <param name="countOpen">Counts those that it has.</param>
-/// <param name="time">While there is no room, it counts once a second.</param>
-/// <param name="warn">Hears once a minute that there is no room.</param>
+/// <param name="limit">The maximum number of open files.</param>
+/// <param name="countOpen">Counts the files that are currently open.</param>
+/// <param name="time">The clock. At the limit, files are counted at most once a second.</param>
+/// <param name="warn">Receives a warning at most once a minute when the limit is reached.</param>
 internal sealed class ConnectionLimit(long limit, Func<int> countOpen, TimeProvider time, Action<string> warn)
 {
-    // Stores, databases and other members of the cluster open more as they work.
+    // This reserve is for stores, databases and cluster connections, which open more files as they work.
     private const int MinSpare = 128;
 
     private static readonly TimeSpan CountInterval = TimeSpan.FromSeconds(1);
@@ -29,11 +29,11 @@ internal sealed class ConnectionLimit(long limit, Func<int> countOpen, TimeProvi
     private long? _full;
     private long? _warned;
 
-    /// <summary>The one of this process.</summary>
+    /// <summary>The instance shared by this process.</summary>
     public static ConnectionLimit OfProcess { get; } =
         new(FileDescriptors.Limit, FileDescriptors.Count, TimeProvider.System, Console.Error.WriteLine);
 
-    /// <summary>Lets a connection in when there is room, or another one that can make way.</summary>
+    /// <summary>Admits a connection if there is room, or if an older connection can be closed.</summary>
     public ConnectionDelegate Guard(ConnectionDelegate next) => async connection =>
     {
         IConnectionLifetimeNotificationFeature? lifetime = connection.Features.Get<IConnectionLifetimeNotificationFeature>();
@@ -53,7 +53,7 @@ internal sealed class ConnectionLimit(long limit, Func<int> countOpen, TimeProvi
         }
     };
 
-    /// <summary>Takes the place of a connection; null when there is none.</summary>
+    /// <summary>Reserves a slot for a connection. Returns null if no slot is available.</summary>
     /// <param name="close">Asks the connection to end after its request.</param>
     public LinkedListNode<Action>? Enter(Action close)
     {
@@ -72,12 +72,12 @@ internal sealed class ConnectionLimit(long limit, Func<int> countOpen, TimeProvi
         return place;
     }
 
-    /// <summary>Gives the place back.</summary>
+    /// <summary>Releases a connection's slot.</summary>
     public void Leave(LinkedListNode<Action> place)
     {
         lock (_gate)
         {
-            // The place of one that was asked to leave has been taken.
+            // This connection was asked to close, so its slot was already given to another one.
             if (place.List is null)
             {
                 _leaving--;
@@ -93,7 +93,8 @@ internal sealed class ConnectionLimit(long limit, Func<int> countOpen, TimeProvi
     {
         if (_room <= 0 && IsOver(_full, CountInterval))
         {
-            // Each connection needs a second file when its upload waits on disk. Others open files as well, so a count is good for a few.
+            // Each connection needs a second file while its upload is spooled. Other code opens files too, so recount after a few
+            // connections.
             _room = Math.Min((limit - _spare - countOpen() - _open.Count - _leaving) / 2, _spare / 2);
             _full = _room > 0 ? null : time.GetTimestamp();
         }
@@ -101,7 +102,7 @@ internal sealed class ConnectionLimit(long limit, Func<int> countOpen, TimeProvi
         return _room > 0;
     }
 
-    /// <summary>Finds the connection that makes way, unless many that were asked to have requests to finish.</summary>
+    /// <summary>Selects the connection to close, unless too many closing connections are still finishing their requests.</summary>
     private bool TryFindOldest(out Action? close)
     {
         if (IsOver(_warned, WarningInterval))

@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Connections;
 namespace Walrus.Hosting.Transport;
 
 /// <summary>
-/// The memory that connections receive into and send from, in blocks of 64 KiB. A block is the most that one call of the system moves:
-/// with the web server's own of 4 KiB, a sliver of half a megabyte takes 150 calls. One for all listeners of a process.
+/// The pool of 64 KiB blocks for the connections' send and receive buffers. A system call transfers at most one block, so with Kestrel's 4
+/// KiB blocks, a sliver of half a megabyte takes 150 calls. All listeners of a process share one instance.
 /// </summary>
 internal sealed class ConnectionMemory : MemoryPool<byte>, IMemoryPoolFactory<byte>
 {
@@ -17,7 +17,7 @@ internal sealed class ConnectionMemory : MemoryPool<byte>, IMemoryPoolFactory<by
 
     private ConnectionMemory() { }
 
-    /// <summary>The one of this process.</summary>
+    /// <summary>The instance shared by this process.</summary>
     public static ConnectionMemory OfProcess { get; } = new();
 
     /// <inheritdoc/>
@@ -33,7 +33,7 @@ internal sealed class ConnectionMemory : MemoryPool<byte>, IMemoryPoolFactory<by
         return _idle.TryDequeue(out Block? block) ? block : new Block(this);
     }
 
-    /// <summary>Does nothing: a listener that stops leaves the memory to the others.</summary>
+    /// <summary>Does nothing, because other listeners still use the pool when one stops.</summary>
     protected override void Dispose(bool disposing) { }
 
     private void Return(Block block)
@@ -43,7 +43,7 @@ internal sealed class ConnectionMemory : MemoryPool<byte>, IMemoryPoolFactory<by
             _idle.Enqueue(block);
     }
 
-    /// <summary>Pinned, as the system holds on to it while a call is under way.</summary>
+    /// <summary>A block of memory. It is pinned because the operating system uses it during a call.</summary>
     private sealed class Block(ConnectionMemory pool) : IMemoryOwner<byte>
     {
         public Memory<byte> Memory { get; } = System.Runtime.InteropServices.MemoryMarshal.CreateFromPinnedArray(

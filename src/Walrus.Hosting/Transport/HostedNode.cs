@@ -4,18 +4,18 @@ using Walrus.Grains.Nodes;
 
 namespace Walrus.Hosting.Transport;
 
-/// <summary>A storage node of this process and where it listens.</summary>
+/// <summary>A storage node of this process, with its endpoint.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Endpoint">Address and port of its listener.</param>
 public sealed record HostedNode(LocalNode Node, IPEndPoint Endpoint)
 {
-    /// <summary>Whether this start says where the node is reached, so that the ledger has to name this URL.</summary>
+    /// <summary>Whether the node's URL was configured for this start, in which case the ledger must be updated to match.</summary>
     public bool IsUrlGiven { get; init; }
 
     /// <summary>The key of its TLS certificate; null if it listens in cleartext.</summary>
     internal NetworkKey? NetworkKey { get; init; }
 
-    /// <summary>Whether the operator has turned TLS off. A forgotten option must not do that.</summary>
+    /// <summary>Whether the operator has explicitly turned TLS off. Merely omitting the option must not remove the key.</summary>
     internal bool RemovesNetworkKey { get; init; }
 
     /// <summary>The URL with https or http, and the same port.</summary>

@@ -4,17 +4,17 @@ using Walrus.Client.StorageNodes;
 namespace Walrus.Hosting.Transport;
 
 /// <summary>
-/// How storage nodes listen and how they are reached: sockets, or the same endpoints in memory. It is the one seam of the data path,
-/// where a stopped node refuses and faults act.
+/// Determines how storage nodes listen and are reached: through sockets or in memory. It is the only abstraction in the data path, and the
+/// point at which stopped nodes refuse connections and faults are injected.
 /// </summary>
 public interface INodeTransport : IStorageNodeConnector
 {
     /// <summary>Sets up the web server of a node's application before it is built.</summary>
     void Configure(IWebHostBuilder web, HostedNode node);
 
-    /// <summary>The node's application runs and can be reached.</summary>
+    /// <summary>Called when the node's application is running and reachable.</summary>
     void Opened(HostedNode node, IServiceProvider application);
 
-    /// <summary>The node's application is about to stop: from now on it refuses.</summary>
+    /// <summary>Called before the node's application stops. Requests are refused from then on.</summary>
     void Closing(HostedNode node);
 }

@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Connections;
 namespace Walrus.Hosting.Transport;
 
 /// <summary>
-/// Sits between TLS and the socket, and sends the records of one write together. Kestrel would send each by itself, with a change of
-/// threads and a system call. It flushes TLS after every write, so nothing stays behind.
+/// Sits between TLS and the socket, and sends the TLS records of one write together. Kestrel would send each record separately, at the cost
+/// of a thread switch and a system call. Kestrel flushes TLS after every write, so no data is left in the buffer.
 /// </summary>
 internal sealed class RecordBatcher(PipeWriter socket) : PipeWriter
 {

@@ -4,11 +4,11 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 namespace Walrus.Hosting.Transport;
 
 /// <summary>
-/// Settings shared by the listeners of all roles: protocols, and connections that leave files for the rest of the process.
+/// Applies the settings that all listeners share: the protocols, and the connection limit that preserves file descriptors.
 /// </summary>
 internal static class SocketListener
 {
-    // Load balancers keep an idle connection for up to 10 minutes. If the server closed it first, a request could meet the end.
+    // Load balancers keep an idle connection for up to 10 minutes. If the server closed it first, a request could race with the close.
     private static readonly TimeSpan IdleConnection = TimeSpan.FromMinutes(11);
 
     /// <summary>Listens on a socket: with HTTP/2 and HTTP/1.1 if <paramref name="tls"/> adds TLS, otherwise with HTTP/1.1.</summary>

@@ -13,8 +13,8 @@ using Walrus.Hosting.Transport.Memory;
 namespace Walrus.Hosting.Transport;
 
 /// <summary>
-/// Nodes listen on sockets: with TLS if they have a network key, otherwise with cleartext HTTP/1.1. Clients of the same process speak
-/// plain HTTP to them either way, over memory, and borrow slivers without a request.
+/// Makes nodes listen on sockets, with TLS if they have a network key and otherwise with cleartext HTTP/1.1. Clients in the same process
+/// always use plain HTTP over memory, and can read slivers directly without a request.
 /// </summary>
 public sealed class SocketTransport : INodeTransport, IInProcessNodes, IDisposable
 {
@@ -28,7 +28,7 @@ public sealed class SocketTransport : INodeTransport, IInProcessNodes, IDisposab
     // The nodes that are listening, by host and port.
     private readonly ConcurrentDictionary<string, Func<IInProcessNode?>> _open = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>A transport without nodes.</summary>
+    /// <summary>Creates a transport that has no nodes yet.</summary>
     public SocketTransport()
     {
         _connector = new SocketNodeConnector(inProcess: _memory.Connect) { Warn = Console.Error.WriteLine };

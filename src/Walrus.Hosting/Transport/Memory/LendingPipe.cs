@@ -5,13 +5,13 @@ using System.Net.Sockets;
 namespace Walrus.Hosting.Transport.Memory;
 
 /// <summary>
-/// One direction of a connection. A large write is not copied: the reader sees it where it lies, in the writer's memory, and the
-/// write ends when the reader has let go of it. A small write is copied, and ends at once. One writer and one reader at a time;
-/// the end of either ends the other's calls.
+/// One direction of an in-memory connection. A large write is not copied: the reader reads directly from the writer's buffer, and the write
+/// completes when the reader has consumed it. A small write is copied and completes immediately. The pipe supports one writer and one
+/// reader at a time. Closing either side ends the other side's pending calls.
 /// </summary>
 internal sealed class LendingPipe : PipeReader
 {
-    /// <summary>Longer writes are lent. A copy of so little costs less than it takes to wake each other.</summary>
+    /// <summary>Larger writes are not copied. Up to this size, a copy is cheaper than synchronizing the reader and the writer.</summary>
     public const int MaxCopiedBytes = 32 << 10;
 
     private const int MaxCopies = 16;
@@ -32,9 +32,11 @@ internal sealed class LendingPipe : PipeReader
     private Exception? _reason;
     private TaskCompletionSource<ReadResult>? _waiting;
 
-    /// <summary>Sends bytes. When it ends, however it does, the memory is no longer read.</summary>
+    /// <summary>Sends bytes. Once the call has completed, successfully or not, the buffer is no longer read.</summary>
     /// <exception cref="IOException">The connection is closed.</exception>
-    /// <exception cref="OperationCanceledException">So is the connection, as part of the bytes may have been read.</exception>
+    /// <exception cref="OperationCanceledException">
+    /// The write was cancelled. This closes the connection, because some bytes may have been read.
+    /// </exception>
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -53,7 +55,7 @@ internal sealed class LendingPipe : PipeReader
     }
 
     /// <summary>
-    /// Ends writing. The reader still gets the bytes that were copied, then the end. If there is a reason, the reader gets it at once.
+    /// Completes the writing side. The reader gets the copied bytes and then the end of the stream, or the reason immediately if given.
     /// </summary>
     public void End(Exception? reason)
     {
@@ -130,7 +132,7 @@ internal sealed class LendingPipe : PipeReader
         }
     }
 
-    /// <summary>The end of a write that has to wait for the reader; null when it has been copied.</summary>
+    /// <summary>Queues the bytes. Returns a task that completes when the reader has consumed them, or null if they were copied.</summary>
     private Task? Append(ReadOnlyMemory<byte> bytes)
     {
         LentPiece piece;
@@ -208,7 +210,9 @@ internal sealed class LendingPipe : PipeReader
         ? ReadOnlySequence<byte>.Empty
         : new(_first, (int)(_consumed - _first.RunningIndex), _last, _last.Memory.Length);
 
-    /// <summary>A place in nothing is the end of what was read then; more may have come since.</summary>
+    /// <summary>
+    /// Converts a position to an offset. A position in an empty sequence maps to the end of that read, as more data may have arrived.
+    /// </summary>
     private long PlaceOf(SequencePosition position) =>
         position.GetObject() is LentPiece piece ? piece.RunningIndex + position.GetInteger() : _read;
 

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Walrus.Hosting.Transport.Memory;
 
 /// <summary>
-/// One write on its way through a <see cref="LendingPipe"/>: in the writer's memory, which waits for it to be returned, or a copy.
+/// One write in a <see cref="LendingPipe"/>. It is either a copy, or the writer's own buffer, in which case the writer waits for it.
 /// </summary>
 internal sealed class LentPiece : ReadOnlySequenceSegment<byte>
 {
@@ -16,23 +16,23 @@ internal sealed class LentPiece : ReadOnlySequenceSegment<byte>
         (_copy, _lender) = (copy, lender);
     }
 
-    /// <summary>Whether the writer waits.</summary>
+    /// <summary>Whether this is the writer's own buffer, for which the writer is waiting.</summary>
     public bool IsLent => _lender is not null;
 
-    /// <summary>Completes when the writer has its memory back; null for a copy.</summary>
+    /// <summary>Completes when the writer may reuse its buffer. It is null for a copy.</summary>
     public Task? Returned => _lender?.Task;
 
-    /// <summary>Behind the last byte, counted from the first that was ever sent.</summary>
+    /// <summary>The stream offset just past the last byte.</summary>
     public long End => RunningIndex + Memory.Length;
 
     /// <summary>The piece that was sent next.</summary>
     public LentPiece? Following => (LentPiece?)Next;
 
-    /// <summary>Bytes in the writer's memory.</summary>
+    /// <summary>Wraps the writer's buffer without copying it.</summary>
     public static LentPiece Of(ReadOnlyMemory<byte> bytes, long place) =>
         new(bytes, place, copy: null, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
 
-    /// <summary>A copy in a block of the connections' memory.</summary>
+    /// <summary>Copies the bytes into a pooled block.</summary>
     public static LentPiece CopyOf(ReadOnlyMemory<byte> bytes, long place)
     {
         IMemoryOwner<byte> copy = ConnectionMemory.OfProcess.Rent(bytes.Length);
@@ -40,7 +40,7 @@ internal sealed class LentPiece : ReadOnlySequenceSegment<byte>
         return new(copy.Memory[..bytes.Length], place, copy, lender: null);
     }
 
-    /// <summary>Puts another behind it.</summary>
+    /// <summary>Links the next piece to this one.</summary>
     public void Append(LentPiece following) => Next = following;
 
     /// <summary>Releases the piece once it is no longer read.</summary>

@@ -7,15 +7,15 @@ using Walrus.Node.Http;
 namespace Walrus.Hosting.Transport.Memory;
 
 /// <summary>
-/// A connection inside a process: a pipe each way, to the server one that lends and does not copy. This is the end of the web server;
-/// <see cref="Client"/> is the other one. What one end has sent arrives before its close does; an abort arrives at once.
+/// The server's end of an in-process connection. <see cref="Client"/> is the other end. Each direction has a pipe, and the pipe to the
+/// server avoids copying. Data that was sent before a close is still delivered, but an abort takes effect immediately.
 /// </summary>
 internal sealed class MemoryConnection : DefaultConnectionContext, IMemoryPoolFeature, IInProcessConnection
 {
     private const int MaxUnreadBytes = 1 << 20;
     private const int BlockBytes = 64 << 10;
 
-    /// <summary>Of the way to the client. Neither end ever runs on the other's thread.</summary>
+    /// <summary>The options of the pipe to the client. Neither end ever runs on the other's thread.</summary>
     private static readonly PipeOptions Options = new(
         ConnectionMemory.OfProcess, PipeScheduler.ThreadPool, PipeScheduler.ThreadPool,
         MaxUnreadBytes, MaxUnreadBytes / 2, BlockBytes, useSynchronizationContext: false);
@@ -25,14 +25,14 @@ internal sealed class MemoryConnection : DefaultConnectionContext, IMemoryPoolFe
     private readonly CancellationTokenSource _closed = new();
     private readonly Ends _own;
 
-    /// <summary>A connection to the listener at this place.</summary>
+    /// <summary>Creates a connection to the listener at the given endpoint.</summary>
     public MemoryConnection(MemoryEndPoint place)
         : base(string.Create(CultureInfo.InvariantCulture, $"memory-{Interlocked.Increment(ref s_last)}"))
     {
         LendingPipe requests = new();
         Pipe answers = new(Options);
         Client = new MemoryConnectionStream(answers.Reader, requests, FireClosed);
-        // The server may put other pipes in the place of these while it serves.
+        // Keep the original pipes, because the server may replace Transport.
         Transport = _own = new Ends(requests, answers.Writer);
         LocalEndPoint = RemoteEndPoint = place;
         ConnectionClosed = _closed.Token;
@@ -40,7 +40,7 @@ internal sealed class MemoryConnection : DefaultConnectionContext, IMemoryPoolFe
         Features.Set<IInProcessConnection>(this);
     }
 
-    /// <summary>The end of the client.</summary>
+    /// <summary>The client's end of the connection.</summary>
     public MemoryConnectionStream Client { get; }
 
     /// <inheritdoc/>
@@ -49,7 +49,7 @@ internal sealed class MemoryConnection : DefaultConnectionContext, IMemoryPoolFe
     /// <inheritdoc/>
     public override void Abort(ConnectionAbortedException abortReason) => Client.Close(abortReason);
 
-    /// <summary>The server is done with it: the client reads what it has been sent, then the end.</summary>
+    /// <summary>Closes the server's end. The client reads the remaining data, and then the end of the stream.</summary>
     public override async ValueTask DisposeAsync()
     {
         await _own.Input.CompleteAsync();
@@ -57,7 +57,7 @@ internal sealed class MemoryConnection : DefaultConnectionContext, IMemoryPoolFe
         await base.DisposeAsync();
     }
 
-    /// <summary>Not on the caller's thread, as what listens to it belongs to the server.</summary>
+    /// <summary>Signals the close on the thread pool, so that the server's callbacks do not run on the caller's thread.</summary>
     private void FireClosed() =>
         ThreadPool.UnsafeQueueUserWorkItem(static closed => closed.Cancel(), _closed, preferLocal: false);
 

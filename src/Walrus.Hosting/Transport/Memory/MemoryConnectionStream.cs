@@ -7,8 +7,8 @@ namespace Walrus.Hosting.Transport.Memory;
 /// <summary>
 /// The client's end of a connection inside a process. As with a socket, one call may read while one writes, and closing it ends both.
 /// </summary>
-/// <param name="answers">What the server sends.</param>
-/// <param name="requests">What the server receives.</param>
+/// <param name="answers">The pipe from the server.</param>
+/// <param name="requests">The pipe to the server.</param>
 /// <param name="closed">Called once, when this end is closed by either side.</param>
 internal sealed class MemoryConnectionStream(PipeReader answers, LendingPipe requests, Action closed) : Stream
 {
@@ -35,7 +35,7 @@ internal sealed class MemoryConnectionStream(PipeReader answers, LendingPipe req
     }
 
     /// <summary>
-    /// Ends calls under way and refuses others. The server reads what it has been sent, then the reason, or the end when there is none.
+    /// Aborts pending calls and rejects new ones. The server gets the reason if there is one, or else the remaining data and the end.
     /// </summary>
     public void Close(Exception? reason)
     {
@@ -59,7 +59,7 @@ internal sealed class MemoryConnectionStream(PipeReader answers, LendingPipe req
             ReadResult read = await answers.ReadAsync(cancellationToken).ConfigureAwait(false);
             if (read.IsCanceled)
                 throw Broken();
-            // An empty buffer waits for data and takes none.
+            // A zero-length read waits for data without consuming any.
             int length = (int)Math.Min(read.Buffer.Length, buffer.Length);
             ReadOnlySequence<byte> taken = read.Buffer.Slice(0, length);
             taken.CopyTo(buffer.Span);
@@ -91,10 +91,10 @@ internal sealed class MemoryConnectionStream(PipeReader answers, LendingPipe req
     /// <inheritdoc/>
     public override void Flush() { }
 
-    /// <summary>No thread waits for a connection.</summary>
+    /// <summary>Synchronous reads are not supported.</summary>
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
-    /// <summary>No thread waits for a connection.</summary>
+    /// <summary>Synchronous writes are not supported.</summary>
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     /// <inheritdoc/>
@@ -123,8 +123,8 @@ internal struct PipeUse
 
     private int _state;
 
-    /// <summary>A call begins.</summary>
-    /// <exception cref="InvalidOperationException">Another is under way.</exception>
+    /// <summary>Marks the start of a call.</summary>
+    /// <exception cref="InvalidOperationException">Another call is in progress.</exception>
     /// <returns>False when the end is closed.</returns>
     public bool TryBegin() => Interlocked.CompareExchange(ref _state, Busy, 0) switch
     {
@@ -133,11 +133,11 @@ internal struct PipeUse
         _ => false,
     };
 
-    /// <summary>The call is over.</summary>
-    /// <returns>True when the end was closed during the call: the caller completes the pipe.</returns>
+    /// <summary>Marks the end of a call.</summary>
+    /// <returns>True if this end was closed during the call, in which case the caller must complete the pipe.</returns>
     public bool End() => (Interlocked.And(ref _state, ~Busy) & Closed) != 0;
 
     /// <summary>Closes the end.</summary>
-    /// <returns>True when nothing is under way: the caller completes the pipe. False: the call that is, or was, completes it.</returns>
+    /// <returns>True if no call is in progress, so the caller must complete the pipe. Otherwise that call completes it.</returns>
     public bool Close() => Interlocked.Or(ref _state, Closed) == 0;
 }

@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Walrus.Hosting.Transport.Memory;
 
-/// <summary>Hands the web server the connections that clients of the same process make.</summary>
-/// <param name="place">Where it listens.</param>
+/// <summary>Accepts connections from clients in the same process for the web server.</summary>
+/// <param name="place">The endpoint to listen on.</param>
 /// <param name="closing">Called when it stops listening.</param>
 internal sealed class MemoryListener(MemoryEndPoint place, Action<MemoryListener> closing) : IConnectionListener
 {
@@ -14,13 +14,13 @@ internal sealed class MemoryListener(MemoryEndPoint place, Action<MemoryListener
 
     private readonly Channel<MemoryConnection> _waiting = Channel.CreateBounded<MemoryConnection>(MaxWaiting);
 
-    /// <summary>Where it listens.</summary>
+    /// <summary>The endpoint on which it listens.</summary>
     public MemoryEndPoint EndPoint => place;
 
     EndPoint IConnectionListener.EndPoint => place;
 
-    /// <summary>The client's end of a new connection.</summary>
-    /// <exception cref="SocketException">It has stopped, or too many wait: refused.</exception>
+    /// <summary>Opens a connection, and returns the client's end.</summary>
+    /// <exception cref="SocketException">The listener has stopped, or its backlog is full.</exception>
     public Stream Connect()
     {
         MemoryConnection connection = new(place);
@@ -38,7 +38,7 @@ internal sealed class MemoryListener(MemoryEndPoint place, Action<MemoryListener
         return null;
     }
 
-    /// <summary>Refuses from now on, and aborts the connections that were not accepted.</summary>
+    /// <summary>Stops accepting connections, and aborts those that are still queued.</summary>
     public async ValueTask UnbindAsync(CancellationToken cancellationToken = default)
     {
         closing(this);

@@ -24,7 +24,7 @@ internal sealed class MemoryListeners : IConnectionListenerFactory, IConnectionL
     }
 
     /// <summary>Connects to a listener of this process; null when none listens there.</summary>
-    /// <exception cref="System.Net.Sockets.SocketException">It has stopped, or as many as it may keep waiting are waiting.</exception>
+    /// <exception cref="System.Net.Sockets.SocketException">The listener has stopped, or its backlog is full.</exception>
     public Stream? Connect(DnsEndPoint place) =>
         _open.TryGetValue($"{place.Host}:{place.Port}", out MemoryListener? listener) ? listener.Connect() : null;
 
