@@ -3,7 +3,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>What actors leave in <c>grains.db</c>.</summary>
+/// <summary>Tests the state that actors store in <c>grains.db</c>.</summary>
 public sealed class ActorStateTests
 {
     [Fact]

@@ -8,7 +8,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>What a test does to a development network besides storing and reading.</summary>
+/// <summary>Helpers that move the clock and change the prices of a development network.</summary>
 internal static class DevelopmentControls
 {
     /// <summary>Moves the network's clock until this many more epochs have begun.</summary>
@@ -19,7 +19,7 @@ internal static class DevelopmentControls
         Assert.True(moved.IsSuccessStatusCode, await moved.Content.ReadAsStringAsync());
     }
 
-    /// <summary>Has all nodes vote for a price of reading, in FROST per MiB, and waits for the epoch in which it holds.</summary>
+    /// <summary>Makes all nodes vote for a read price in FROST per MiB, and advances to the epoch in which it takes effect.</summary>
     public static async Task SetReadPriceAsync(HttpClient gateway, KeyRing keys, ulong price)
     {
         LedgerClient ledger = new(gateway);

@@ -3,7 +3,7 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The <c>walrus</c> command inside the test's process. A process of its own would spend a second compiling it.</summary>
+/// <summary>Runs the <c>walrus</c> command inside the test process. A separate process would spend a second on JIT compilation.</summary>
 internal static class HostedCommand
 {
     /// <summary>The command blocks, so it gets a thread of its own.</summary>

@@ -26,7 +26,7 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
 
     public IServiceProvider Services => host.Services;
 
-    /// <summary>Its warnings and errors.</summary>
+    /// <summary>The warnings and errors that the server has logged.</summary>
     public IReadOnlyCollection<string> Log => log;
 
     public static Task<HostedServer> StartAsync(ServerPorts ports, string data, params string[] more) =>
@@ -83,7 +83,7 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
         return line;
     }
 
-    /// <summary>What the program prints when it is ready.</summary>
+    /// <summary>Returns the banner that the program prints when it is ready.</summary>
     public string PrintBanner()
     {
         using StringWriter banner = new();
@@ -91,7 +91,7 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
         return banner.ToString();
     }
 
-    /// <summary>Stops as on SIGTERM and closes the data folder. Fails where the program would have ended by itself.</summary>
+    /// <summary>Stops the server as SIGTERM would, and closes the data folder. Fails if the server had already stopped by itself.</summary>
     public async Task StopAsync()
     {
         bool gaveUp = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested;

@@ -4,18 +4,18 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Every example of the page for application developers, pasted into one terminal as a reader does.</summary>
+/// <summary>Runs every example of the HTTP guide by pasting it into one terminal, as a reader would.</summary>
 [Needs(Tool.Shell, Tool.Node, Tool.Python)]
 public sealed partial class HttpPageTests
 {
     private const int PhotoBytes = 70_000;
     private const string Address = "http://127.0.0.1:31415";
 
-    // The examples after it need a gateway that was started with a secret.
+    // The examples after this heading need a gateway that was started with a secret.
     private const string WithSecret = "## Require a token";
 
-    // An interactive shell takes `!` for history. Without the option it takes comments for arguments, as zsh does. A failed call ends it,
-    // although the examples do not look at every status.
+    // An interactive shell treats `!` as history expansion. With interactive_comments off, it treats comments as arguments, as zsh does.
+    // Any failed call exits the shell, even though the examples do not check every status.
     private const string Terminal = "shopt -u interactive_comments\nset -eu\ncurl() { command curl --fail-with-body \"$@\"; }\n";
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
@@ -47,7 +47,7 @@ public sealed partial class HttpPageTests
     }
 
     /// <summary>
-    /// What goes into the terminal: an example in a shell's language, or the command in the first line of a program, which is saved.
+    /// Returns the input for the terminal. A shell example is used as is. A program is saved, and run with the command in its first line.
     /// </summary>
     private static async Task<string> PasteAsync(string language, string text, string folder)
     {
@@ -70,7 +70,7 @@ public sealed partial class HttpPageTests
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        // Nothing but the page names the gateway.
+        // The gateway's address must come only from the page.
         start.Environment.Remove("G");
         using Process process = Process.Start(start)!;
         using CancellationTokenSource limit = new(Limit);

@@ -6,7 +6,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>What a start makes of the ledger's files.</summary>
+/// <summary>Tests how the server handles the ledger's files at startup.</summary>
 public sealed class LedgerFolderTests
 {
     private static readonly string[] SmallNetwork = ["--nodes", "4", "--shards", "10", "--dev", "true"];

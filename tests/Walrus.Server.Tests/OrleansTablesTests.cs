@@ -5,7 +5,7 @@ using Walrus.Support.Servers;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// Where the tables of Orleans are in a PostgreSQL database, whose schema <c>public</c> is the owner's alone since version 15.
+/// Tests which PostgreSQL schema holds Orleans' tables. Since PostgreSQL 15, only the database owner may write to <c>public</c>.
 /// </summary>
 [Needs(Tool.Postgres)]
 public sealed class OrleansTablesTests(PostgresServer postgres)
@@ -23,7 +23,7 @@ public sealed class OrleansTablesTests(PostgresServer postgres)
             OrleansPostgresSchema.Apply(role);
         Assert.Equal(
             name, await ReadAsync(database, "SELECT string_agg(schemaname, ',') FROM pg_tables WHERE tablename = 'orleans_schema'"));
-        // Orleans looks for them without a schema.
+        // Orleans queries the tables without a schema name.
         Assert.NotEqual(0L, await ReadAsync(role, "SELECT count(*) FROM OrleansQuery"));
     }
 
@@ -69,7 +69,7 @@ public sealed class OrleansTablesTests(PostgresServer postgres)
     private static async Task<object?> ReadAsync(string connection, string sql)
     {
         await using var source = NpgsqlDataSource.Create(connection);
-#pragma warning disable CA2100 // The test's own text.
+#pragma warning disable CA2100 // The SQL comes from the test itself.
         await using NpgsqlCommand command = source.CreateCommand(sql);
 #pragma warning restore CA2100
         return await command.ExecuteScalarAsync();

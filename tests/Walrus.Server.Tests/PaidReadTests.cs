@@ -6,7 +6,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Reading for money, with a kill before the settlement.</summary>
+/// <summary>Tests paid reads when the gateway is killed before it settles them.</summary>
 public sealed class PaidReadTests
 {
     [Fact]

@@ -4,8 +4,8 @@ using Xunit.MicrosoftTestingPlatform;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// Runs the tests, or is the server that one of them wants killed, or writes the data that later versions must open:
-/// <c>record Walrus.Server.dll FOLDER</c>.
+/// Runs the tests. It can also run as a server that a test kills, or record data for upgrade tests with <c>record Walrus.Server.dll
+/// FOLDER</c>.
 /// </summary>
 internal static class Program
 {

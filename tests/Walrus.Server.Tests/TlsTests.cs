@@ -8,7 +8,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The server with a certificate of a private authority, for a name and not for its address.</summary>
+/// <summary>Tests a server whose certificate comes from a private authority, and covers a host name but not the IP address.</summary>
 [LinuxOnly]
 public sealed class TlsTests : IDisposable
 {

@@ -4,7 +4,7 @@ using Walrus.Server.Tests.Backups;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The test is the proxy: it connects from 127.0.0.1, and sends the headers that one would.</summary>
+/// <summary>The test acts as the proxy: it connects from 127.0.0.1 and sends the forwarding headers.</summary>
 public sealed class TrustedProxyTests : IAsyncDisposable
 {
     private const string Https = "X-Forwarded-Proto: https";

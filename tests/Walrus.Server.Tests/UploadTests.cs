@@ -7,7 +7,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Uploads by sockets: many at once, slow clients, bodies that are too long.</summary>
+/// <summary>Tests uploads over sockets: concurrent uploads, slow clients and oversized bodies.</summary>
 public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixture<UploadTests.SmallGateway>
 {
     private const int MaxUploads = 24;
@@ -119,14 +119,14 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
             return new SlowUpload(connection, ReadAsync(connection));
         }
 
-        /// <summary>Sends the rest and returns the head of the answer.</summary>
+        /// <summary>Sends the rest of the body, and returns the response's status line and headers.</summary>
         public async Task<string> EndAsync()
         {
             await Connection.WriteAsync("rest"u8.ToArray());
             return await Answer;
         }
 
-        /// <summary>The head of the answer: the server sends it at once.</summary>
+        /// <summary>Reads the response's status line and headers, which the server sends in one write.</summary>
         private static async Task<string> ReadAsync(NetworkStream connection)
         {
             await using (connection)

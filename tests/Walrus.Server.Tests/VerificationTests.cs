@@ -57,7 +57,7 @@ public sealed class VerificationTests
         Assert.Equal(2, Json(offline).GetProperty("handoversVerified").GetInt32());
         Assert.True(Json(offline).GetProperty("checkpointHeight").GetInt32() > 0);
 
-        // The hand-overs were kept: a light client that knows the genesis alone is led to the present.
+        // The handovers were saved, so a light client that knows only the genesis can reach the current committee.
         await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         LightClient light = LightClient.FromGenesis(BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(genesisFile)));
         BlobId kept =
@@ -66,7 +66,7 @@ public sealed class VerificationTests
         await again.StopAsync();
     }
 
-    /// <summary>Nodes that have just started sign once they have executed the ledger again.</summary>
+    /// <summary>Retries the check, because nodes that have just started sign only after they have replayed the ledger.</summary>
     private static async Task<AvailabilityStatement> CheckAsync(LightClient light, LedgerClient ledger, BlobId blob)
     {
         AvailabilityStatement? statement = null;

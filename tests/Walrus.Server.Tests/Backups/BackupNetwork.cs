@@ -21,7 +21,7 @@ internal sealed class BackupNetwork : IAsyncDisposable
 
     public string Data => PathOf(DataName);
 
-    /// <summary>The options beside the data folder and the ports. A change applies to the next start or command.</summary>
+    /// <summary>The options other than the data folder and the ports. A change applies to the next start or command.</summary>
     public List<string> Options { get; } = ["--nodes", "4", "--shards", "10"];
 
     public Dictionary<string, string> Environment { get; } = [];
@@ -114,7 +114,7 @@ internal sealed class BackupNetwork : IAsyncDisposable
         return (response.StatusCode, await response.Content.ReadAsByteArrayAsync());
     }
 
-    /// <summary>The keys that <c>walrus s3 verify</c> names, by their paths.</summary>
+    /// <summary>Returns the findings of <c>walrus s3 verify</c>, keyed by object path.</summary>
     public async Task<Dictionary<string, S3FindingBody>> VerifyAsync()
     {
         List<S3VerifiedBody> pages = [];

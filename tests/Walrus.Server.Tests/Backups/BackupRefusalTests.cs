@@ -21,7 +21,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     {
         await UnpackAsync(OldNetwork.Buckets);
 
-        // The recorded address may be another test's by now.
+        // Another test may be using the recorded address by now.
         string settings = Path.Combine(_network.Data, "s3.env");
         string unused = $"AWS_ENDPOINT_URL=http://127.0.0.1:{_network.Ports.Gateway}";
         await File.WriteAllLinesAsync(settings, [unused, .. File.ReadAllLines(settings)[1..]]);
@@ -104,7 +104,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
         byte[] whole = await File.ReadAllBytesAsync(Archive);
         string original = await DigestAsync(Archive), damaged = _network.PathOf("damaged");
 
-        // The directory of the entries is at the end.
+        // The ZIP central directory is at the end, so sample that part more densely.
         foreach (int position in Enumerable.Range(0, whole.Length).Where(index => index % (index > whole.Length - 3000 ? 7 : 211) == 0))
         {
             await File.WriteAllBytesAsync(damaged, whole[..position]);
@@ -201,7 +201,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     private Dictionary<string, string> ReadFiles() => Directory.EnumerateFiles(_network.PathOf(""), "*", SearchOption.AllDirectories)
         .ToDictionary(static file => file, static file => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file))));
 
-    /// <summary>Everything that a restore would read.</summary>
+    /// <summary>Computes a digest of everything that a restore would read.</summary>
     private static async Task<string> DigestAsync(string path)
     {
         using BackupArchive archive = await BackupArchive.OpenAsync(path, CancellationToken.None);

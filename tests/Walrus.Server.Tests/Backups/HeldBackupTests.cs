@@ -106,7 +106,7 @@ public sealed class HeldBackupTests(PostgresServer postgres, ITestOutputHelper o
         foreach (string[] only in (string[][])[["--only", "ledger"], ["--only", "names"], []])
             Assert.DoesNotContain("Warning", (await RestoreAsync("one", only)).Error, StringComparison.Ordinal);
 
-        // The restore has brought back the deleted names, and the development clock of the backup.
+        // The restore has brought back the deleted objects, and reset the development clock to the time of the backup.
         foreach (string path in Enumerable.Range(0, files).Select(static file => $"/private/{file}").Except(_files.Keys))
             await _network.DeleteAsync(path);
         await PassHoursAsync();
@@ -132,7 +132,7 @@ public sealed class HeldBackupTests(PostgresServer postgres, ITestOutputHelper o
         await StoreAsync("private", files, fileBytes);
     }
 
-    /// <summary>Ten at a time, like <c>aws s3 sync</c>.</summary>
+    /// <summary>Uploads ten files at a time, like <c>aws s3 sync</c>.</summary>
     private async Task StoreAsync(string bucket, int files, int fileBytes)
     {
         string[] paths = [.. Enumerable.Range(0, files).Select(file => $"/{bucket}/{file}")];
@@ -143,7 +143,7 @@ public sealed class HeldBackupTests(PostgresServer postgres, ITestOutputHelper o
         await _network.AdvanceAsync(TimeSpan.FromMinutes(10));
     }
 
-    /// <summary>Waits until the rest is repacked, and returns the quilts that it has left.</summary>
+    /// <summary>Deletes most files, waits until the others are repacked, and returns the quilts that became empty.</summary>
     private async Task<string[]> DeleteMostAsync(int keptOfEachQuilt)
     {
         ILookup<string, string> before = await GroupByBlobAsync();

@@ -6,8 +6,9 @@ using Walrus.Client.S3;
 namespace Walrus.Server.Tests.Backups;
 
 /// <summary>
-/// Mixes stores, overwrites, deletes and all settings that move bytes with backups, restores, restarts and 120 epochs, on a network with
-/// little capacity. Every key reads back, or <c>walrus s3 verify</c> names it and the restore did not promise it.
+/// Randomly mixes stores, overwrites, deletes and every setting that moves data with backups, restores and restarts, over 120 epochs on a
+/// network with little capacity. Every key must be readable, unless the restore does not guarantee it and <c>walrus s3 verify</c> reports
+/// it.
 /// <c>WALRUS_TEST_SEEDS=4,5</c> chooses other seeds.
 /// </summary>
 [Suite(Suite.Backups)]
@@ -27,7 +28,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
     public static TheoryData<int> Seeds => [.. (Environment.GetEnvironmentVariable("WALRUS_TEST_SEEDS") ?? "1,2,3").Split(',')
         .Select(static seed => int.Parse(seed, CultureInfo.InvariantCulture))];
 
-    /// <summary>One stored version of an object. It is promised until it is deleted, or a restore goes back to before it.</summary>
+    /// <summary>One stored version of an object. It must stay readable until it is deleted or an earlier backup is restored.</summary>
     private sealed class Content(byte[] bytes)
     {
         public byte[] Bytes => bytes;
@@ -86,7 +87,9 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
             "/locking?object-lock", "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>");
     }
 
-    /// <summary>Closing, policies and ACLs encrypt public objects, a lock makes one permanent, and a rule deletes some.</summary>
+    /// <summary>
+    /// Changes a random setting. Policy and ACL changes encrypt public objects, a lock makes one permanent, and a rule deletes some.
+    /// </summary>
     private async Task ChangeSettingAsync()
     {
         string[] promised = [.. _objects.Keys.Where(key => _objects[key].IsPromised).Order(StringComparer.Ordinal)];
@@ -116,7 +119,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
                 <Expiration><Date>2020-01-01T00:00:00Z</Date></Expiration></Rule></LifecycleConfiguration>
             """);
 
-        // A walk that has met a lost object pauses for up to 16 minutes.
+        // A lifecycle scan that encounters a lost object pauses for up to 16 minutes.
         await _network.AdvanceAsync(TimeSpan.FromMinutes(17));
         await _network.DeleteAsync($"/{bucket}?lifecycle");
         foreach (string path in _objects.Keys.Where(path => path.StartsWith($"/{bucket}/1", StringComparison.Ordinal)).ToList())
@@ -128,7 +131,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
 
     private Task SetAsync(string path, string document) => _network.PutAsync(path, Encoding.UTF8.GetBytes(document));
 
-    /// <summary>The requests run together, so that larger files share quilts too. The first keys are written only once.</summary>
+    /// <summary>Sends the requests concurrently, so that larger files share quilts too. The first keys are written only once.</summary>
     private async Task WriteAsync()
     {
         string bucket = Buckets[_random.Next(Buckets.Length)];
@@ -237,7 +240,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
             // A blob that the restored ledger lacks can be read for a while through an older one with the same bytes.
             bool isAtRisk = !content.IsPromised && findings.GetValueOrDefault(path) is { IsLost: false };
 
-            // A finding may be about an older version, which has a name of its own.
+            // A finding may refer to an older version of the same key.
             bool hasVersions = isRead && path.StartsWith("/locking/", StringComparison.Ordinal);
             Assert.True(isAtRisk || hasVersions || isRead != findings.ContainsKey(path), $"The verdict is wrong: {state}");
         }

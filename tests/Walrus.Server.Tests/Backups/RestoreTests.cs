@@ -4,7 +4,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests.Backups;
 
-/// <summary>What was stored before a backup and never deleted reads back, whatever is restored and wherever it goes.</summary>
+/// <summary>Objects that were stored before a backup and never deleted stay readable after every kind of restore, into any store.</summary>
 public sealed class RestoreTests(PostgresServer postgres) : IAsyncDisposable
 {
     private const string Later = "/private/later";
@@ -28,7 +28,7 @@ public sealed class RestoreTests(PostgresServer postgres) : IAsyncDisposable
         Assert.Equal(HttpStatusCode.NotFound, (await _network.SendAsync(HttpMethod.Get, Later)).Status);
         await _network.AdvanceAsync(TimeSpan.FromHours(1));
 
-        // Everything is lost but the slivers.
+        // Delete everything except the slivers.
         await _network.StopAsync();
         foreach (string lost in new[] { "ledger", "s3", "keys" })
             Directory.Delete(Path.Combine(_network.Data, lost), recursive: true);
@@ -80,7 +80,7 @@ public sealed class RestoreTests(PostgresServer postgres) : IAsyncDisposable
         _network.Options.AddRange("--journal", "postgres");
         await UseNewStoreAsync("one", "two");
 
-        // The journal that stayed behind is refused, by the server and by the backup.
+        // Both the server and the backup command reject the leftover local journal.
         _network.Options.RemoveRange(_network.Options.Count - 2, 2);
         await Assert.ThrowsAsync<OptionException>(_network.StartAsync);
         Assert.Equal(1, (await _network.TryAsync("backup", "stale")).ExitCode);
@@ -129,7 +129,7 @@ public sealed class RestoreTests(PostgresServer postgres) : IAsyncDisposable
         await KeepAsync("/private/pending", 500);
     }
 
-    /// <summary>Moves the remaining files out of both quilts, and has the nodes drop those.</summary>
+    /// <summary>Causes the remaining files to move out of both quilts, and the nodes to delete those quilts.</summary>
     private async Task CompactAsync()
     {
         string quilt = (await _network.Management.GetPlacementAsync("public", "packed", CancellationToken.None)).BlobIds[0].ToString();

@@ -13,7 +13,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Backups;
 
-/// <summary>What the slivers and a restored ledger do to each other.</summary>
+/// <summary>Tests how existing slivers interact with a restored ledger.</summary>
 public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposable
 {
     private static readonly byte[] Content = Bytes.Random(1, 5000), Later = Bytes.Random(2, 5000);
@@ -174,7 +174,7 @@ public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposa
         await _network.StartAsync();
         await _network.StopAsync();
 
-        // This is what a disk has that was read-only during that start.
+        // Put the old bookmarks back, as if the disk had been read-only during that start.
         foreach ((string file, byte[] bytes) in bookmarks)
             await File.WriteAllBytesAsync(file, bytes);
         await _network.StartAsync();

@@ -125,7 +125,7 @@ public sealed class AzureSliverTests : IAsyncDisposable
         static bool IsOfNode(string name) => name.StartsWith("node-2/", StringComparison.Ordinal);
     }
 
-    /// <summary>The node's share of each blob has as many slivers as with four nodes. The ledger does not know these blobs.</summary>
+    /// <summary>The node stores as many slivers per blob as it would in a network of four nodes. The blobs are not on the ledger.</summary>
     [Fact]
     [Suite(Suite.Scale)]
     [LinuxOnly]

@@ -14,7 +14,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Every server here gets a credential of the test's. The default one would contact a metadata address.</summary>
+/// <summary>Every server in these tests uses a fake credential, because the default one would contact a metadata endpoint.</summary>
 public sealed class EntraTokenTests : IDisposable
 {
     private readonly DataFolder _data = new();
@@ -84,7 +84,7 @@ public sealed class EntraTokenTests : IDisposable
         return HostedServer.StartAsync(arguments, environment, azure: access);
     }
 
-    /// <summary>Each pooled connection fails once after its session has ended.</summary>
+    /// <summary>Retries the work, because each pooled connection fails once after its session was terminated.</summary>
     private static async Task EventuallyAsync(string reason, Func<Task> work)
     {
         Exception? failure = null;
@@ -131,7 +131,7 @@ public sealed class EntraTokenTests : IDisposable
             if (audience == "https://ossrdbms-aad.database.windows.net")
                 return new AccessToken(DatabaseToken ?? throw new CredentialUnavailableException("No identity."), now.AddSeconds(1));
 
-            // It lives longer than it says, because a request may take seconds on a busy machine.
+            // The token is valid for longer than its reported expiry, because a request may take seconds on a busy machine.
             long issued = now.ToUnixTimeSeconds();
             var claims = new { aud = audience, iss = "https://sts.windows.net/test/", iat = issued, nbf = issued, exp = issued + 8 };
             return new AccessToken(StorageToken = $"{Encode(new { alg = "RS256", typ = "JWT" })}.{Encode(claims)}.none", now.AddSeconds(1));

@@ -57,7 +57,7 @@ public sealed class CrashTests
                 catch (Exception broken)
                     when (ConnectionFailure.IsBroken(broken) || broken is WalrusRequestException or TaskCanceledException)
                 {
-                    // The server was killed under this upload: it is not acknowledged.
+                    // The server was killed during this upload, so it was not acknowledged.
                     Assert.False(acknowledged.ContainsKey(i));
                 }
             });

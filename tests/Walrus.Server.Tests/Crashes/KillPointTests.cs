@@ -4,8 +4,8 @@ using Walrus.Testing;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// The table of points on a blob's way through the server at which it is killed; those inside stores and journals have a table of their
-/// own. Nothing acknowledged is lost, nothing is half there, no WAL appears or disappears, and the next start goes on.
+/// Kills the server at each step of storing a blob. The steps inside stores and journals are tested separately. No acknowledged blob may be
+/// lost, no blob may be partially stored, WAL must be conserved, and the server must work after a restart.
 /// </summary>
 public sealed class KillPointTests
 {
@@ -44,7 +44,7 @@ public sealed class KillPointTests
         await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         for (int i = 0; i <= acknowledged; i++)
             await StoredBlobs.AssertWholeOrAbsentAsync(again, Bytes(i), mustBeThere: i < acknowledged);
-        // What the killed server left half done stands in nobody's way.
+        // The interrupted upload does not prevent the same blob from being stored again.
         Assert.True(await StoresAsync(again.Gateway, acknowledged));
         await StoredBlobs.AssertWholeOrAbsentAsync(again, Bytes(acknowledged), mustBeThere: true);
         await again.StopAsync();
@@ -60,7 +60,7 @@ public sealed class KillPointTests
         }
         catch (Exception failure) when (ConnectionFailure.IsBroken(failure))
         {
-            // Killed under this upload: not acknowledged.
+            // The server was killed during this upload, so it was not acknowledged.
             return false;
         }
     }

@@ -26,7 +26,7 @@ public sealed partial class KilledRepairTests
             for (int blob = 0; blob < Blobs; blob++)
                 await client.StoreAsync(new byte[1000 + blob], epochs: 5);
 
-            // A slow response takes as long as a reader's roll call waits, so some responses must be prompt.
+            // A slow response takes as long as a reader waits when it probes the nodes, so only some responses may be slow.
             for (int node = 1; node < 4; node++)
                 await InjectAsync(server.Gateway, node, "slow", rate: 0.5);
             await InjectAsync(server.Gateway, 0, "wipe", rate: 1);

@@ -10,7 +10,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The server with its points armed: around the orderer, the journal, and the nodes' confirmations.</summary>
+/// <summary>Adds kill points to the server, around the orderer, the journal and the nodes' confirmations.</summary>
 internal static class KillingServer
 {
     public static void Arm(IHostApplicationBuilder builder, ServerKillPoint point)
@@ -94,7 +94,7 @@ internal static class KillingServer
         public ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default) =>
             inner.WaitForAppendAsync(position, cancellationToken);
 
-        // Whoever opened it closes it.
+        // The inner journal is disposed by its owner.
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 }

@@ -7,7 +7,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Crashes;
 
-/// <summary>An upload in parts whose server is killed in the middle.</summary>
+/// <summary>Tests a resumable upload whose server is killed between two parts.</summary>
 public sealed class ResumedUploadTests
 {
     private const int Part = 18_000_000;
@@ -38,7 +38,7 @@ public sealed class ResumedUploadTests
         Assert.Equal(bytes, await new WalrusTestClient(again.Gateway).ReadAsync(blob));
     }
 
-    /// <summary>Asks how much of an upload is there, sends the rest, and returns the id of the blob.</summary>
+    /// <summary>Queries the upload's offset, sends the remaining bytes, and returns the blob id.</summary>
     internal static async Task<BlobId> FinishAsync(HttpClient gateway, Uri upload, byte[] bytes, int expected)
     {
         using HttpResponseMessage state = await gateway.SendAsync(new HttpRequestMessage(HttpMethod.Head, upload));

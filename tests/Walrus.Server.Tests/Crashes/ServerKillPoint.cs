@@ -3,9 +3,9 @@ using System.Globalization;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Where on a blob's way a server kills itself.</summary>
-/// <param name="place">Name of the place.</param>
-/// <param name="count">At which passing of it, from 1.</param>
+/// <summary>The step in storing a blob at which a server kills itself.</summary>
+/// <param name="place">The name of the step.</param>
+/// <param name="count">How many times the step is reached, including the one that kills the server.</param>
 internal sealed class ServerKillPoint(string place, int count)
 {
     public const string Received = "received";
@@ -21,7 +21,7 @@ internal sealed class ServerKillPoint(string place, int count)
 
     private int _passed;
 
-    /// <summary>The point that this process was told; null in the one that runs the tests.</summary>
+    /// <summary>Reads the kill point from the environment. Returns null in the process that runs the tests.</summary>
     public static ServerKillPoint? Asked()
     {
         if (Environment.GetEnvironmentVariable(Variable)?.Split('/') is not [string place, string count])
@@ -29,11 +29,11 @@ internal sealed class ServerKillPoint(string place, int count)
         return new ServerKillPoint(place, int.Parse(count, CultureInfo.InvariantCulture));
     }
 
-    /// <summary>Tells a process to die there.</summary>
+    /// <summary>Returns the environment variables that make a process kill itself at this point.</summary>
     public Dictionary<string, string> ToEnvironment() =>
         new() { [Variable] = string.Create(CultureInfo.InvariantCulture, $"{place}/{count}") };
 
-    /// <summary>The process is at this place; it may be its last.</summary>
+    /// <summary>Records that a step was reached, and kills the process if this is the configured point.</summary>
     public void Pass(string at)
     {
         if (at == place && Interlocked.Increment(ref _passed) == count)

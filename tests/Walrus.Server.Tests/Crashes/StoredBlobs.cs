@@ -10,10 +10,10 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>What must hold after a crash of a network of ten shards.</summary>
+/// <summary>Assertions that must hold after a network with ten shards has crashed.</summary>
 internal static class StoredBlobs
 {
-    /// <summary>A blob reads back whole; one that was not acknowledged may be absent instead.</summary>
+    /// <summary>Asserts that a blob reads back completely. A blob that was not acknowledged may be absent instead.</summary>
     public static async Task AssertWholeOrAbsentAsync(HostedServer server, byte[] content, bool mustBeThere)
     {
         BlobId id = new BlobEncoder(new RedStuffParameters(10)).ComputeMetadata(new MemoryBlobSource(content)).BlobId;

@@ -9,8 +9,8 @@ using Walrus.Testing;
 namespace Walrus.Server.Tests.Following;
 
 /// <summary>
-/// The founder orders alone and has one of four nodes. Its clock is ten days behind, and it lets epochs of a day pass in seconds. The
-/// other nodes are processes of their own, with the right time.
+/// The founder is the only orderer and runs one of four nodes. Its clock is ten days behind, and it makes one-day epochs pass in seconds.
+/// The other nodes run in separate processes with the correct time.
 /// </summary>
 [Suite(Suite.Operators)]
 public sealed class DishonestOrdererCampaign : IDisposable
@@ -74,7 +74,7 @@ public sealed class DishonestOrdererCampaign : IDisposable
         await Until("all nodes serve the blob of one day", () => AllAsync(node => ServesAsync(node, oneDay)));
         await Until("all nodes serve the blob of five days", () => AllAsync(node => ServesAsync(node, fiveDays)));
 
-        // Behind: the ledger ends both blobs. Only the one whose promise is over goes.
+        // While the ledger is behind real time, it expires both blobs. The nodes delete only the one whose paid time has really passed.
         (await AdvanceAsync(founder, epochs: 7)).EnsureSuccessStatusCode();
         await Until(
             "all nodes see that the blob has ended",
@@ -88,7 +88,7 @@ public sealed class DishonestOrdererCampaign : IDisposable
         (await AdvanceAsync(founder, epochs: 1)).EnsureSuccessStatusCode();
         Assert.True(await AllAsync(node => ServesAsync(node, fiveDays)));
 
-        // Ahead: the nodes stop at the present. The request never ends, because the founder has no quorum without them.
+        // The nodes do not follow the ledger into the future. The request never completes, because the founder has no quorum without them.
         Task leap = AdvanceAsync(founder, epochs: 50);
         await Until("all nodes report ledger_ahead", () => AllAsync(node => SaysAsync(node, "/health", "ledger_ahead")));
         await founder.DisposeAsync();

@@ -52,7 +52,7 @@ public sealed class FollowerTests
         await operators.ReachedAsync(follower);
         await follower.StopAsync();
 
-        // The consent lasts, but does not cover another leap.
+        // The accepted clock offset survives a restart, but does not cover another jump.
         follower = await operators.StartFollowerAsync(contacts);
         await operators.StoreAsync([2]);
         await operators.ReachedAsync(follower);

@@ -19,7 +19,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Server.Tests.Following;
 
-/// <summary>What a follower takes from others, and when it may delete.</summary>
+/// <summary>Tests which blocks a follower accepts, and when it may delete data.</summary>
 public sealed class FollowingRuleTests : IAsyncLifetime
 {
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);

@@ -61,7 +61,9 @@ public sealed class JoiningTests
         }
     }
 
-    /// <summary>Joins through a source that alters one kind of answer, and returns the first warning. Nothing may be kept.</summary>
+    /// <summary>
+    /// Joins through a source that tampers with one kind of response, asserts that nothing is stored, and returns the first warning.
+    /// </summary>
     private static async Task<string> RefusalAsync(TwoOperators operators, string? altered)
     {
         Genesis genesis = BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(operators.GenesisFile));

@@ -1,9 +1,11 @@
 namespace Walrus.Server.Tests;
 
-/// <summary>Where a server keeps its ledger, and what an operator may do to it while the server is stopped.</summary>
+/// <summary>
+/// The location of a server's ledger, with the operations that an operator might perform on it while the server is stopped.
+/// </summary>
 internal abstract class LedgerPlace
 {
-    /// <summary>What tells the server to keep its ledger here.</summary>
+    /// <summary>The options that make the server keep its ledger here.</summary>
     public virtual string[] Options => [];
 
     /// <summary>The connection strings that belong to the options.</summary>
@@ -12,12 +14,12 @@ internal abstract class LedgerPlace
     /// <summary>Makes a backup.</summary>
     public abstract Task SaveAsync(string name);
 
-    /// <summary>Puts a backup in the place of the ledger.</summary>
+    /// <summary>Replaces the ledger with a backup.</summary>
     public abstract Task RestoreAsync(string name);
 
-    /// <summary>Leaves the place as it was before there was a ledger.</summary>
+    /// <summary>Removes the ledger, as if it had never existed.</summary>
     public abstract Task RemoveAsync();
 
-    /// <summary>Leaves a ledger without records.</summary>
+    /// <summary>Removes all records, but keeps the empty ledger.</summary>
     public abstract Task EmptyAsync();
 }

@@ -3,7 +3,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>A database. Backups are databases made from it.</summary>
+/// <summary>A ledger in a PostgreSQL database. Backups are copies of that database.</summary>
 internal sealed class PostgresLedgerPlace(PostgresServer server, string connection) : LedgerPlace
 {
     private readonly string _name = new NpgsqlConnectionStringBuilder(connection).Database!;

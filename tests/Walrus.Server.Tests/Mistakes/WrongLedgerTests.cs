@@ -3,7 +3,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>A server that is started with a ledger that is not the one of its slivers changes nothing and says why.</summary>
+/// <summary>A server that is started with the wrong ledger for its slivers explains the problem and changes nothing.</summary>
 public sealed class WrongLedgerTests(PostgresServer postgres)
 {
     private const int Blobs = 10;
@@ -66,7 +66,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
     }
 
     /// <summary>
-    /// The newest ledger is lost: the operator says so once, and the network goes on with the blobs that the backup knows.
+    /// When the newest ledger is lost, the operator confirms that once, and the network continues with the blobs in the backup.
     /// </summary>
     private static async Task AssertGoesOnFromBackupAsync(MistakenNetwork network, LedgerPlace place, List<BlobId> blobs)
     {
@@ -76,7 +76,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
         await network.AssertReadableAsync([.. blobs[..(Blobs / 2)], .. later]);
     }
 
-    /// <summary>Releases before this one noted nothing beside their slivers.</summary>
+    /// <summary>Earlier releases stored no bookmark next to their slivers.</summary>
     private static async Task AssertOlderSliversCountAsync(string data, string backups)
     {
         foreach (string bookmark in Directory.EnumerateFiles(Path.Combine(data, "slivers"), "ledger-*", SearchOption.AllDirectories))

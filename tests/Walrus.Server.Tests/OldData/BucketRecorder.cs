@@ -41,7 +41,9 @@ internal sealed class BucketRecorder(ReleasedPrograms release, string output)
         await network.PackAsync(output);
     }
 
-    /// <summary>The backup is taken while the server runs, so it has the packed files. Then everything is lost but the slivers.</summary>
+    /// <summary>
+    /// Takes the backup while the server runs, so that it includes the packed files. Then deletes everything except the slivers.
+    /// </summary>
     private async Task RecordBackupAsync()
     {
         using OldNetwork network = OldNetwork.Create(OldNetwork.BackedUp);

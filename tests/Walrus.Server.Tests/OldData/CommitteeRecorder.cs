@@ -12,7 +12,7 @@ internal sealed class CommitteeRecorder(ReleasedPrograms release, string output)
         OldOperator[] operators = OldOperator.AllOf(network);
         await FoundAsync(network, operators);
 
-        // Only in development do the nodes vote to move the clock, so that epochs pass.
+        // The nodes vote to advance the clock only in development mode, and that is needed for epochs to pass.
         Task<ServerProcessHandle>[] starts =
             [.. operators.Select(each => release.StartAsync([.. each.Arguments, "--dev", "true"], each.GatewayPort))];
         try

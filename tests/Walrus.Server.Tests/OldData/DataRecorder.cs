@@ -9,13 +9,13 @@ using Walrus.Support.Servers;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// Writes the folders in <c>tests/data</c> with a server that is about to be released, so that every later one can be held to them.
+/// Records the archives in <c>tests/data</c> with a server that is about to be released, so that later releases can be tested on them.
 /// </summary>
-/// <param name="server">The <c>Walrus.Server.dll</c> that writes.</param>
-/// <param name="output">Where the archives go.</param>
+/// <param name="server">The <c>Walrus.Server.dll</c> that writes the data.</param>
+/// <param name="output">The folder for the archives.</param>
 internal sealed class DataRecorder(string server, string output)
 {
-    /// <summary>First argument of the program that asks for this.</summary>
+    /// <summary>The first command-line argument, which selects the recorder.</summary>
     public const string Verb = "record";
 
     private const ulong ReadPrice = 1000;
@@ -115,7 +115,7 @@ internal sealed class DataRecorder(string server, string output)
         await network.PackAsync(output);
     }
 
-    /// <summary>The storage challenge of this epoch, until its transcript is there.</summary>
+    /// <summary>Runs this epoch's storage challenge, and waits for its transcript.</summary>
     private static async Task HoldChallengeAsync(ServerProcessHandle process)
     {
         using StringContent body = new($$"""{"seconds":{{AfterChallenge}}}""");
@@ -124,7 +124,7 @@ internal sealed class DataRecorder(string server, string output)
         await GetAsync(process, ChallengePath, HttpStatusCode.NotFound);
     }
 
-    /// <summary>An upload that its client has not finished.</summary>
+    /// <summary>Starts an upload and leaves it unfinished.</summary>
     private static async Task BeginUploadAsync(OldNetwork network, ServerProcessHandle process)
     {
         byte[] bytes = OldBlobs.Repeated(7, 2 * SentBytes);
@@ -139,7 +139,8 @@ internal sealed class DataRecorder(string server, string output)
     }
 
     /// <summary>
-    /// What people keep outside a network, and a journal of several segments, which would take 64 MiB with the server's own settings.
+    /// Records the files that users keep outside a network, and a journal with several segments, which would need 64 MiB with the server's
+    /// settings.
     /// </summary>
     private async Task RecordFilesAsync(OldNetwork source)
     {
@@ -163,12 +164,12 @@ internal sealed class DataRecorder(string server, string output)
             "encode", Path.Combine(files.Stored, blob), "--n-shards", "10", "--out", Path.Combine(files.Root, "encoded"));
         await files.PackAsync(output);
 
-        // The committee signs checkpoints when the server has been ready for a moment: until then there is no proof.
+        // The committee signs its first checkpoint shortly after the server is ready. No proof is available before that.
         async Task KeepAsync(string path, string name) =>
             await File.WriteAllBytesAsync(Path.Combine(files.Root, name), await GetAsync(process, path, HttpStatusCode.ServiceUnavailable));
     }
 
-    /// <summary>Asks until the answer is another one than that it is not there yet.</summary>
+    /// <summary>Polls until the response has a status other than <paramref name="notYet"/>.</summary>
     private static async Task<byte[]> GetAsync(ServerProcessHandle process, string path, HttpStatusCode notYet)
     {
         HttpResponseMessage answer = null!;

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Recorded rights: users and their keys, a bucket with a policy, and one with ACLs.</summary>
+/// <summary>Recorded permissions: users and their keys, a bucket with a policy, and a bucket with ACLs.</summary>
 internal static class OldAccess
 {
     private const string Alice = "alice.json", Bob = "bob.json", OfOneBucket = "bucket-key.json";
@@ -75,7 +75,7 @@ internal static class OldAccess
         Assert.Equal(["alice", "alice", "FULL_CONTROL"], (await alice.CallAsync("GET /granted/by-alice?acl")).ValuesOf("ID", "Permission"));
     }
 
-    /// <summary>Null if that is forbidden.</summary>
+    /// <summary>Returns null if anonymous access is forbidden.</summary>
     private static async Task<string?> ReadAnonymouslyAsync(S3Probe s3, string path)
     {
         using HttpClient anonymous = new();

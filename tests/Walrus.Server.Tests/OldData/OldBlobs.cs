@@ -10,7 +10,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Recorded blobs of all kinds: permanent and deletable, tiny and larger, ended and deleted.</summary>
+/// <summary>Recorded blobs of all kinds: permanent and deletable, tiny and larger, expired and deleted.</summary>
 internal static class OldBlobs
 {
     /// <summary>A hundred years.</summary>
@@ -53,7 +53,7 @@ internal static class OldBlobs
     public static Task AssertReadsAsync(OldNetwork network, HttpClient gateway) =>
         AssertReadsAsync(network, gateway, blob => new WalrusTestClient(gateway).ReadAsync(blob));
 
-    /// <summary>For a network in which reading may cost something. The development account of the old key file pays.</summary>
+    /// <summary>Reads the blobs from a network that may charge for reads, paying from the recorded development account.</summary>
     public static async Task AssertPaidReadsAsync(OldNetwork network, HttpClient gateway)
     {
         using Ed25519Account reader = network.OpenKeys().Account(NetworkFounder.DevelopmentAccount);
@@ -66,7 +66,7 @@ internal static class OldBlobs
         });
     }
 
-    /// <summary>Bytes that a code makes longer and an archive short again.</summary>
+    /// <summary>Returns a repeating pattern, which still compresses well in the archive after it was encoded.</summary>
     public static byte[] Repeated(int seed, int length)
     {
         byte[] pattern = Bytes(seed, 1000);

@@ -4,7 +4,9 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The same promise for S3: objects and their versions, locks, rights and settings, wherever their names were kept.</summary>
+/// <summary>
+/// S3 data of earlier releases stays usable: objects, versions, locks, permissions and settings, in every kind of database.
+/// </summary>
 public sealed class OldBucketTests(PostgresServer postgres)
 {
     [Theory]

@@ -2,7 +2,7 @@ using System.Net.Http.Json;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>All recorded buckets: how they are filled, and what must hold for them.</summary>
+/// <summary>Fills all recorded buckets, and verifies their contents.</summary>
 internal static class OldBuckets
 {
     public static string[] ServerOptions() => ["--roles", "node,gateway,s3", "--dev", "true", "--s3-port", $"{FreePorts.Take()}"];

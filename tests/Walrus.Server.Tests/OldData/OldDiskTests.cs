@@ -7,7 +7,9 @@ using Walrus.Server.Tests.Disks;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The same promise for <c>--disks</c>: the labels, <c>disks.json</c> and the indexes in the data folder.</summary>
+/// <summary>
+/// The <c>--disks</c> data of earlier releases stays usable: the labels, <c>disks.json</c> and the indexes in the data folder.
+/// </summary>
 [LinuxOnly]
 public sealed class OldDiskTests
 {

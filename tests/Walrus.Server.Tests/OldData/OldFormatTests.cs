@@ -15,7 +15,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Each format beside the ledger's that an earlier version wrote, by its own reader.</summary>
+/// <summary>Reads each non-ledger format of earlier releases directly with its own reader.</summary>
 public sealed class OldFormatTests
 {
     private static readonly RedStuffParameters Parameters = new(10);
@@ -43,7 +43,7 @@ public sealed class OldFormatTests
             await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(folder);
             foreach (string file in Directory.GetFiles(network.Stored))
                 slivers += await ReadAsync(store, BlobId.Parse(Path.GetFileName(file)));
-            // A start that could not read the index would have made another one.
+            // If the store could not read the old index, it would have created a new one.
             Assert.Equal(index, Assert.Single(Directory.GetDirectories(Path.Combine(folder, "index"))));
             Assert.Equal((0, 0), (store.GetStatistics().DamagedRecords, store.GetStatistics().IndexRebuilds));
         }
@@ -88,7 +88,7 @@ public sealed class OldFormatTests
     }
 
     /// <summary>
-    /// The state names the types that it is read into: they may move only together with a migration. Nobody reads that of blobs.
+    /// Grain state contains type names, so these types may move only with a migration. The state of blob grains is no longer read.
     /// </summary>
     [Theory]
     [InlineData("v1", OldNetwork.Stopped)]
@@ -159,7 +159,7 @@ public sealed class OldFormatTests
         Assert.True(challenge.ExitCode == 0, challenge.Error);
     }
 
-    /// <summary>Reads and verifies what a store holds of a blob; returns how many slivers that was.</summary>
+    /// <summary>Reads and verifies a store's slivers of a blob, and returns their number.</summary>
     private static async Task<int> ReadAsync(EmbeddedSliverStore store, BlobId blob)
     {
         using IMemoryOwner<byte> metadata = (await store.ReadMetadataAsync(blob))!;

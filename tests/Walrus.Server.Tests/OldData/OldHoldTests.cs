@@ -6,7 +6,9 @@ using Walrus.Hosting.Backups;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The same promise for a backup with a hold: the server keeps the held quilt, and the archive restores its files.</summary>
+/// <summary>
+/// A held backup of an earlier release stays usable: the server keeps the held quilt, and the archive restores its files.
+/// </summary>
 public sealed class OldHoldTests
 {
     private const string Kept = "/private/kept";

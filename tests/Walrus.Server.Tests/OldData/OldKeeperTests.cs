@@ -3,7 +3,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The same promise for a keeper: its folder, and the contracts that an earlier version deployed.</summary>
+/// <summary>A keeper still works with the folder and the contracts of an earlier release.</summary>
 [Needs(Tool.Anvil)]
 public sealed class OldKeeperTests
 {
@@ -62,7 +62,9 @@ public sealed class OldKeeperTests
         await network.PackAsync(output);
     }
 
-    /// <summary>Both clocks continue where the recording ended. A server would wait a minute before it believed today's date.</summary>
+    /// <summary>
+    /// Resumes both clocks at the end of the recording. Otherwise the server would wait a minute before it accepted today's date.
+    /// </summary>
     private static async Task<HostedServer> ResumeAsync(OldNetwork network, AnvilChain chain)
     {
         DateTimeOffset recorded = File.GetLastWriteTimeUtc(In(network, ChainFile)).AddSeconds(5);

@@ -17,8 +17,8 @@ using Walrus.Support.Servers;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// Each format of the ledger that an earlier version wrote, by its own reader. A server would make up for a snapshot, a log of events or a
-/// checkpoint that it cannot read; here it shows.
+/// Reads each ledger format of earlier releases directly with its own reader. A server would silently rebuild an unreadable snapshot, event
+/// log or checkpoint, which would hide an incompatibility.
 /// </summary>
 public sealed class OldLedgerFormatTests(PostgresServer postgres)
 {

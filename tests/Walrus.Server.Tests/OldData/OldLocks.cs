@@ -11,7 +11,7 @@ internal static class OldLocks
     private const string Governed = "governed", Small = "compliant", Large = "compliant-large", Extended = "extended";
     private const string Held = "held", ByDefault = "by-default";
 
-    // Locks go by the machine's clock.
+    // Locks use the machine's clock.
     private const string Until = "2120-01-01T00:00:00.000Z", Earlier = "2110-01-01T00:00:00.000Z";
     private const int DefaultYears = 90;
 
@@ -36,7 +36,7 @@ internal static class OldLocks
             new() { ["x-amz-object-lock-mode"] = mode, ["x-amz-object-lock-retain-until-date"] = Until };
     }
 
-    /// <summary>Locks versions that are in a quilt already. An extension gives a lock its second record.</summary>
+    /// <summary>Locks versions that are already in a quilt. Extending a lock creates a second record for it.</summary>
     public static async Task ChangeAsync(OldNetwork network, S3Probe s3)
     {
         await s3.CallAsync($"PUT /vault/{Extended}?retention", Retention(Compliance, Earlier));
@@ -74,7 +74,7 @@ internal static class OldLocks
         }
     }
 
-    /// <summary>The locks that can be lifted still can.</summary>
+    /// <summary>Asserts that governance locks and legal holds can still be lifted.</summary>
     public static async Task AssertGoesOnAsync(S3Probe s3)
     {
         await s3.DeleteAsync(await FindVersionAsync(s3, Governed), Bypass);
@@ -94,14 +94,14 @@ internal static class OldLocks
         Assert.Equal(ContentOf(key), await s3.CallAsync($"GET {version}"));
     }
 
-    /// <summary>The path and query of a key's only version. A key is listed before those that begin with it.</summary>
+    /// <summary>Returns the path and query of a key's only version. A key is listed before longer keys that have it as a prefix.</summary>
     private static async Task<string> FindVersionAsync(S3Probe s3, string key) =>
         $"/vault/{key}?versionId={(await s3.CallAsync($"GET /vault?versions&prefix={key}")).ValuesOf("VersionId")[0]}";
 
     private static Task<string> PutAsync(S3Probe s3, string key, Dictionary<string, string>? headers = null) =>
         s3.CallAsync($"PUT /vault/{key}", ContentOf(key), headers);
 
-    // The large one is too large to wait in the database.
+    // The large object is too large to be stored inline in the database.
     private static string ContentOf(string key) => $"the version of {key}".PadRight(key == Large ? 66_000 : 0, '.');
 
     private static string Retention(string mode, string until) =>

@@ -6,8 +6,8 @@ using Walrus.Support.Servers;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// A network that an earlier version of the server left in <c>tests/data</c>, unpacked for one test: the data folder, the blobs that must
-/// be there (each a file named by its blob id), and those that had ended.
+/// A network that an earlier release recorded in <c>tests/data</c>, unpacked for one test. It has the data folder, the blobs that must be
+/// readable (as files named by blob id), and the blobs that had expired or were deleted.
 /// </summary>
 internal sealed class OldNetwork : IDisposable
 {
@@ -20,7 +20,7 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>Founded by <c>walrus genesis</c>; the journal was in PostgreSQL and is a dump.</summary>
     public const string Postgres = "postgres";
 
-    /// <summary>Journal and slivers were in Azure Storage, and are files of a folder for each container.</summary>
+    /// <summary>The journal and slivers were in Azure Storage. Each container is saved as a folder.</summary>
     public const string Azure = "azure";
 
     /// <summary>S3 buckets, with their names in SQLite and in snapshots.</summary>
@@ -50,14 +50,13 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>Files that belong to no running network.</summary>
     public const string Files = "files";
 
-    /// <summary>So long that nothing ends because a test runs decades after its data was written.</summary>
+    /// <summary>The epoch duration. It is long enough that no blob expires if a test runs decades after its data was recorded.</summary>
     public const string Epoch = "730d";
 
     /// <summary>The options with which a single server founds a network to be recorded.</summary>
     public static readonly string[] Founding = ["--nodes", "4", "--shards", "10", "--epoch", Epoch];
 
-    // The ledger names the nodes by their ports. These are behind those that ServerPorts comes to, and below those that the system hands
-    // out.
+    // The ledger records the nodes' ports. This range is above the ports that ServerPorts uses, and below the system's ephemeral ports.
     private const int FirstPort = 31_900;
     private const int NodesAtMost = 10;
 
@@ -91,17 +90,17 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>URL of an upload that was under way when the network stopped; version 1 had none.</summary>
     public string UploadPlace => Path.Combine(Root, "upload.url");
 
-    /// <summary>All bytes of that upload, those included that had not been sent.</summary>
+    /// <summary>The file with the whole body of that upload, including the bytes that had not been sent.</summary>
     public string UploadBody => Path.Combine(Root, "upload.body");
 
     /// <summary>
-    /// Where the first storage node listened, the others behind it. Only operators that must find each other need these ports again.
+    /// The first storage node's port, which the other nodes' ports follow. Only independent operators need the same ports again.
     /// </summary>
     public int NodePort => FirstPort + NodesAtMost * Array.IndexOf(ByPort, Name);
 
     public KeyRing OpenKeys() => new(Keys, seed: null);
 
-    /// <summary>An empty one, to be filled and packed.</summary>
+    /// <summary>Creates an empty network to be filled and packed.</summary>
     public static OldNetwork Create(string name)
     {
         OldNetwork network = new(name);
@@ -110,7 +109,7 @@ internal sealed class OldNetwork : IDisposable
         return network;
     }
 
-    /// <summary>A copy of the one that was packed.</summary>
+    /// <summary>Unpacks a copy of a recorded network.</summary>
     public static async Task<OldNetwork> UnpackAsync(string version, string name)
     {
         OldNetwork network = new(name);

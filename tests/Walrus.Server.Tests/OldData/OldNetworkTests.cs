@@ -7,7 +7,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The promise to users: what an earlier version stored is there, its uploads can be finished, and the network goes on.</summary>
+/// <summary>After an upgrade, stored blobs are readable, pending uploads can be finished, and the network keeps working.</summary>
 public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
 {
     private readonly AzuriteServer _azure = new();
@@ -63,7 +63,7 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
             HostedServer.StartAsync(ServerProcessHandle.Arguments(ports, network.Data, options), environment);
     }
 
-    /// <summary>Each starts an Azurite.</summary>
+    /// <summary>Each case starts its own Azurite.</summary>
     [Theory]
     [Suite(Suite.Upgrades)]
     [InlineData("v1")]
@@ -75,7 +75,7 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _azure.DisposeAsync();
 
-    /// <summary>Uploads wait only a day for their client.</summary>
+    /// <summary>Refreshes the upload's timestamp, because idle uploads expire after a day.</summary>
     private static async Task KeepUploadWaitingAsync(OldNetwork network)
     {
         string record = Assert.Single(Directory.GetFiles(Path.Combine(network.Data, "spool", "uploads"), "*.json"));

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Recorded S3 objects in each of their places, an open upload and a key that only reads.</summary>
+/// <summary>Recorded S3 objects in each kind of storage, an unfinished upload, and a read-only access key.</summary>
 internal static class OldObjects
 {
     public const string FirstVersion = "s3-v1";
@@ -20,7 +20,7 @@ internal static class OldObjects
         ["/public/two blobs"] = 1_900_000,
     };
 
-    // The first version's data lack these.
+    // The data of the first version does not contain these objects.
     private static readonly string[] PublicInQuilt = ["/public/in a quilt/a", "/public/in a quilt/b"];
 
     public static async Task FillAsync(OldNetwork network, S3Probe s3)

@@ -2,13 +2,13 @@ using System.Net;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>A recorded bucket with each of the other settings, and objects with theirs.</summary>
+/// <summary>A recorded bucket and objects that use each of the remaining settings.</summary>
 internal static class OldSettings
 {
     private const string Origin = "https://app.example";
     private const int Quota = 2000;
 
-    // Lifecycle rules go by the machine's clock, so these match no object.
+    // Lifecycle rules use the machine's clock, so these rules are written to match no object.
     private static readonly Dictionary<string, string> Documents = new()
     {
         ["lifecycle"] = """
@@ -74,7 +74,7 @@ internal static class OldSettings
         ["x-amz-server-side-encryption-customer-key-MD5"] = "cLyPS3KoaSFGi/joRB3OUQ==",
     };
 
-    /// <summary>The bucket is public, because only such a bucket shows whether it was told to encrypt.</summary>
+    /// <summary>The bucket is public, because the encryption setting has a visible effect only on public buckets.</summary>
     public static async Task FillAsync(S3Probe s3)
     {
         await s3.CallAsync("PUT /configured", headers: new() { ["x-amz-acl"] = "public-read" });
@@ -95,7 +95,7 @@ internal static class OldSettings
     {
         foreach ((string name, string document) in Documents)
         {
-            // Since release 1.1, the answer has this default, as Amazon's does.
+            // Since release 1.1, the response includes this default value, as Amazon's does.
             string answer = await s3.CallAsync($"GET /configured?{name}");
             answer = answer.Replace("<BucketKeyEnabled>false</BucketKeyEnabled>", "", StringComparison.Ordinal);
             Assert.Equal(document.Fields(), answer.Fields());
@@ -111,7 +111,7 @@ internal static class OldSettings
         await s3.CallAsync("GET /configured/customer", expected: HttpStatusCode.BadRequest);
     }
 
-    /// <summary>Reads it as a browser would, from the origin that the CORS rule names.</summary>
+    /// <summary>Reads the page as a browser would, from the origin that the CORS rule allows.</summary>
     private static async Task AssertPageAsync(S3Probe s3)
     {
         using HttpClient browser = new() { DefaultRequestHeaders = { { "Origin", Origin }, { "x-amz-checksum-mode", "ENABLED" } } };

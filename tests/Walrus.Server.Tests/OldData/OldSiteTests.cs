@@ -3,7 +3,9 @@ using System.Text.Json;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The same promise for collections and sites. Each published folder lies beside the JSON that the command printed.</summary>
+/// <summary>
+/// Collections and sites of earlier releases stay usable. Each published folder is saved with the JSON that the command printed.
+/// </summary>
 public sealed class OldSiteTests
 {
     private const string Dataset = "dataset", Draft = "draft", Final = "final";
@@ -22,7 +24,7 @@ public sealed class OldSiteTests
         await HostedCommand.OutputAsync(["site", "rollback", "demo", .. ClientOptions(network, server.Gateway)]);
         await AssertServesAsync(site, Draft);
 
-        // Nothing is sold this far ahead.
+        // Storage cannot be bought this far ahead, so only renewed blobs survive.
         for (int passed = 0; passed < 55; passed += 5)
             await DevelopmentControls.AdvanceAsync(server.Gateway, epochs: 5);
         await AssertServesAsync(CollectionOf(Final), Final);

@@ -5,7 +5,7 @@ namespace Walrus.Server.Tests;
 /// <summary>Recorded versions of objects: from before versioning, noncurrent, behind a delete marker, and under suspension.</summary>
 internal static class OldVersions
 {
-    /// <summary>What the recorded server listed. It has the ids and dates that the server chose.</summary>
+    /// <summary>The recorded server's listing, which contains the ids and dates that it chose.</summary>
     private const string ListingFile = "versions.xml";
 
     private static readonly string[] Listed = ["Key", "VersionId", "IsLatest", "LastModified", "ETag", "Size"];
@@ -68,7 +68,7 @@ internal static class OldVersions
         Assert.Equal("while enabled", await s3.CallAsync($"GET /paused/note?versionId={older}"));
     }
 
-    /// <summary>A new version goes on top of the old ones, and an object is back once its old marker is removed.</summary>
+    /// <summary>Asserts that a new version supersedes the old ones, and that removing an old delete marker restores the object.</summary>
     public static async Task AssertGoesOnAsync(S3Probe s3)
     {
         await s3.CallAsync("PUT /history/note", "fourth");

@@ -6,7 +6,9 @@ using Walrus.Client.S3;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>S3 requests in one line, such as <c>GET /bucket/key?tagging</c>, and the values in their answers.</summary>
+/// <summary>
+/// Sends S3 requests written as one line, such as <c>GET /bucket/key?tagging</c>, and extracts values from the responses.
+/// </summary>
 internal static class S3Calls
 {
     public static Task<string> CallAsync(
@@ -23,7 +25,7 @@ internal static class S3Calls
     public static Task DeleteAsync(this S3Probe s3, string target, Dictionary<string, string>? headers = null) =>
         s3.CallAsync($"DELETE {target}", headers: headers, expected: HttpStatusCode.NoContent);
 
-    /// <summary>Returns the reason that the refusal gives.</summary>
+    /// <summary>Asserts that the request is denied, and returns the error message.</summary>
     public static async Task<string> AssertDeniedAsync(
         this S3Probe s3, string line, string? body = null, Dictionary<string, string>? headers = null)
     {
@@ -36,7 +38,7 @@ internal static class S3Calls
     public static async Task CreateKeyAsync(this OldNetwork network, string file, string query) => await File.WriteAllTextAsync(
         Path.Combine(network.Root, file), await new S3Probe(network.Data).CallAsync($"POST /_walrus/keys?{query}"));
 
-    /// <summary>The caller who has the access key in this file.</summary>
+    /// <summary>Returns a client that uses the access key in this file.</summary>
     public static async Task<S3Probe> SignInAsync(this OldNetwork network, string file)
     {
         string json = await File.ReadAllTextAsync(Path.Combine(network.Root, file));
@@ -52,7 +54,7 @@ internal static class S3Calls
     public static string[] ValuesOf(this string xml, params string[] names) =>
         [.. XElement.Parse(xml).Descendants().Where(found => names.Contains(found.Name.LocalName)).Select(static found => found.Value)];
 
-    /// <summary>Everything that a document says, as <c>Outer/Inner=value</c>.</summary>
+    /// <summary>Returns every leaf element of a document as <c>Outer/Inner=value</c>.</summary>
     public static string[] Fields(this string xml) =>
     [
         .. from leaf in XElement.Parse(xml).Descendants()

@@ -39,10 +39,10 @@ internal sealed class HostedOperator(HostedOperators network, string name)
 
     public bool HasS3 { get; set; }
 
-    /// <summary>Whether no request passes between it and the other operators.</summary>
+    /// <summary>Whether all requests to and from the other operators are dropped.</summary>
     public bool IsCutOff { get; set; }
 
-    /// <summary>Whether it gets no blocks, although the others reach it.</summary>
+    /// <summary>Whether this operator cannot download blocks, although the others can reach it.</summary>
     public bool GetsNoBlocks { get; set; }
 
     public bool IsJournalFull { get; set; }
@@ -78,7 +78,7 @@ internal sealed class HostedOperator(HostedOperators network, string name)
         return (response.StatusCode, await response.Content.ReadAsStringAsync());
     }
 
-    /// <summary>The names of its problems.</summary>
+    /// <summary>Returns the names of the problems that <c>/health</c> reports.</summary>
     public async Task<string[]> GetProblemsAsync() =>
         [.. (await GetAsync("/health")).Body.Split('\n', StringSplitOptions.RemoveEmptyEntries).Skip(1).Select(NameOf)];
 

@@ -26,7 +26,7 @@ public sealed class JoinCampaign : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
-    /// <summary>The first epoch has no snapshot, so it replays every block.</summary>
+    /// <summary>The first epoch has no snapshot, so the new operator replays every block.</summary>
     [Fact]
     public async Task A_new_operator_joins_ten_thousand_blocks_late_although_its_link_drops_twice()
     {

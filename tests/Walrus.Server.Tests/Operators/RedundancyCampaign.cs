@@ -5,7 +5,9 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Operators;
 
-/// <summary>Seven equal operators, of which two may fail. In each state of one of them, as many more fail as the status allows.</summary>
+/// <summary>
+/// Seven equal operators, of which two may fail. For each state of one operator, the test fails as many others as the status allows.
+/// </summary>
 [Suite(Suite.Operators)]
 public sealed class RedundancyCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
@@ -43,7 +45,7 @@ public sealed class RedundancyCampaign(ITestOutputHelper output) : IAsyncLifetim
         await Victim.StartAsync();
         await CheckAsync("catching_up", writes: 1);
 
-        // A minute after its start it votes again, so one more failure need not stop the ledger.
+        // The operator votes again a minute after it starts, so one more failure may not stop the ledger.
         Victim.GetsNoBlocks = false;
         await Victim.WipeAsync();
         await Victim.StartAsync();
@@ -58,7 +60,7 @@ public sealed class RedundancyCampaign(ITestOutputHelper output) : IAsyncLifetim
         Assert.Equal(writes, status.Tolerance.Writes);
         Assert.True(state == "up" || status.Status == NetworkStatusBody.Degraded, status.Status);
 
-        // The worst that can fail are those that work.
+        // The worst case is that the healthiest operators fail.
         HostedOperator[] others = [.. _network.All[1..^1].OrderBy(each => status.Nodes.Single(node => node.Name == each.Name).Repairs)];
         KeyValuePair<BlobId, byte[]>[] blobs = [.. _stored];
         CutOff(others[..writes]);

@@ -23,7 +23,7 @@ internal static class OfficialSdk
         return JsonDocument.Parse(await RunAsync(start)).RootElement;
     }
 
-    /// <summary>The folder of the packages, which is kept between runs.</summary>
+    /// <summary>Installs the packages if necessary, and returns their folder, which is kept between runs.</summary>
     private static async Task<string> InstallAsync()
     {
         string folder = Path.Combine(RepositoryFolder(), "artifacts", "sdk");

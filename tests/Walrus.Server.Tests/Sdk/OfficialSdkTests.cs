@@ -46,8 +46,7 @@ public sealed class OfficialSdkTests(OfficialSdkTests.Gateway gateway) : IClassF
     [Fact]
     public async Task Quilts_of_the_gateway_are_read_by_the_sdk()
     {
-        // As many files as the quilt has columns: this version of the SDK reads one column too few of files that end in a column that they
-        // do not begin in.
+        // Use as many files as the quilt has columns, because this SDK version reads one column too few if a file spans several columns.
         using MultipartFormDataContent form = [];
         foreach (char name in "abcdef")
             form.Add(new StringContent(new string(name, 500)), $"{name}");

@@ -3,7 +3,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>An ordinary run of the server, from its first screen to its stop.</summary>
+/// <summary>Tests an ordinary run of the server, from its startup banner to its shutdown.</summary>
 public sealed class FirstScreenTests
 {
     private static readonly string[] Noise = ["warn:", "fail:", "crit:", "Orleans", "Microsoft"];
@@ -49,7 +49,7 @@ public sealed class FirstScreenTests
         await browser.GetStringAsync(new Uri("/", UriKind.Relative));
     }
 
-    /// <summary>Linux lists the folders that a process watches, one a line.</summary>
+    /// <summary>Counts the folders that a process watches. Linux lists one per line.</summary>
     private static int CountWatches(int process) => Directory.EnumerateFiles($"/proc/{process}/fdinfo").Sum(static file =>
     {
         try
@@ -58,7 +58,7 @@ public sealed class FirstScreenTests
         }
         catch (IOException)
         {
-            // Closed meanwhile.
+            // The descriptor was closed in the meantime.
             return 0;
         }
     });

@@ -68,7 +68,7 @@ public sealed class NodeTlsTests : IDisposable
         Assert.StartsWith($"'{KeyFile("node-1")}' is not a network key file", damaged.Message);
     }
 
-    /// <summary>A verifying client talks to the nodes itself, over sockets.</summary>
+    /// <summary>Reads the blob with a verifying client, which connects to the nodes directly over sockets.</summary>
     private async Task AssertServesAsync(HostedServer server, BlobId blob, string scheme)
     {
         LedgerClient ledger = new(server.Gateway);

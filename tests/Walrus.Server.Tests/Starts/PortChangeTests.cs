@@ -20,9 +20,9 @@ public sealed class PortChangeTests
             await server.StopAsync();
         }
 
-        // A node with an empty disk asks the others for slivers as soon as it wakes.
+        // A node with an empty disk requests slivers from the others as soon as it starts.
         Directory.Delete(Path.Combine(data.Path, "slivers", "node-3"), recursive: true);
-        // The program on the old port may be another network, or silent as here.
+        // The old port may now belong to another network or, as here, to a program that does not respond.
         using TcpListener other = new(IPAddress.Loopback, before.NodeBase);
         other.Start();
         await using HostedServer moved = await HostedServer.StartAsync(after, data.Path);

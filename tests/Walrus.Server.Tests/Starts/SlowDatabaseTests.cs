@@ -3,7 +3,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>To a process with little CPU, a healthy database looks like one that does not answer in time.</summary>
+/// <summary>A process with little CPU can see timeouts even from a healthy database.</summary>
 [Needs(Tool.Postgres)]
 public sealed class SlowDatabaseTests(PostgresServer postgres)
 {
@@ -13,7 +13,7 @@ public sealed class SlowDatabaseTests(PostgresServer postgres)
         NpgsqlConnectionStringBuilder database = new(await postgres.CreateDatabaseAsync("slow_start"));
         await using TestLink link = new(database.Port) { State = LinkState.Silent };
 
-        // Npgsql's own limit is then longer than the journal's.
+        // This makes Npgsql's own timeout longer than the journal's.
         (database.Port, database.Timeout) = (link.Port, 60);
         using DataFolder data = new();
         await using ServerProcessHandle server = ServerProcessHandle.Begin(

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>What keeps a server from starting is said in one line that names the option or the file.</summary>
+/// <summary>A server that cannot start prints one line that names the option or file at fault.</summary>
 public sealed class StartRefusalTests : IDisposable
 {
     private static readonly string[] Size = ["--nodes", "4", "--shards", "10"];

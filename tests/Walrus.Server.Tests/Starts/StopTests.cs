@@ -44,7 +44,7 @@ public sealed class StopTests
         Assert.Empty(server.Errors);
     }
 
-    /// <summary>A body whose second half comes when it is told to.</summary>
+    /// <summary>A request body whose second half is sent only on demand.</summary>
     private sealed class HalfContent : HttpContent
     {
         private readonly TaskCompletionSource _half = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -2,15 +2,15 @@ using System.Diagnostics;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>The rules of <c>deploy/alerts.yml</c>, evaluated by Prometheus on what a server measured.</summary>
+/// <summary>Uses Prometheus to evaluate the rules of <c>deploy/alerts.yml</c> against a server's metrics.</summary>
 internal static class AlertRules
 {
-    /// <summary>Says which rules hold, whether or not they have held for long enough to fire.</summary>
-    /// <param name="file">The rules.</param>
-    /// <param name="before">What was measured for some minutes.</param>
-    /// <param name="now">What is measured now.</param>
+    /// <summary>Checks which alerts are active, including those that have not been active long enough to fire.</summary>
+    /// <param name="file">The rules file.</param>
+    /// <param name="before">The metrics of the preceding minutes.</param>
+    /// <param name="now">The current metrics.</param>
     /// <param name="expected">The alerts that should be raised.</param>
-    /// <returns>Nothing when these are raised and no other, else what Prometheus says about it.</returns>
+    /// <returns>An empty string if exactly these alerts are raised, otherwise the output of Prometheus.</returns>
     public static async Task<string> CompareAsync(string file, Scrape before, Scrape now, IEnumerable<string> expected)
     {
         IEnumerable<string> series =

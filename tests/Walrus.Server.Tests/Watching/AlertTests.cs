@@ -6,7 +6,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>The rules, the dashboard and the page about them, held to what a running server exports.</summary>
+/// <summary>Checks the alert rules, the dashboard and their documentation against the metrics that a running server exports.</summary>
 public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<WatchedNetwork>
 {
     private const string Consensus = "walrus_consensus_";
@@ -46,7 +46,7 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
         Assert.All(exported.Distinct(), name => Assert.Contains($"| `{name}` |", page, StringComparison.Ordinal));
     }
 
-    // These have series only where the committee orders, and some only after a fault.
+    // These metrics have series only if the committee orders the ledger, and some only after a fault.
     [Fact]
     public async Task The_page_and_the_rules_name_the_instruments_of_consensus()
     {

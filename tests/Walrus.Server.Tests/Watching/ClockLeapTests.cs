@@ -4,7 +4,7 @@ using Walrus.Testing;
 namespace Walrus.Server.Tests.Watching;
 
 /// <summary>
-/// The whole server on a machine whose wall clock leaps: Orleans reads that clock in places where no other can be given to it.
+/// Runs the whole server with a wall clock that jumps, because Orleans reads that clock in places where it cannot be replaced.
 /// </summary>
 [Needs(Tool.Faketime)]
 public sealed class ClockLeapTests

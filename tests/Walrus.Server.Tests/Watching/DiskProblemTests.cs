@@ -8,7 +8,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>A server whose files fail says so in <c>/health</c>, for as long as they do.</summary>
+/// <summary>A server reports file failures in <c>/health</c> for as long as they last.</summary>
 public sealed class DiskProblemTests
 {
     private static readonly string[] SmallNetwork = ["--nodes", "4", "--shards", "10", "--roles", "node,gateway", "--dev", "true"];
@@ -32,7 +32,7 @@ public sealed class DiskProblemTests
     {
         using DataFolder data = new();
         (string keys, string vouchers) = (Path.Combine(data.Path, "keys"), Path.Combine(data.Path, "vouchers"));
-        // Then only a new epoch makes the gateway settle.
+        // With this long interval, the gateway settles only when a new epoch begins.
         await using HostedServer server = await StartAsync(data, new SettlementOptions { Interval = TimeSpan.FromDays(40) });
         BlobId blob = (await new WalrusTestClient(server.Gateway).StoreAsync(new byte[500], epochs: 20)).BlobId;
         await DevelopmentControls.SetReadPriceAsync(server.Gateway, new KeyRing(keys, seed: null), price: 1000);
@@ -41,7 +41,7 @@ public sealed class DiskProblemTests
             "--url", $"{server.Gateway.BaseAddress}", "--wallet", Path.Combine(keys, "development.account.key"));
         Assert.True(read.ExitCode == 0, read.Error);
 
-        // A folder is in the way of the next save.
+        // Create a folder that makes the next save fail.
         string obstacle = Assert.Single(Directory.GetFiles(vouchers, "*.voucher")) + ".new";
         Directory.CreateDirectory(obstacle);
         await WaitAsync(isReported: true);

@@ -23,7 +23,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>A process that is cut off, behind, out of money or out of space says so.</summary>
+/// <summary>A process reports when it is cut off, behind, out of money or out of space.</summary>
 public sealed class ProblemTests : IAsyncLifetime
 {
     private WalrusNetwork _network = null!;
@@ -210,7 +210,7 @@ public sealed class ProblemTests : IAsyncLifetime
     private HealthBoard CreateBoard() =>
         new(new HurriedTime(), Services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
 
-    /// <summary>Watches the network as a process with this role and no nodes of its own.</summary>
+    /// <summary>Monitors the network as a process that has this role and hosts no nodes.</summary>
     private (HealthBoard, NetworkProblems) Observe(string role, NetworkClock? clock = null)
     {
         HealthBoard board = CreateBoard();
@@ -226,7 +226,7 @@ public sealed class ProblemTests : IAsyncLifetime
             targetMethod?.Name == "get_Next" ? 0UL : throw new IOException("No space left.");
     }
 
-    /// <summary>Every grace is over at once.</summary>
+    /// <summary>A clock that makes every grace period expire immediately.</summary>
     internal sealed class HurriedTime : TimeProvider
     {
         private long _hours;

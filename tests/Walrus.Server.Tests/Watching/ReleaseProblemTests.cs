@@ -30,7 +30,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>A process says when the network's rules are older than its release, and when they are newer.</summary>
+/// <summary>A process reports when the network's rules are older or newer than its release.</summary>
 public sealed class ReleaseProblemTests
 {
     private static readonly WalrusNetworkOptions Options = new() { Nodes = 4, Shards = 12 };
@@ -95,7 +95,7 @@ public sealed class ReleaseProblemTests
         Assert.Equal(sliver, await ReadSliverAsync(network, replica, blob.BlobId));
     }
 
-    /// <summary>Asks the first node, as it would answer with this copy of the ledger.</summary>
+    /// <summary>Reads a sliver from the first node, using this replica of the ledger.</summary>
     private static async Task<byte[]> ReadSliverAsync(WalrusNetwork network, LedgerReplica replica, BlobId blob)
     {
         IServiceProvider services = network.Services(0);
@@ -121,7 +121,9 @@ public sealed class ReleaseProblemTests
     private static Task<TransactionEffects> ProposeAsync(WalrusNetwork network, Feature feature) =>
         network.Nodes[0].SubmitAsync(new ProposeChange(network.Nodes[0].Id, new GovernedChange.Activate(feature), new Epoch(0)));
 
-    /// <summary>A later release would have accepted the proposal, and so have found other events in its block.</summary>
+    /// <summary>
+    /// Copies the journal and alters the proposal's block, because a later release would have accepted it and emitted other events.
+    /// </summary>
     private static async Task<MemoryLedgerJournal> CopyAsLaterReleaseAsync(ILedgerJournal original)
     {
         MemoryLedgerJournal copy = new();

@@ -2,16 +2,16 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>What <c>/metrics</c> said at one moment.</summary>
+/// <summary>A snapshot of <c>/metrics</c>.</summary>
 internal sealed partial class Scrape
 {
     private Scrape(string text) =>
         Values = Lines().Matches(text).ToDictionary(static line => line.Groups["series"].Value, static line => line.Groups["value"].Value);
 
-    /// <summary>The value of each series: a name, and labels in braces.</summary>
+    /// <summary>The value of each series, keyed by its name and its labels in braces.</summary>
     public IReadOnlyDictionary<string, string> Values { get; }
 
-    /// <summary>Names of the metrics, with the endings of histograms.</summary>
+    /// <summary>The names of the metrics, including the suffixes of histograms.</summary>
     public IEnumerable<string> Names => Values.Keys.Select(static series => series.Split('{')[0]).Distinct();
 
     public static async Task<Scrape> TakeAsync(HttpClient server) =>

@@ -21,14 +21,14 @@ internal sealed class TraceCollector : IAsyncDisposable
         builder.WebHost.UseUrls(Address.AbsoluteUri);
         _application = builder.Build();
         _application.MapPost("/v1/traces", (RequestDelegate)TakeAsync);
-        // Metrics and logs come too.
+        // Accept and discard metrics and logs.
         _application.MapPost("/v1/{signal}", static () => Results.Ok());
     }
 
-    /// <summary>Where it listens.</summary>
+    /// <summary>The address on which the collector listens.</summary>
     public Uri Address { get; }
 
-    /// <summary>All spans that came.</summary>
+    /// <summary>All spans received so far.</summary>
     public IReadOnlyCollection<TracedSpan> Spans => _spans;
 
     public static async Task<TraceCollector> StartAsync()
@@ -54,7 +54,7 @@ internal sealed class TraceCollector : IAsyncDisposable
 }
 
 /// <summary>One step of a trace.</summary>
-/// <param name="Source">Name of the activity source that it came from.</param>
+/// <param name="Source">The name of the span's activity source.</param>
 /// <param name="Span">The span.</param>
 internal sealed record TracedSpan(string Source, Span Span)
 {
@@ -66,6 +66,6 @@ internal sealed record TracedSpan(string Source, Span Span)
 
     public ByteString Parent => Span.ParentSpanId;
 
-    /// <summary>An attribute that is text; null when it has none of the name.</summary>
+    /// <summary>Returns a string attribute, or null if the span has no attribute with this key.</summary>
     public string? Text(string key) => Span.Attributes.FirstOrDefault(attribute => attribute.Key == key)?.Value.StringValue;
 }

@@ -2,7 +2,7 @@ using Google.Protobuf;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>What a collector is sent when a blob is stored.</summary>
+/// <summary>Tests the traces that a collector receives when a blob is stored.</summary>
 public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNetwork>
 {
     private const int Nodes = 10;
@@ -49,7 +49,7 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
             .Select(static span => $"{span.Source}: {span.Name}").Distinct());
     }
 
-    /// <summary>Steps that have to be in the trace, and are not there yet.</summary>
+    /// <summary>Returns the expected steps that are still missing from the trace.</summary>
     private string[] Lacking()
     {
         TracedSpan[] store = Store();
@@ -70,7 +70,7 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
         return [.. steps.Where(static step => !step.IsThere).Select(static step => step.Step)];
     }
 
-    /// <summary>The trace that begins with the request to store.</summary>
+    /// <summary>Returns the spans of the trace that begins with the store request.</summary>
     private TracedSpan[] Store()
     {
         TracedSpan? request =

@@ -3,7 +3,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>A server whose traces come to a collector of the tests, set up by nothing but the variables that Aspire sets.</summary>
+/// <summary>A server that sends traces to a test collector. Telemetry is configured only through the variables that Aspire sets.</summary>
 public sealed class WatchedNetwork : IAsyncLifetime
 {
     private readonly DataFolder _data = new();
@@ -48,7 +48,7 @@ public sealed class WatchedNetwork : IAsyncLifetime
         Assert.Equal(bytes, await client.ReadAsync(stored.BlobId));
     }
 
-    /// <summary>Makes S3 export its metrics: a request opens its database, and a step of the clock wakes its keepers.</summary>
+    /// <summary>Makes S3 export its metrics. A request opens its database, and advancing the clock triggers its maintenance.</summary>
     internal async Task UseS3Async()
     {
         await new S3Probe(_data.Path).SendAsync(HttpMethod.Get, "/");
