@@ -7,7 +7,7 @@ namespace Walrus.Server.Tests;
 public sealed class ActorStateTests
 {
     [Fact]
-    public async Task Blobs_leave_no_rows_and_those_of_older_releases_do_no_harm()
+    public async Task Blobs_store_no_grain_state_and_rows_from_older_releases_are_ignored()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();

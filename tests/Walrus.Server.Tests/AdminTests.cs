@@ -16,7 +16,7 @@ public sealed class AdminTests : IDisposable
 
     [Fact]
     [LinuxOnly]
-    public async Task A_token_opens_it_and_is_never_logged()
+    public async Task The_admin_API_requires_the_token_and_never_logs_it()
     {
         string file = Path.Combine(_data.Path, "token");
         await File.WriteAllTextAsync(file, $"{Token}\n");
@@ -34,7 +34,7 @@ public sealed class AdminTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_a_token_there_is_none()
+    public async Task The_admin_API_is_disabled_without_a_token_file()
     {
         await using HostedServer server = await HostedServer.StartAsync(_ports, _data.Path, Network);
         server.Gateway.DefaultRequestHeaders.Authorization = new("Bearer", "");
@@ -42,7 +42,7 @@ public sealed class AdminTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_without_a_good_token_is_refused_and_not_shown()
+    public async Task A_missing_or_invalid_token_file_is_rejected_without_printing_its_content()
     {
         string file = Path.Combine(_data.Path, "token");
         string[] arguments =

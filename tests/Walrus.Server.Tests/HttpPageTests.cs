@@ -21,7 +21,7 @@ public sealed partial class HttpPageTests
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
     [Fact]
-    public async Task The_examples_work_one_after_the_other()
+    public async Task The_examples_work_when_run_in_order()
     {
         using DataFolder data = new(), files = new();
         foreach (string name in new[] { "photo.jpg", "video.mp4", "index.html", "site.css", "icon.png" })

@@ -14,7 +14,7 @@ public sealed class LedgerFolderTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_start_uses_the_store_or_else_the_snapshot_of_the_epoch(bool losesStore)
+    public async Task Startup_uses_the_store_and_falls_back_to_the_epoch_snapshot(bool losesStore)
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();
@@ -31,7 +31,7 @@ public sealed class LedgerFolderTests
     }
 
     [Fact]
-    public async Task A_missed_snapshot_is_made_up_once()
+    public async Task A_missing_snapshot_is_recreated_once()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();
@@ -92,7 +92,7 @@ public sealed class LedgerFolderTests
     }
 
     [Fact]
-    public async Task A_head_file_that_lags_after_a_power_failure_costs_neither_the_start_nor_the_store()
+    public async Task A_stale_head_file_after_a_power_failure_neither_blocks_startup_nor_forces_a_rebuild()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();
@@ -107,7 +107,7 @@ public sealed class LedgerFolderTests
     }
 
     [Fact]
-    public async Task A_damaged_snapshot_and_a_torn_tail_of_the_journal_keep_no_start_back()
+    public async Task A_damaged_snapshot_and_a_torn_journal_tail_do_not_block_startup()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();
@@ -123,7 +123,7 @@ public sealed class LedgerFolderTests
     }
 
     [Fact]
-    public async Task A_journal_damaged_in_its_middle_is_refused_with_the_file_and_what_to_do()
+    public async Task A_journal_damaged_in_the_middle_is_rejected_and_the_error_names_the_file()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();

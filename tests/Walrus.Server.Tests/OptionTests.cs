@@ -13,14 +13,14 @@ public sealed class OptionTests
     [InlineData("--slivers", "azure", "--slivers azure needs a connection string")]
     [InlineData("--slivers", "postgres", "--slivers postgres")]
     [InlineData("--scrub-rate", "slowly", "--scrub-rate slowly")]
-    public async Task A_bad_value_is_refused_in_one_clear_line(string option, string value, string said)
+    public async Task An_invalid_value_is_rejected_with_a_one_line_error(string option, string value, string said)
     {
         using DataFolder data = new();
         Assert.StartsWith(said, await HostedServer.RefusalAsync(["--data", data.Path, option, value]), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_refusal_is_all_that_the_program_prints_and_its_exit_code_is_2()
+    public async Task An_invalid_value_prints_only_the_error_and_exits_with_code_2()
     {
         using DataFolder data = new();
         string[] arguments = ["--data", data.Path, "--shards", "3"];
@@ -28,7 +28,7 @@ public sealed class OptionTests
     }
 
     [Fact]
-    public async Task An_unknown_option_is_exit_code_2()
+    public async Task An_unknown_option_exits_with_code_2()
     {
         (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync("--sharks", "10");
         Assert.Equal(2, exitCode);
@@ -36,7 +36,7 @@ public sealed class OptionTests
     }
 
     [Fact]
-    public async Task Help_names_every_option_with_its_default()
+    public async Task Help_lists_every_option_with_its_default()
     {
         (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync("--help");
         Assert.Equal(0, exitCode);

@@ -11,7 +11,7 @@ namespace Walrus.Server.Tests;
 public sealed class OrleansTablesTests(PostgresServer postgres)
 {
     [Fact]
-    public async Task A_role_that_may_not_write_to_public_has_them_in_a_schema_of_its_own()
+    public async Task A_role_that_cannot_write_to_public_gets_the_tables_in_its_own_schema()
     {
         string name = $"own{Guid.NewGuid():N}";
         string database = await postgres.CreateDatabaseAsync(name);
@@ -28,7 +28,7 @@ public sealed class OrleansTablesTests(PostgresServer postgres)
     }
 
     [Fact]
-    public async Task Those_that_are_in_public_stay_there()
+    public async Task Existing_tables_in_the_public_schema_are_not_moved()
     {
         string name = $"old{Guid.NewGuid():N}";
         string database = await postgres.CreateDatabaseAsync(name);
@@ -45,7 +45,7 @@ public sealed class OrleansTablesTests(PostgresServer postgres)
     }
 
     [Fact]
-    public async Task A_single_server_reaches_them_through_its_one_pool()
+    public async Task A_single_server_uses_one_connection_pool_for_Orleans_and_the_journal()
     {
         using DataFolder data = new();
         string database = await postgres.CreateDatabaseAsync($"single{Guid.NewGuid():N}");

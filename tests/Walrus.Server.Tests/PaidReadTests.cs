@@ -10,7 +10,7 @@ namespace Walrus.Server.Tests;
 public sealed class PaidReadTests
 {
     [Fact]
-    public async Task What_was_read_is_paid_for_although_the_gateway_is_killed()
+    public async Task Paid_reads_are_settled_even_if_the_gateway_is_killed()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();

@@ -21,7 +21,7 @@ public sealed class RefillTests : IDisposable
     public void Dispose() => _data.Dispose();
 
     [Fact]
-    public async Task An_empty_account_is_refilled_and_a_restart_does_not_renew_the_cap()
+    public async Task An_empty_account_is_refilled_and_a_restart_does_not_reset_the_cap()
     {
         await using (HostedServer server = await HostedServer.StartAsync(Arguments(), environment: null))
         {
@@ -39,7 +39,7 @@ public sealed class RefillTests : IDisposable
     }
 
     [Fact]
-    public async Task A_damaged_key_shows_in_health_and_stops_only_a_server_that_was_told_to_refill()
+    public async Task A_damaged_treasury_key_shows_in_health_and_blocks_startup_only_with_s3_refill()
     {
         await (await HostedServer.StartAsync(Arguments(), environment: null)).StopAsync();
         await File.WriteAllTextAsync(Keys.AccountFile("treasury")!, "damaged", Cancel);
@@ -53,7 +53,7 @@ public sealed class RefillTests : IDisposable
     }
 
     [Fact]
-    public async Task The_cap_is_a_whole_number_of_installments() =>
+    public async Task A_cap_that_is_not_a_multiple_of_the_installment_is_rejected() =>
         Assert.Contains("a multiple of 1000", await HostedServer.RefusalAsync(Arguments("--s3-refill", "1500")), StringComparison.Ordinal);
 
     private static async Task<bool> TryBurnAllAsync(HostedServer server, Ed25519Account account)

@@ -11,10 +11,10 @@ public sealed class TakedownTests
     private const HttpStatusCode Blocked = HttpStatusCode.UnavailableForLegalReasons;
 
     [Fact]
-    public Task A_site_stays_down_with_its_packs() => TakeDownAsync(epochs: 0, afterUnblocking: HttpStatusCode.OK);
+    public Task A_takedown_blocks_the_site_and_its_packs() => TakeDownAsync(epochs: 0, afterUnblocking: HttpStatusCode.OK);
 
     [Fact, Suite(Suite.Publishing)]
-    public Task Its_kept_blobs_are_not_renewed() => TakeDownAsync(epochs: 55, afterUnblocking: HttpStatusCode.NotFound);
+    public Task The_kept_blobs_of_a_blocked_site_are_not_renewed() => TakeDownAsync(epochs: 55, afterUnblocking: HttpStatusCode.NotFound);
 
     private static async Task TakeDownAsync(int epochs, HttpStatusCode afterUnblocking)
     {

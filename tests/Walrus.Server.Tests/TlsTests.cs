@@ -26,7 +26,7 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact]
-    public async Task Every_listener_speaks_HTTP2_and_survives_a_renewal_under_load()
+    public async Task Every_listener_supports_HTTP2_and_survives_a_certificate_renewal_under_load()
     {
         string[] tls = _authority.Issue(isRsa: true).Install(_files.Path);
         await using HostedServer server = await HostedServer.StartAsync(
@@ -45,7 +45,7 @@ public sealed class TlsTests : IDisposable
 
     [Fact]
     [Suite(Suite.Deployments)]
-    public async Task A_machine_that_trusts_a_new_root_still_sends_its_cross_signed_form()
+    public async Task A_server_that_trusts_a_new_root_still_sends_the_cross_signed_certificate()
     {
         TestAuthority old = new();
         IssuedCertificate issued = _authority.Issue();

@@ -22,7 +22,7 @@ public sealed class TrustedProxyTests : IAsyncDisposable
     private readonly BackupNetwork _network = new();
 
     [Fact]
-    public async Task Forwarded_headers_count_only_from_named_proxies()
+    public async Task Forwarded_headers_are_honored_only_from_trusted_proxies()
     {
         await _network.StartAsync();
         await CreateBucketAsync();

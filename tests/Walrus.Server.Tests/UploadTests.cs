@@ -18,7 +18,7 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
     private HttpClient Http => gateway.Server.Gateway;
 
     [Fact]
-    public async Task Clients_that_have_not_sent_everything_keep_nobody_out()
+    public async Task Slow_clients_do_not_block_other_uploads()
     {
         SlowUpload[] slow = await Task.WhenAll(Enumerable.Range(1, 8).Select(number => SlowUpload.BeginAsync(gateway.Port, number)));
         using (HttpResponseMessage stored = await Http.PutAsync(Blobs, Body(100)))
@@ -28,14 +28,14 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
     }
 
     [Fact]
-    public async Task Uploads_at_once_wait_for_each_other_and_all_succeed()
+    public async Task Concurrent_uploads_are_queued_and_all_succeed()
     {
         HttpResponseMessage[] answers = await Task.WhenAll(Enumerable.Range(200, 16).Select(seed => Http.PutAsync(Blobs, Body(seed))));
         Assert.All(answers, static answer => Assert.Equal(HttpStatusCode.OK, answer.StatusCode));
     }
 
     [Fact]
-    public async Task The_same_upload_at_once_is_one_blob_object()
+    public async Task Concurrent_identical_uploads_create_one_blob_object()
     {
         WalrusTestClient client = new(Http);
         byte[] bytes = await Body(300).ReadAsByteArrayAsync();
@@ -45,7 +45,7 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
     }
 
     [Fact]
-    public async Task More_uploads_than_allowed_are_told_when_to_come_again()
+    public async Task Uploads_over_the_limit_get_429_with_Retry_After()
     {
         SlowUpload[] slow =
             await Task.WhenAll(Enumerable.Range(400, MaxUploads + 1).Select(number => SlowUpload.BeginAsync(gateway.Port, number)));
@@ -57,7 +57,7 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
     }
 
     [Fact]
-    public async Task A_body_beyond_the_limit_is_413_and_ends_the_connection_without_a_word_in_the_log()
+    public async Task An_oversized_body_gets_413_and_closes_the_connection_without_logging()
     {
         int said = gateway.Server.Log.Count;
         using HttpRequestMessage request = new(HttpMethod.Put, Blobs)

@@ -15,7 +15,7 @@ namespace Walrus.Server.Tests;
 public sealed class VerificationTests
 {
     [Fact]
-    public async Task A_network_is_verified_from_outside_while_it_runs_after_a_kill_and_offline()
+    public async Task A_network_can_be_verified_while_running_offline_and_after_a_kill()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();
@@ -86,7 +86,7 @@ public sealed class VerificationTests
     }
 
     [Fact]
-    public async Task A_journal_that_lost_signed_blocks_is_not_built_upon()
+    public async Task A_journal_that_lost_signed_blocks_is_rejected()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();

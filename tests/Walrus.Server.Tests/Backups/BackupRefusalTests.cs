@@ -29,7 +29,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_backup_is_private_says_what_it_lacks_and_overwrites_nothing()
+    public async Task A_backup_is_private_reports_missing_files_and_never_overwrites_a_file()
     {
         if (!OperatingSystem.IsWindows())
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Archive));
@@ -40,7 +40,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_backup_is_neither_piped_nor_published()
+    public async Task A_backup_cannot_be_piped_or_stored_as_a_blob()
     {
         foreach (string command in new[] { "backup", "restore" })
         {
@@ -55,7 +55,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_backup_fails_if_a_running_server_does_not_listen_where_it_should()
+    public async Task A_backup_fails_if_a_running_server_does_not_listen_at_its_S3_address()
     {
         using IDisposable server = new LocalDevice(Path.Combine(_network.Data, "ledger")).Lock("lock");
 
@@ -67,7 +67,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
 
     [Fact]
     [Needs(Tool.Root, Tool.Shell)]
-    public async Task Root_restores_for_the_owner_of_the_folder()
+    public async Task A_restore_by_root_gives_new_files_to_the_owner_of_the_folder()
     {
         string kept = Path.Combine(_network.Data, "of root");
         Directory.Delete(_network.Data, recursive: true);
@@ -82,7 +82,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     [Fact]
     [Needs(Tool.Root, Tool.Shell)]
     [SupportedOSPlatform("linux")]
-    public async Task A_link_that_appears_during_a_restore_gives_nothing_away()
+    public async Task A_symlink_created_during_a_restore_does_not_change_the_owner_of_its_target()
     {
         string data = _network.PathOf("owned"), keys = Path.Combine(data, "keys"), system = _network.PathOf("system");
         Directory.CreateDirectory(data);
@@ -99,7 +99,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Every_cut_and_every_changed_byte_is_refused_or_harmless()
+    public async Task Truncated_or_corrupted_archives_are_rejected_unless_their_content_is_intact()
     {
         byte[] whole = await File.ReadAllBytesAsync(Archive);
         string original = await DigestAsync(Archive), damaged = _network.PathOf("damaged");
@@ -122,7 +122,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Existing_data_is_replaced_only_on_request_and_is_kept()
+    public async Task Existing_data_is_replaced_only_on_request_and_is_moved_aside()
     {
         string key = Path.Combine(_network.Data, "keys", "buckets.key"), secret = await File.ReadAllTextAsync(key);
         await File.WriteAllTextAsync(key, "another key");

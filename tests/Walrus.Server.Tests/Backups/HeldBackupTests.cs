@@ -42,7 +42,7 @@ public sealed class HeldBackupTests(PostgresServer postgres, ITestOutputHelper o
     }
 
     [Fact]
-    public async Task A_quilt_that_a_plain_restore_empties_stays_for_a_hold_that_only_a_snapshot_has()
+    public async Task A_quilt_emptied_by_a_restore_is_kept_for_a_hold_recorded_only_in_a_snapshot()
     {
         await FillAsync(files: 6, fileBytes: 1000);
         await PassHoursAsync();

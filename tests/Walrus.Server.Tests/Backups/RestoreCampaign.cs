@@ -38,7 +38,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public async Task Every_key_reads_back_or_is_named(int seed)
+    public async Task Every_key_is_readable_or_reported_by_verify(int seed)
     {
         _random = new Random(seed);
         await FoundAsync();

@@ -40,7 +40,7 @@ public sealed class RestoreTests(PostgresServer postgres) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Public_files_survive_the_closing_of_their_bucket_in_every_kind_of_restore()
+    public async Task Files_of_a_bucket_that_was_made_private_survive_every_kind_of_restore()
     {
         await _network.StartAsync();
         await _network.CreateBucketsAsync();

@@ -32,7 +32,7 @@ public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposa
 
     [Fact]
     [LinuxOnly]
-    public async Task A_new_data_folder_gets_the_disks_only_with_the_flag()
+    public async Task A_new_data_folder_needs_take_over_to_use_existing_disks()
     {
         string[] disks = ["--disks", Directory.CreateDirectory(_network.PathOf("disk")).FullName];
         _network.Options.AddRange(disks);
@@ -59,7 +59,7 @@ public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposa
 
     [Fact]
     [LinuxOnly]
-    public async Task A_journal_that_was_put_back_by_hand_does_not_get_the_disks_of_another_folder()
+    public async Task A_manually_restored_journal_cannot_use_the_disks_of_another_data_folder()
     {
         string[] disks = ["--disks", Directory.CreateDirectory(_network.PathOf("disk")).FullName];
         _network.Options.AddRange(disks);
@@ -80,7 +80,7 @@ public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposa
 
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task A_drill_does_not_start_with_a_database_that_its_restore_has_not_used()
+    public async Task A_restored_folder_does_not_start_with_a_database_that_the_restore_did_not_use()
     {
         await _network.StartAsync();
         await _network.RunAsync("backup", "one");
@@ -94,7 +94,7 @@ public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposa
     }
 
     [Fact]
-    public async Task The_nodes_learn_of_a_restore_although_the_first_start_fails()
+    public async Task The_nodes_detect_a_restore_even_if_the_first_start_fails()
     {
         await _network.StartAsync();
         int port = _network.Gateway.BaseAddress!.Port;
@@ -143,7 +143,7 @@ public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposa
     [InlineData("s3db", "local")]
     [InlineData("walrusdb", "postgres")]
     [Needs(Tool.Postgres)]
-    public async Task A_new_data_folder_gets_a_database_only_with_the_flag(string connection, string journal)
+    public async Task A_new_data_folder_needs_take_over_to_use_an_existing_database(string connection, string journal)
     {
         _network.Environment[$"ConnectionStrings__{connection}"] = await postgres.CreateDatabaseAsync($"drill_{Guid.NewGuid():N}");
         _network.Options.AddRange("--journal", journal);
@@ -159,7 +159,7 @@ public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposa
 
     [Fact]
     [LinuxOnly]
-    public async Task A_disk_whose_bookmark_cannot_be_rewound_blocks_no_start()
+    public async Task A_disk_whose_bookmark_cannot_be_rewound_does_not_block_startup()
     {
         string disk = Directory.CreateDirectory(_network.PathOf("disk")).FullName;
         _network.Options.AddRange("--disks", disk);

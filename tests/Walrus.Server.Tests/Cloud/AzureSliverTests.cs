@@ -98,7 +98,7 @@ public sealed class AzureSliverTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_node_moves_to_an_account_of_its_own_only_with_its_slivers()
+    public async Task A_node_can_switch_to_its_own_account_only_after_its_slivers_are_copied()
     {
         await using AzuriteServer second = new();
         string[] accounts = await Task.WhenAll(_azurite.GetConnectionStringAsync(), second.GetConnectionStringAsync());

@@ -66,7 +66,7 @@ public sealed class EntraTokenTests : IDisposable
     [InlineData("Database=walrus", "needs a Username")]
     [InlineData("Pasword=secret", "is invalid")]
     [InlineData("Username=walrus", "cannot get a Microsoft Entra token for PostgreSQL: No identity.")]
-    public async Task A_start_that_cannot_use_tokens_says_why(string login, string expected)
+    public async Task Startup_reports_why_Entra_tokens_cannot_be_used(string login, string expected)
     {
         _credential.DatabaseToken = null;
         Dictionary<string, string> environment =

@@ -11,8 +11,8 @@ public sealed class CrashTests
     private static readonly string[] SmallNetwork = ["--nodes", "10", "--shards", "10"];
 
     [Fact]
-    public Task Killed_after_six_uploads_it_keeps_them() =>
-        Killed_in_the_middle_of_uploads_it_keeps_what_it_acknowledged_and_claims_nothing_else(6, disks: 0);
+    public Task A_server_killed_after_six_uploads_keeps_them() =>
+        A_kill_during_uploads_keeps_acknowledged_blobs_and_leaves_no_partial_ones(6, disks: 0);
 
     [Theory]
     [Suite(Suite.Crashes)]
@@ -20,7 +20,7 @@ public sealed class CrashTests
     [InlineData(11, 0)]
     [InlineData(6, 3)]
     [InlineData(11, 20)]
-    public async Task Killed_in_the_middle_of_uploads_it_keeps_what_it_acknowledged_and_claims_nothing_else(
+    public async Task A_kill_during_uploads_keeps_acknowledged_blobs_and_leaves_no_partial_ones(
         int acknowledgedBeforeKill, int disks)
     {
         using DataFolder data = new();

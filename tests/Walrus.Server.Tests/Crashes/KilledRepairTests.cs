@@ -16,7 +16,7 @@ public sealed partial class KilledRepairTests
 
     [Fact]
     [Suite(Suite.Crashes)]
-    public async Task A_repair_continues_where_it_was_killed()
+    public async Task A_repair_resumes_from_its_saved_position_after_a_kill()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();

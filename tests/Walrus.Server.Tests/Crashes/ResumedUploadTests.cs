@@ -14,7 +14,7 @@ public sealed class ResumedUploadTests
 
     [Fact]
     [Suite(Suite.Crashes)]
-    public async Task An_upload_goes_on_where_a_killed_server_left_it()
+    public async Task An_upload_resumes_at_the_same_offset_after_the_server_is_killed()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();

@@ -23,7 +23,7 @@ public sealed class DishonestOrdererCampaign : IDisposable
     private readonly HttpClient _http = new();
 
     [Fact]
-    public async Task It_cannot_end_a_blob_early_and_reads_need_none_of_its_gateways()
+    public async Task The_orderer_cannot_expire_a_blob_early_and_reads_work_without_its_gateways()
     {
         await FoundAsync();
         await using HostedServer founder = await HostedServer.StartAsync(

@@ -10,7 +10,7 @@ namespace Walrus.Server.Tests.Following;
 public sealed class FollowerTests
 {
     [Fact]
-    public async Task A_follower_takes_signed_blocks_from_members_and_starts_from_its_own_disk()
+    public async Task A_follower_copies_signed_blocks_from_members_and_restarts_from_its_own_journal()
     {
         await using TwoOperators operators = await TwoOperators.StartAsync();
         BlobId blob = await operators.StoreAsync([1, 2, 3]);
@@ -33,7 +33,7 @@ public sealed class FollowerTests
     }
 
     [Fact]
-    public async Task A_follower_waits_for_blocks_that_are_dated_ahead_until_its_operator_consents()
+    public async Task A_follower_accepts_future_dated_blocks_only_with_clock_catch_up()
     {
         await using TwoOperators operators = await TwoOperators.StartAsync();
         string contacts = $"http://127.0.0.1:{FreePorts.Take()},{operators.NodeUrl(0)}";

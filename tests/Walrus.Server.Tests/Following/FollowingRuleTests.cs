@@ -53,7 +53,7 @@ public sealed class FollowingRuleTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_epoch_is_early_until_the_own_clock_allows_it_also_after_a_start()
+    public async Task Deletion_waits_until_the_local_clock_reaches_the_epoch_even_after_a_restart()
     {
         MemoryLedgerBookmark note = new();
         using (LedgerRetention first = new(note, Genesis, _time))
@@ -71,7 +71,7 @@ public sealed class FollowingRuleTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_block_waits_for_the_clock_and_an_invalid_one_never_reaches_the_journal()
+    public async Task Future_dated_blocks_are_delayed_and_invalid_blocks_are_never_written()
     {
         ulong now = (ulong)_time.GetUtcNow().ToUnixTimeMilliseconds();
         Block[] blocks = Chain(now + 60_000, count: 2);
@@ -87,7 +87,7 @@ public sealed class FollowingRuleTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_member_is_believed_only_up_to_a_checkpoint_that_its_blocks_lead_to()
+    public async Task Blocks_from_a_member_are_accepted_only_up_to_a_matching_signed_checkpoint()
     {
         (Block[] real, Block[] forged) = (Chain(1000, count: 6), Chain(2000, count: 6));
         Checkpoint signed = Sign(real[4].Header);
@@ -100,7 +100,7 @@ public sealed class FollowingRuleTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nothing_is_signed_on_a_journal_that_lacks_a_block_which_was_signed_before()
+    public async Task Signing_is_refused_if_the_journal_lacks_a_previously_signed_block()
     {
         await _writer.WriteAsync(Chain(1000, count: 2), default);
         await using MemoryCheckpointStore store = new();

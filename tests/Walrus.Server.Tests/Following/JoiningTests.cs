@@ -16,7 +16,7 @@ namespace Walrus.Server.Tests.Following;
 public sealed class JoiningTests
 {
     [Fact]
-    public async Task The_genesis_may_be_saved_from_a_gateway()
+    public async Task A_follower_accepts_a_genesis_file_downloaded_from_a_gateway()
     {
         await using TwoOperators operators = await TwoOperators.StartAsync();
         string json = await operators.Founder.Gateway.GetStringAsync(new Uri("/v1/ledger/genesis", UriKind.Relative));

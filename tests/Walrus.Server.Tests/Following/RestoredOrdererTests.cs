@@ -8,7 +8,7 @@ namespace Walrus.Server.Tests.Following;
 public sealed class RestoredOrdererTests
 {
     [Fact]
-    public async Task A_follower_stops_when_the_orderer_went_back_until_its_operator_accepts_that()
+    public async Task A_follower_stops_after_the_orderer_is_restored_until_its_operator_confirms()
     {
         await using TwoOperators operators = await TwoOperators.StartAsync();
         BlobId kept = await operators.StoreAsync([1]);

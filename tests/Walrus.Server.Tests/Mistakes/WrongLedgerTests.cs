@@ -9,7 +9,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
     private const int Blobs = 10;
 
     [Fact]
-    public async Task No_blob_is_lost_by_a_wrong_ledger_folder()
+    public async Task Starting_with_the_wrong_ledger_folder_loses_no_blobs()
     {
         using DataFolder data = new(), backups = new();
         await AssertNothingIsLostAsync(data.Path, folder => new LocalLedgerPlace(folder, backups.Path));
@@ -20,7 +20,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
 
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task No_blob_is_lost_by_a_wrong_database()
+    public async Task Starting_with_the_wrong_database_loses_no_blobs()
     {
         using DataFolder data = new();
         LedgerPlace place = await PostgresLedgerPlace.CreateAsync(postgres);
@@ -30,7 +30,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
     [Fact]
     [Suite(Suite.Backups)]
     [Needs(Tool.Azurite)]
-    public async Task No_blob_is_lost_by_a_wrong_storage_account()
+    public async Task Starting_with_the_wrong_storage_account_loses_no_blobs()
     {
         using DataFolder data = new();
         await using AzuriteServer azurite = new();

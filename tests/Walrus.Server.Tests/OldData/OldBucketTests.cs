@@ -24,7 +24,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [InlineData("v6", OldNetwork.Buckets, false)]
     [InlineData("v6", OldNetwork.Buckets, true)]
     [InlineData("v6", OldNetwork.BucketsInPostgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
-    public async Task The_buckets_of_an_earlier_version_are_as_it_left_them(string version, string name, bool fromSnapshots)
+    public async Task The_buckets_of_an_earlier_version_are_unchanged_after_an_upgrade(string version, string name, bool fromSnapshots)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
         if (fromSnapshots)
@@ -40,7 +40,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [InlineData("v4")]
     [InlineData("v5")]
     [InlineData("v6")]
-    public async Task A_backup_of_an_earlier_version_brings_back_its_blobs_and_buckets(string version)
+    public async Task A_backup_of_an_earlier_version_restores_its_blobs_and_buckets(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.BackedUp);
         string[] arguments = [.. ServerProcessHandle.Arguments(ServerPorts.Find(), network.Data, OldBuckets.ServerOptions())];
@@ -58,7 +58,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [InlineData("v4")]
     [InlineData("v5")]
     [InlineData("v6")]
-    public async Task Locked_versions_come_back_from_their_records_alone_and_a_kept_receipt_is_good(string version)
+    public async Task Locked_versions_are_restored_from_their_records_and_an_old_receipt_verifies(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Buckets);
         LoseNames(network);

@@ -12,7 +12,7 @@ public sealed class OldCommitteeTests
     [InlineData("v4")]
     [InlineData("v5")]
     [InlineData("v6")]
-    public async Task The_committee_of_an_earlier_version_serves_its_blobs_and_decides_a_new_store(string version)
+    public async Task The_committee_of_an_earlier_version_serves_its_blobs_and_stores_a_new_one(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Committee);
         OldOperator[] operators = OldOperator.AllOf(network);

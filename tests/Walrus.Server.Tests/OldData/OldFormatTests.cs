@@ -33,7 +33,7 @@ public sealed class OldFormatTests
     [InlineData("v5", OldNetwork.Killed)]
     [InlineData("v6", OldNetwork.Stopped)]
     [InlineData("v6", OldNetwork.Killed)]
-    public async Task Slivers_are_found_by_the_old_index_and_fit_their_blobs(string version, string name)
+    public async Task Slivers_are_found_through_the_old_index_and_pass_verification(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
         int slivers = 0;
@@ -58,7 +58,7 @@ public sealed class OldFormatTests
     [InlineData("v4")]
     [InlineData("v5")]
     [InlineData("v6")]
-    public async Task Keys_are_those_of_the_genesis(string version)
+    public async Task Old_key_files_match_the_genesis(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);
         Genesis genesis = BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(network.GenesisFile));
@@ -77,7 +77,7 @@ public sealed class OldFormatTests
     [InlineData("v4")]
     [InlineData("v5")]
     [InlineData("v6")]
-    public async Task A_voucher_that_was_not_settled_is_read(string version)
+    public async Task An_unsettled_voucher_of_an_earlier_version_is_readable(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Killed);
         using Ed25519Account reader = network.OpenKeys().Account(NetworkFounder.DevelopmentAccount);
@@ -103,7 +103,7 @@ public sealed class OldFormatTests
     [InlineData("v5", OldNetwork.Killed)]
     [InlineData("v6", OldNetwork.Stopped)]
     [InlineData("v6", OldNetwork.Killed)]
-    public async Task Grain_state_is_of_types_that_are_still_there(string version, string name)
+    public async Task Old_grain_state_refers_only_to_types_that_still_exist(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
         string file = $"Data Source={Path.Combine(network.Data, "grains.db")};Pooling=False";
@@ -132,7 +132,7 @@ public sealed class OldFormatTests
     [InlineData("v4")]
     [InlineData("v5")]
     [InlineData("v6")]
-    public async Task A_proof_and_a_folder_of_slivers_that_people_kept_are_good(string version)
+    public async Task An_old_proof_verifies_and_an_old_sliver_folder_decodes(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);
         string blob = Assert.Single(Directory.GetFiles(files.Stored)), decoded = Path.Combine(files.Root, "decoded");
@@ -152,7 +152,7 @@ public sealed class OldFormatTests
     [InlineData("v4")]
     [InlineData("v5")]
     [InlineData("v6")]
-    public async Task A_transcript_of_a_challenge_that_people_kept_is_good(string version)
+    public async Task An_old_challenge_transcript_verifies(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);
         CommandRun challenge = await HostedCommand.RunAsync("verify", "challenge", Path.Combine(files.Root, "challenge.json"));

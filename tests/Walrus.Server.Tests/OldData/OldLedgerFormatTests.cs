@@ -31,7 +31,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v4")]
     [InlineData("v5")]
     [InlineData("v6")]
-    public async Task A_journal_of_several_segments_is_read_as_the_one_it_was_copied_from(string version)
+    public async Task A_journal_with_several_segments_has_the_same_entries_as_its_source(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files),
             network = await OldNetwork.UnpackAsync(version, OldNetwork.Stopped);
@@ -50,7 +50,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v5")]
     [InlineData("v6")]
     [Needs(Tool.Postgres)]
-    public async Task A_dump_of_a_journal_is_read_and_appended_to(string version)
+    public async Task An_old_PostgreSQL_journal_can_be_read_and_appended_to(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);
         string database = await postgres.CreateDatabaseAsync($"old_journal_{version}");
@@ -70,7 +70,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v3")]
     [InlineData("v4")]
     [InlineData("v5")]
-    public async Task A_snapshot_and_a_log_of_events_are_what_executing_the_journal_gives(string version)
+    public async Task The_snapshot_and_the_event_log_match_the_replayed_journal(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Stopped);
         await using LocalLedgerJournal journal = new(LedgerOf(network));
@@ -107,7 +107,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v4")]
     [InlineData("v5")]
     [InlineData("v6")]
-    public async Task Signed_hand_overs_and_the_newest_checkpoint_hold_from_the_genesis_on(string version)
+    public async Task Signed_handovers_and_the_newest_checkpoint_verify_from_the_genesis(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);
         CommitteeRoster first = CommitteeRoster.First(BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(network.GenesisFile)));

@@ -34,7 +34,7 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
     [InlineData("v6", OldNetwork.Killed)]
     [InlineData("v6", OldNetwork.Postgres, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     [InlineData("v6", OldNetwork.Azure, Traits = [Needs.Trait, nameof(Tool.Azurite)])]
-    public async Task Every_blob_of_an_earlier_version_reads_back_and_the_network_goes_on(string version, string name)
+    public async Task Blobs_of_an_earlier_version_are_readable_and_the_network_keeps_working(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
         ServerPorts ports = ServerPorts.Find();
@@ -70,8 +70,8 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
     [InlineData("v2")]
     [InlineData("v3")]
     [Needs(Tool.Azurite)]
-    public Task So_do_the_older_ones_in_Azure(string version) =>
-        Every_blob_of_an_earlier_version_reads_back_and_the_network_goes_on(version, OldNetwork.Azure);
+    public Task Blobs_of_the_oldest_versions_in_Azure_are_readable_and_the_network_keeps_working(string version) =>
+        Blobs_of_an_earlier_version_are_readable_and_the_network_keeps_working(version, OldNetwork.Azure);
 
     public ValueTask DisposeAsync() => _azure.DisposeAsync();
 

@@ -75,7 +75,7 @@ public sealed class JoinCampaign : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_wiped_operator_starts_from_a_snapshot_and_denies_nothing_while_it_is_cut_off()
+    public async Task A_wiped_operator_starts_from_a_snapshot_and_reports_unavailable_while_cut_off()
     {
         HostedOperator wiped = _network.Add();
         wiped.HasS3 = true;

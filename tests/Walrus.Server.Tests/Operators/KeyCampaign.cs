@@ -7,7 +7,7 @@ public sealed class KeyCampaign
 {
     /// <summary>Without two of four nodes, no block is decided and no blob is certified.</summary>
     [Fact]
-    public async Task Running_nodes_take_up_rotated_keys_and_keep_them_after_a_restart()
+    public async Task Running_nodes_switch_to_rotated_keys_and_keep_them_after_a_restart()
     {
         await using HostedOperators network = new();
         await network.FoundAsync(operators: 4, epoch: "15s");
@@ -32,7 +32,7 @@ public sealed class KeyCampaign
     }
 
     [Fact]
-    public async Task A_node_that_has_run_does_not_vote_by_the_permit_of_its_new_key()
+    public async Task A_node_that_has_run_before_cannot_vote_with_the_permit_of_a_new_key()
     {
         await using HostedOperators network = new();
         await network.FoundAsync(operators: 4, epoch: "1h");

@@ -9,7 +9,7 @@ namespace Walrus.Server.Tests.Operators;
 public sealed class MoveCampaign
 {
     [Fact]
-    public async Task A_halted_ledger_and_a_new_operator_find_founders_that_have_all_moved()
+    public async Task The_peers_option_resumes_the_ledger_and_lets_an_operator_join_after_all_founders_move()
     {
         await using HostedOperators network = new();
         await network.FoundAsync(operators: 4, epoch: "1h");
@@ -32,7 +32,7 @@ public sealed class MoveCampaign
     }
 
     [Fact]
-    public async Task A_blob_and_a_bucket_are_carried_from_a_ledger_that_has_lost_a_third_into_a_new_network()
+    public async Task A_blob_and_a_bucket_can_be_copied_from_a_network_without_a_quorum_to_a_new_one()
     {
         await using HostedOperators old = new(), fresh = new();
         old.Add().HasS3 = fresh.Add().HasS3 = true;

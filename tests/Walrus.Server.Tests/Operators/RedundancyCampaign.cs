@@ -23,7 +23,7 @@ public sealed class RedundancyCampaign(ITestOutputHelper output) : IAsyncLifetim
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     [Fact]
-    public async Task The_network_survives_the_failures_that_the_status_promises()
+    public async Task The_network_tolerates_as_many_failures_as_the_status_reports()
     {
         await StoreAsync();
         await CheckAsync("up", writes: 2);

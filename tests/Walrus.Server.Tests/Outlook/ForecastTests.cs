@@ -8,7 +8,7 @@ public sealed class ForecastTests
     private static readonly DateTimeOffset Start = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void Steady_use_gives_a_date_after_six_hours()
+    public void Steady_use_produces_a_forecast_after_six_hours()
     {
         Assert.Null(DailyUse(hours: 5, static hour => hour));
         Assert.Equal(24, DailyUse(hours: 6, static hour => hour));
@@ -18,15 +18,15 @@ public sealed class ForecastTests
     }
 
     [Theory, InlineData(6), InlineData(30), InlineData(700)]
-    public void A_burst_of_two_hours_does_not_count_wherever_it_falls(int hours) =>
+    public void A_two_hour_burst_is_ignored_at_any_point_in_the_history(int hours) =>
         Assert.All(Enumerable.Range(0, hours), start => Assert.Equal(0, DailyUse(hours, hour => 1000 * Math.Clamp(hour - start, 0, 2))));
 
     [Theory, InlineData(1), InlineData(7)]
-    public void Regular_backups_count(int everyDays) =>
+    public void Regular_backups_are_included_in_the_daily_use(int everyDays) =>
         Assert.InRange(DailyUse(hours: 35 * 24, hour => hour / (24 * everyDays) * 100 * everyDays)!.Value, 85, 101);
 
     [Fact]
-    public void A_new_load_counts_within_a_day_and_a_refill_does_not_hide_it()
+    public void A_new_load_is_detected_within_a_day_and_a_refill_does_not_hide_it()
     {
         Assert.Equal(24, DailyUse(hours: 816, static hour => Math.Max(0, hour - 800)));
         Assert.Equal(24, DailyUse(hours: 100, static hour => hour < 90 ? hour : hour - 5000));

@@ -17,7 +17,7 @@ public sealed class OutlookBoardTests
     [InlineData(28, true, "warning", true)]
     [InlineData(7, true, "critical", true)]
     [InlineData(1, false, "notice", false)]
-    public void Only_what_the_operator_must_fix_within_four_weeks_affects_health(int days, bool isForOperator, string level, bool degrades)
+    public void Only_operator_entries_due_within_four_weeks_affect_health(int days, bool isForOperator, string level, bool degrades)
     {
         FakeTimeProvider time = new();
         using ServiceProvider services = new ServiceCollection().AddMetrics().BuildServiceProvider();
@@ -35,7 +35,7 @@ public sealed class OutlookBoardTests
     }
 
     [Fact]
-    public void A_cluster_lists_each_disk_and_shared_things_once_with_the_most_urgent_first()
+    public void A_cluster_lists_each_disk_and_shared_resource_once_with_the_most_urgent_first()
     {
         OutlookBody disk = new("disk", "data", "Disk", "ok", "");
         OutlookBody capacity = new("capacity", "network", "Capacity", "notice", "", SecondsLeft: 10);
@@ -54,7 +54,7 @@ public sealed class OutlookBoardTests
     }
 
     [Theory, InlineData("s3", false), InlineData("node", true)]
-    public void A_silent_process_is_a_risk_unless_another_has_its_role(string otherRole, bool isRisk)
+    public void An_unresponsive_process_is_a_risk_unless_another_process_has_its_role(string otherRole, bool isRisk)
     {
         ProcessStatusBody silent = new("a", Answers: false, ["s3"], IsOrderer: false, 0, [], []);
         ProcessStatusBody other =

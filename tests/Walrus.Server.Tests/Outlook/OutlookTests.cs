@@ -24,7 +24,7 @@ public sealed class OutlookTests
     private static readonly Uri Route = new("/v1/network/status", UriKind.Relative);
 
     [Fact]
-    public async Task A_disk_that_filled_before_the_start_gets_a_date_and_a_remedy()
+    public async Task Disk_history_from_before_a_restart_produces_a_forecast_and_a_remedy()
     {
         using DataFolder data = new();
         long free = new DriveInfo(Directory.CreateDirectory(data.Path).FullName).AvailableFreeSpace;
@@ -43,7 +43,7 @@ public sealed class OutlookTests
     }
 
     [Fact]
-    public async Task Steady_uploads_give_the_capacity_a_date()
+    public async Task Steady_uploads_produce_a_forecast_for_the_capacity()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(1) });
         for (int hour = 0; hour < 8; hour++)
@@ -148,7 +148,7 @@ public sealed class OutlookTests
     }
 
     [Fact]
-    public async Task Short_lived_sites_do_not_hide_a_kept_collection_and_leave_the_list_once_abandoned()
+    public async Task Short_lived_sites_do_not_hide_a_kept_collection_and_are_unlisted_once_abandoned()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(20) });
         using WalrusAccount account = await network.CreateAccountAsync();
@@ -169,7 +169,7 @@ public sealed class OutlookTests
     }
 
     [Theory, InlineData(false, "ok"), InlineData(true, "warning")]
-    public async Task A_distant_sold_out_epoch_is_named_and_is_a_risk_only_under_the_old_rules(bool hasOldRules, string level)
+    public async Task A_distant_sold_out_epoch_is_listed_and_is_a_risk_only_under_the_old_rules(bool hasOldRules, string level)
     {
         WalrusNetworkOptions options = new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(1), WithoutNewRules = hasOldRules };
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(options);
@@ -183,7 +183,7 @@ public sealed class OutlookTests
     }
 
     [Fact]
-    public async Task Renewals_get_a_date_once_they_fall_behind()
+    public async Task Renewals_show_a_deadline_once_they_fall_behind()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(1) });
         network.Services(0).GetRequiredService<RenewalService>().ReportBacklog("archives", due: 1200, new Epoch(13));
@@ -215,7 +215,7 @@ public sealed class OutlookTests
     }
 
     [Fact]
-    public async Task A_failing_source_hides_no_other_and_only_the_owner_sees_the_cause()
+    public async Task A_failing_source_does_not_hide_the_others_and_only_the_owner_sees_the_cause()
     {
         using DataFolder data = new();
         await using HostedServer server = await HostedServer.StartAsync(
@@ -231,7 +231,7 @@ public sealed class OutlookTests
     }
 
     [Fact]
-    public async Task The_command_says_what_an_older_server_cannot_report()
+    public async Task The_status_command_explains_that_an_older_server_reports_no_outlook_or_jobs()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10 });
         JsonObject status = JsonNode.Parse(await network.Gateway.GetStringAsync(Route))!.AsObject();

@@ -21,7 +21,7 @@ public sealed class LargeFolderTests(ITestOutputHelper output) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task It_survives_a_kill_is_paid_once_and_reads_back_with_three_nodes_gone()
+    public async Task Publishing_resumes_after_a_kill_pays_once_and_reads_back_with_three_nodes_down()
     {
         string data = Path.Combine(_folder.Path, "data"), copy = Path.Combine(_folder.Path, "copy");
         await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(ServerPorts.Find(), data);

@@ -23,7 +23,7 @@ public sealed class RestrictedGatewayTests : IDisposable
     }
 
     [Theory, InlineData("--max-blob-size"), InlineData("--max-body-size")]
-    public async Task A_limit_that_cannot_be_met_is_named_before_anything_is_stored(string option)
+    public async Task A_size_limit_that_cannot_be_met_is_reported_before_anything_is_stored(string option)
     {
         await using HostedServer server = await StartAsync(option, "100KiB");
         using WalrusAccount account = LoadAccount();
@@ -35,7 +35,7 @@ public sealed class RestrictedGatewayTests : IDisposable
     }
 
     [Fact]
-    public async Task A_blocked_collection_stops_no_deletion_and_keeps_its_packs_until_its_own()
+    public async Task A_blocked_collection_does_not_prevent_deletions_and_keeps_its_packs_until_deleted()
     {
         string blocklist = Path.Combine(_folder.Path, "blocklist");
         await File.WriteAllTextAsync(blocklist, "");

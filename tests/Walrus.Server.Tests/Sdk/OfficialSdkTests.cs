@@ -19,7 +19,7 @@ public sealed class OfficialSdkTests(OfficialSdkTests.Gateway gateway) : IClassF
     [Theory]
     [InlineData("store")]
     [InlineData("relay")]
-    public async Task What_the_sdk_stores_is_certified_and_read_by_both(string way)
+    public async Task A_blob_stored_by_the_sdk_is_certified_and_readable_by_the_sdk_and_the_gateway(string way)
     {
         byte[] bytes = Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat($"{way} ", 5_000)));
         BlobId blob = await gateway.StoreAsync(await gateway.WriteAsync(way, bytes), bytes.Length, way);

@@ -11,7 +11,7 @@ public sealed class FileLimitTests
 
     [Fact]
     [Suite(Suite.Crashes)]
-    public async Task It_stores_after_more_idle_connections_than_it_may_open_files()
+    public async Task Stores_succeed_after_more_idle_connections_than_the_file_limit_allows()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();

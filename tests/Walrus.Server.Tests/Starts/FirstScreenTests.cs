@@ -10,7 +10,7 @@ public sealed class FirstScreenTests
 
     [Fact]
     [LinuxOnly]
-    public async Task A_server_prints_only_its_own_words_watches_no_folder_and_keeps_its_blobs()
+    public async Task A_server_prints_no_library_logs_watches_no_folders_and_keeps_its_blobs()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();
@@ -31,7 +31,7 @@ public sealed class FirstScreenTests
     }
 
     [Fact]
-    public async Task The_store_to_paste_has_a_token_where_stores_need_one()
+    public async Task The_sample_upload_command_includes_a_token_if_one_is_required()
     {
         using DataFolder data = new();
         await using HostedServer server = await HostedServer.StartAsync(

@@ -9,7 +9,7 @@ public sealed class GiveUpTests(PostgresServer postgres)
 {
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task A_damaged_ledger_ends_it_with_code_1()
+    public async Task A_damaged_ledger_makes_the_server_exit_with_code_1()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();
@@ -30,7 +30,7 @@ public sealed class GiveUpTests(PostgresServer postgres)
     [Fact]
     [Suite(Suite.Crashes)]
     [Needs(Tool.Redis)]
-    public async Task A_lost_table_of_members_ends_it_with_code_1()
+    public async Task A_lost_membership_table_makes_the_server_exit_with_code_1()
     {
         const string Table = "walrus/members/walrus";
         using DataFolder data = new();

@@ -17,7 +17,7 @@ public sealed class NodeTlsTests : IDisposable
     public void Dispose() => _data.Dispose();
 
     [Fact]
-    public async Task Existing_nodes_turn_TLS_on_replace_a_key_and_turn_it_off_only_when_told()
+    public async Task Existing_nodes_can_enable_TLS_replace_a_key_and_disable_TLS()
     {
         BlobId blob;
         await using (HostedServer server = await StartAsync())
@@ -48,7 +48,7 @@ public sealed class NodeTlsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_forgotten_option_stops_the_start_instead_of_removing_the_key()
+    public async Task Omitting_node_tls_fails_startup_instead_of_removing_the_key()
     {
         await (await StartAsync("--node-tls")).StopAsync();
 
@@ -58,7 +58,7 @@ public sealed class NodeTlsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_damaged_key_file_is_named()
+    public async Task The_error_for_a_damaged_key_file_names_the_file()
     {
         await (await StartAsync()).StopAsync();
         await File.WriteAllTextAsync(KeyFile("node-1"), "not a key", Stop);

@@ -8,7 +8,7 @@ namespace Walrus.Server.Tests;
 public sealed class SlowDatabaseTests(PostgresServer postgres)
 {
     [Fact]
-    public async Task A_start_whose_first_query_times_out_is_repeated()
+    public async Task Startup_is_retried_if_the_first_query_times_out()
     {
         NpgsqlConnectionStringBuilder database = new(await postgres.CreateDatabaseAsync("slow_start"));
         await using TestLink link = new(database.Port) { State = LinkState.Silent };

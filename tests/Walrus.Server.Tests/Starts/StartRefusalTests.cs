@@ -14,7 +14,7 @@ public sealed class StartRefusalTests : IDisposable
     public void Dispose() => _data.Dispose();
 
     [Fact]
-    public async Task A_data_folder_that_is_a_file()
+    public async Task A_data_path_that_is_a_file_is_rejected()
     {
         string file = Path.Combine(_data.Path, "file");
         await File.WriteAllTextAsync(file, "");
@@ -22,7 +22,7 @@ public sealed class StartRefusalTests : IDisposable
     }
 
     [Fact]
-    public async Task A_genesis_that_is_not_there_or_something_else()
+    public async Task A_missing_or_invalid_genesis_file_is_rejected()
     {
         string genesis = Path.Combine(_data.Path, "genesis");
         await AssertRefusedAsync($"--genesis {genesis}: there is no such file.", "--data", _data.Path, "--genesis", genesis);
@@ -34,11 +34,11 @@ public sealed class StartRefusalTests : IDisposable
     }
 
     [Fact]
-    public async Task A_gateway_alone_without_a_network() =>
+    public async Task A_gateway_only_process_does_not_start_without_a_network() =>
         await AssertRefusedAsync("--roles gateway: there is no network yet", "--data", _data.Path, "--roles", "gateway");
 
     [Fact]
-    public async Task A_port_in_use()
+    public async Task A_port_that_is_in_use_is_rejected()
     {
         using TcpListener gateway = new(IPAddress.Loopback, _ports.Gateway), node = new(IPAddress.Loopback, _ports.NodeBase);
         gateway.Start();
@@ -50,7 +50,7 @@ public sealed class StartRefusalTests : IDisposable
     }
 
     [Fact]
-    public async Task A_provider_that_does_not_exist()
+    public async Task An_unknown_Orleans_provider_is_rejected()
     {
         string refusal = await HostedServer.RefusalAsync(
             [.. ServerProcessHandle.Arguments(_ports, _data.Path, Size)],
@@ -60,7 +60,7 @@ public sealed class StartRefusalTests : IDisposable
 
     /// <summary>After a power failure the database may be up later than this server.</summary>
     [Fact]
-    public async Task A_database_that_is_not_there_yet_is_worth_another_start()
+    public async Task An_unreachable_database_exits_with_code_1_so_that_the_server_is_restarted()
     {
         (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync(
             [.. ServerProcessHandle.Arguments(_ports, _data.Path, Size), "--journal", "postgres"],
@@ -74,7 +74,7 @@ public sealed class StartRefusalTests : IDisposable
     }
 
     [Fact]
-    public async Task A_key_of_the_network_that_is_missing_or_damaged()
+    public async Task A_missing_or_damaged_key_file_prevents_startup()
     {
         string[] arguments = [.. ServerProcessHandle.Arguments(_ports, _data.Path, Size)];
         await using (HostedServer server = await HostedServer.StartAsync(arguments, environment: null))
@@ -94,7 +94,7 @@ public sealed class StartRefusalTests : IDisposable
 
     [Fact]
     [Suite(Suite.Crashes)]
-    public async Task A_second_server_on_the_folder_where_files_have_no_locks()
+    public async Task A_second_server_on_the_same_folder_is_rejected_even_if_file_locking_is_disabled()
     {
         Dictionary<string, string> unlocked = new() { ["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1" };
         await using ServerProcessHandle server =

@@ -8,7 +8,7 @@ public sealed class StopTests
     [InlineData("keys")]
     [InlineData("slivers")]
     [InlineData("grains.db")]
-    public async Task While_it_starts(string reached)
+    public async Task A_server_stops_cleanly_during_startup(string reached)
     {
         using DataFolder data = new();
         using FileSystemWatcher watcher = new(data.Path);
@@ -23,7 +23,7 @@ public sealed class StopTests
     }
 
     [Fact]
-    public async Task While_a_blob_arrives()
+    public async Task A_server_stops_cleanly_during_an_upload()
     {
         using DataFolder data = new();
         await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(

@@ -15,7 +15,7 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
     private static readonly string Rules = FileOf("deploy/alerts.yml");
 
     [Theory, InlineData("deploy/alerts.yml"), InlineData("deploy/dashboard.json")]
-    public async Task Every_metric_that_is_named_is_exported(string file)
+    public async Task Every_metric_used_by_the_alerts_or_the_dashboard_is_exported(string file)
     {
         string[] named = [.. (await MetricsInAsync(file)).Where(static name => !IsOfConsensus(name))];
         Assert.NotEmpty(named);
@@ -34,7 +34,7 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
     }
 
     [Fact]
-    public async Task Every_metric_that_is_exported_has_its_line_on_the_page()
+    public async Task Every_exported_metric_is_documented()
     {
         await network.StoreAndReadAsync(seed: 2);
         await network.UseS3Async();
@@ -48,7 +48,7 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
 
     // These metrics have series only if the committee orders the ledger, and some only after a fault.
     [Fact]
-    public async Task The_page_and_the_rules_name_the_instruments_of_consensus()
+    public async Task The_docs_and_the_alert_rules_match_the_consensus_metrics()
     {
         ConcurrentBag<string> published = [];
         using MeterListener listener = new();
@@ -63,7 +63,7 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
     }
 
     [Fact]
-    public async Task Every_alert_has_its_line_on_the_page()
+    public async Task Every_alert_is_documented()
     {
         string page = await File.ReadAllTextAsync(FileOf("docs/metrics.md"));
         Assert.All(Alerts().Matches(await File.ReadAllTextAsync(Rules)), rule =>
@@ -86,7 +86,7 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
 
     [Fact]
     [Needs(Tool.Promtool)]
-    public async Task A_network_that_cannot_store_raises_the_alert_of_stores_too()
+    public async Task A_network_that_cannot_store_also_raises_the_store_failure_alert()
     {
         int[] away = [0, 1, 2, 4];
         Scrape before = await Scrape.TakeAsync(network.Gateway);

@@ -16,7 +16,7 @@ public sealed class DiskProblemTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_full_spool_is_named()
+    public async Task A_full_spool_disk_is_reported_until_space_is_freed()
     {
         using DataFolder data = new();
         long free = 0;
@@ -28,7 +28,7 @@ public sealed class DiskProblemTests
     }
 
     [Fact]
-    public async Task Vouchers_that_cannot_be_saved_are_reported_until_they_are()
+    public async Task A_failure_to_save_vouchers_is_reported_until_it_is_fixed()
     {
         using DataFolder data = new();
         (string keys, string vouchers) = (Path.Combine(data.Path, "keys"), Path.Combine(data.Path, "vouchers"));
@@ -63,7 +63,7 @@ public sealed class DiskProblemTests
     }
 
     [Fact]
-    public async Task Lost_names_show_as_soon_as_the_server_has_started()
+    public async Task A_lost_S3_database_is_reported_right_after_startup()
     {
         await using BackupNetwork network = new();
         await network.StartAsync();

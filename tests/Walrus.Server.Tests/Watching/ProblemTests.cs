@@ -37,7 +37,7 @@ public sealed class ProblemTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     [Fact]
-    public async Task A_gateway_is_unhealthy_only_once_it_cannot_read_and_a_node_never_is()
+    public async Task Unreachable_nodes_make_only_a_gateway_unhealthy_and_only_once_it_cannot_read()
     {
         (HealthBoard Board, NetworkProblems Problems) gateway = Observe("gateway"), node = Observe("node");
         string[] expected = [" | ", "nodes_down | ", "no_quorum nodes_down | no_quorum", "cut_off nodes_down | no_quorum"];
@@ -60,7 +60,7 @@ public sealed class ProblemTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_url_at_which_another_node_answers_counts_as_down()
+    public async Task A_node_counts_as_down_if_another_node_responds_at_its_url()
     {
         (HealthBoard board, NetworkProblems problems) = Observe("gateway");
         WalrusTestNode node = _network.Nodes[0];
@@ -71,7 +71,7 @@ public sealed class ProblemTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_ledger_that_falls_behind_the_clock_is_reported_with_what_it_holds_up()
+    public async Task A_ledger_behind_the_clock_is_reported_with_its_overdue_epoch_and_shards()
     {
         NetworkClock later = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow().AddDays(1));
         (HealthBoard board, NetworkProblems problems) = Observe("node", later);
@@ -90,7 +90,7 @@ public sealed class ProblemTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_challenge_that_was_not_held_is_a_problem_of_the_network_until_one_is()
+    public async Task A_missed_challenge_is_reported_until_the_next_one_is_held()
     {
         await _network.Client.StoreAsync(new byte[1000], epochs: 9);
         LocalNode[] silent = [.. Services.GetRequiredService<LocalNodes>().All.Take(2)];
@@ -127,7 +127,7 @@ public sealed class ProblemTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_journal_that_rots_while_the_ledger_runs_is_found_by_the_scrub()
+    public async Task The_scrub_finds_journal_corruption_while_the_ledger_runs()
     {
         using DataFolder folder = new();
         await using LocalLedgerJournal journal = new(folder.Path);
@@ -145,7 +145,7 @@ public sealed class ProblemTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_restart_does_not_scrub_the_journal_before_that_is_due()
+    public async Task A_restart_does_not_scrub_the_journal_before_the_next_scrub_is_due()
     {
         using DataFolder folder = new();
         await using LocalLedgerJournal journal = new(folder.Path);
@@ -165,7 +165,7 @@ public sealed class ProblemTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_process_that_cannot_write_its_events_says_so_and_still_follows_the_ledger()
+    public async Task A_process_that_cannot_write_its_events_reports_it_and_still_follows_the_ledger()
     {
         NetworkClock clock = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow());
         LedgerFounding founding = new(_network.Genesis, new BlsAggregateVerifier());

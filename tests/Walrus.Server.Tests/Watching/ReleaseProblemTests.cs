@@ -62,14 +62,14 @@ public sealed class ReleaseProblemTests
     }
 
     [Fact]
-    public async Task An_operator_of_all_nodes_that_orders_alone_is_not_warned()
+    public async Task A_sole_operator_is_not_warned_about_outdated_rules()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options);
         Assert.Null(await FindOutdatedAsync(network));
     }
 
     [Fact]
-    public async Task A_process_stops_at_a_block_of_a_later_release_and_keeps_what_it_has()
+    public async Task A_process_stops_at_a_block_of_a_later_release_and_still_serves_its_slivers()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options);
         StoredBlob blob = await network.Client.StoreAsync("kept"u8.ToArray());

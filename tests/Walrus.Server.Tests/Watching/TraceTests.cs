@@ -32,7 +32,7 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
     }
 
     [Fact]
-    public async Task Questions_whether_nodes_live_are_not_traced()
+    public async Task Health_probes_and_metric_scrapes_are_not_traced()
     {
         await network.Gateway.GetStringAsync(new Uri("/metrics", UriKind.Relative));
         await network.StoreAndReadAsync(seed: 6);
