@@ -37,7 +37,7 @@ internal sealed record SavedHold(long Id, DateTimeOffset Ends, long Files);
 /// </summary>
 internal sealed class BackupArchive : IDisposable
 {
-    /// <summary>Release 1.1 cannot load holds, so an archive with holds uses a format number that this release rejects.</summary>
+    /// <summary>Release 1.1 cannot load holds, so an archive with holds uses a format number that 1.1 rejects.</summary>
     public const int Format = 1, FormatWithHolds = 2;
 
     public const string KeyPrefix = "keys/", Genesis = "genesis.bin", Cluster = "cluster", Ledger = "ledger";
