@@ -5,7 +5,9 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Cli.Backups;
 
-/// <summary><c>walrus backup</c> and <c>walrus restore</c>. The server's program does the work, since it knows the stores.</summary>
+/// <summary>
+/// Implements <c>walrus backup</c> and <c>walrus restore</c> by running the server executable, which has the code for the stores.
+/// </summary>
 internal static class BackupCommands
 {
     public static Command CreateBackup(CommandConsole console) => Forward(

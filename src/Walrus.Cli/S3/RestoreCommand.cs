@@ -111,7 +111,7 @@ internal sealed class RestoreCommand(CommandConsole console)
     {
         while (await Task.WhenAny(restoring, Task.Delay(ProgressPeriod, console.Clock, CancellationToken.None)) != restoring)
         {
-            // A server of an earlier release reports no progress, and any other failure ends the restore too.
+            // Errors are ignored: a server of an earlier release does not report progress, and any other failure also ends the restore.
             Task<S3RestoreBody> asking = ask();
             if (await Task.WhenAny(restoring, asking) == asking && asking.IsCompletedSuccessfully)
                 await console.Error.WriteLineAsync(describe((await asking).Rows));

@@ -10,7 +10,9 @@ using Walrus.Client.Text;
 
 namespace Walrus.Cli.S3;
 
-/// <summary><c>walrus s3</c>: the settings for S3 tools, and the tasks that those tools have no command for.</summary>
+/// <summary>
+/// Implements <c>walrus s3</c>, which prints the settings for S3 tools and performs tasks that those tools do not support.
+/// </summary>
 internal static class S3Command
 {
     public static Command Create(CommandConsole console) => new("s3", "Sets up S3 tools, and manages keys, buckets and snapshots.")
@@ -50,7 +52,7 @@ internal static class S3Command
         Option<string> bucket = new("--bucket") { Description = "Limit the key to this bucket.", HelpName = "NAME" };
         Option<string> readOnly = Flag.Create("--read-only", "The key may only list and read.");
 
-        // With a forgotten value, `--user --read-only` would create a key that may write.
+        // If the value is omitted by mistake, `--user --read-only` would create a key with write access.
         user.Accept(static text => !text.StartsWith("--", StringComparison.Ordinal), "a name");
         return new Command("create", "Creates a key. Its secret is shown only once.") { user, bucket, readOnly }
             .Calls(console, async (s3, parsed, cancellationToken) =>

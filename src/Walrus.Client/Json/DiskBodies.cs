@@ -25,6 +25,6 @@ internal sealed record DiskBody(
         + (DamagedRecords == 0 ? "" : $", {RoundText.Count(DamagedRecords, "damaged record")}");
 }
 
-/// <summary>A node has slivers on a physical disk.</summary>
+/// <summary>Indicates that a node stores slivers on a physical disk.</summary>
 internal sealed record NodeDeviceBody(
     string Node, [Description("Equal for nodes that share a disk, also across processes.")] string Device);

@@ -26,7 +26,7 @@ internal sealed record NetworkStatusBody(
     public ulong? CountBehind(ProcessStatusBody process) =>
         process.Answers ? Processes.Max(static other => other.Height) - process.Height : null;
 
-    /// <summary>The problems of all processes; one that several have in the same words is listed once.</summary>
+    /// <summary>Lists the problems of all processes. Identical problems of several processes are listed once.</summary>
     public IReadOnlyList<(string Where, string What)> ListProblems() =>
     [
         .. from process in Processes
@@ -45,12 +45,17 @@ internal sealed record NetworkStatusBody(
     public IEnumerable<(string Process, DiskBody Disk)> ListDisks() =>
         from process in Processes from disk in process.Disks ?? [] select (process.Name, disk);
 
-    /// <summary>The only copy of a sole orderer's ledger is on a disk too, and no number of nodes protects it.</summary>
+    /// <summary>
+    /// Describes the disk tolerance. It mentions if the only copy of the ledger is on a local disk, because adding nodes does not protect
+    /// that disk.
+    /// </summary>
     public string? DescribeDiskTolerance() => DiskTolerance is { Reads: > 0 } && Ledger is { Database: "local", Proposer: null }
         ? $"{DiskTolerance.Describe("disk")} The ledger's disk is not counted."
         : DiskTolerance?.Describe("disk");
 
-    /// <summary>The same without the disks' paths and the reasons of problems and failed jobs, which name hosts and folders.</summary>
+    /// <summary>
+    /// Returns a copy without disk paths and without the reasons for problems and failed jobs, which name hosts and folders.
+    /// </summary>
     public NetworkStatusBody WithoutReasons() => this with
     {
         Processes = [.. Processes.Select(static process => process with
@@ -154,11 +159,13 @@ internal sealed record ActiveProblemBody(
 {
     public string Describe() => Reason is not null ? $"{Name}: {Reason}" : Node is null ? Name : $"{Name} ({Node})";
 
-    /// <summary>The reason of outdated rules stays: it has the command to run, and names only what is on the ledger.</summary>
+    /// <summary>
+    /// Removes the reason, except for outdated rules. That reason includes the command to run, and reveals only ledger data.
+    /// </summary>
     public ActiveProblemBody WithoutSecrets() => Name == "rules_outdated" ? this : this with { Reason = null };
 }
 
-/// <summary><c>GET /v1/ledger/nodes</c>: all registered nodes, and what the next selection of a committee goes by.</summary>
+/// <summary>The response to <c>GET /v1/ledger/nodes</c>: all registered nodes, and the inputs to the next committee selection.</summary>
 internal sealed record StakingBody(
     uint Epoch,
     int Shards,

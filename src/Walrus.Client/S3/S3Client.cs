@@ -8,11 +8,11 @@ using Walrus.Client.Http;
 
 namespace Walrus.Client.S3;
 
-/// <summary>A call of <see cref="S3Client"/> failed. The message is for the user.</summary>
+/// <summary>Thrown when an <see cref="S3Client"/> call fails. The message is intended for the user.</summary>
 internal sealed class S3ClientException(string? code, string sentence, Exception? cause = null)
     : Exception(code is null ? sentence : $"{code}: {sentence}", cause)
 {
-    /// <summary>S3's error code; null if no S3 server answered.</summary>
+    /// <summary>The S3 error code, or null if no S3 server responded.</summary>
     public string? Code { get; } = code;
 }
 
@@ -21,7 +21,7 @@ internal sealed record S3ListedObject(string Key, ulong Size, DateTimeOffset Mod
 /// <summary>One page of a folder. <c>Next</c> is the token of the following page, if there is one.</summary>
 internal sealed record S3FolderPage(string[] Folders, S3ListedObject[] Objects, string? Next);
 
-/// <summary>Any request about a bucket, or about one of its objects.</summary>
+/// <summary>An arbitrary request for a bucket or one of its objects.</summary>
 internal sealed record S3Call(HttpMethod Method, string Bucket, string? Key = null)
 {
     public Dictionary<string, string> Query { get; init; } = [];
@@ -30,11 +30,11 @@ internal sealed record S3Call(HttpMethod Method, string Bucket, string? Key = nu
 
     public byte[]? Body { get; init; }
 
-    /// <summary>The longest silence of the server.</summary>
+    /// <summary>The maximum time to wait without receiving data from the server.</summary>
     public TimeSpan Timeout { get; init; } = S3Client.RequestTimeout;
 }
 
-/// <summary>The answer to a call that has succeeded. The names of its headers are in lower case.</summary>
+/// <summary>The response to a successful call. Header names are in lower case.</summary>
 internal sealed record S3Answer(byte[] Body, Dictionary<string, string> Headers);
 
 /// <summary>
@@ -44,7 +44,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
 {
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
-    // Checking a page of keys may wait for several nodes that do not answer.
+    // Checking a page of keys may have to wait for several unresponsive nodes.
     private static readonly TimeSpan PageTimeout = TimeSpan.FromMinutes(5);
 
     private const int MaxAnswerBytes = 16 << 20;
@@ -72,7 +72,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     public async Task DeleteKeyAsync(string id, CancellationToken cancellationToken) =>
         RequireEmpty(await SendAsync(HttpMethod.Delete, $"/_walrus/keys/{RequireKeyId(id)}", [], cancellationToken));
 
-    /// <summary>Waits without a limit, because the server visits every quilt.</summary>
+    /// <summary>Creates a hold. There is no timeout, because the server visits every quilt.</summary>
     public async Task<S3HoldBody> CreateHoldAsync(string name, TimeSpan duration, CancellationToken cancellationToken)
     {
         Dictionary<string, string> query = new() { ["name"] = name, ["seconds"] = $"{(long)duration.TotalSeconds}" };
@@ -118,13 +118,13 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         return ReadJson(body, S3Json.Default.S3ReceiptBody, static receipt => receipt.Proofs is not null);
     }
 
-    /// <summary>The stored bytes of those extents that exist.</summary>
+    /// <summary>Reads the stored bytes of the given extents. Extents that do not exist are omitted.</summary>
     public async Task<S3ExtentBody[]> ReadExtentsAsync(IEnumerable<long> ids, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request =
             _signer.CreateRequest(HttpMethod.Get, "/_walrus/extents", new() { ["ids"] = string.Join(',', ids) });
 
-        // Base64 adds a third.
+        // Base64 increases the size by a third.
         byte[] body = await ExchangeAsync(
             request, PageTimeout, static (answer, _, stop) => ReadAllAsync(answer, 2 * S3ExtentBody.MaxBytes, stop), cancellationToken);
         return ReadJson(body, S3Json.Default.S3ExtentBodyArray, static _ => true);
@@ -141,7 +141,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
             request, PageTimeout, (answer, _, stop) => ReadAllAsync(answer, (int)place.Size, stop), cancellationToken);
     }
 
-    /// <summary>Checks every key of one bucket or of all, and passes on the results as they arrive.</summary>
+    /// <summary>Checks every key in one bucket or in all buckets, and reports the results as they arrive.</summary>
     public async Task VerifyAsync(string? bucket, Action<S3VerifiedBody> found, CancellationToken cancellationToken)
     {
         Dictionary<string, string> query = bucket is null ? [] : new() { ["bucket"] = bucket };
@@ -172,7 +172,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         RequireEmpty(await SendAsync(request, RequestTimeout, cancellationToken));
     }
 
-    /// <summary>Replaces a setting such as <c>cors</c> with a document, or deletes it if that is null.</summary>
+    /// <summary>Replaces a setting such as <c>cors</c> with a document, or deletes the setting if the document is null.</summary>
     public async Task SetBucketAsync(string bucket, string setting, string? document, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = _signer.CreateRequest(
@@ -181,7 +181,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         RequireEmpty(await SendAsync(request, RequestTimeout, cancellationToken));
     }
 
-    /// <summary>A quota of 0 is none.</summary>
+    /// <summary>Sets a bucket's quota. A value of 0 removes the quota.</summary>
     public async Task SetQuotaAsync(string bucket, long bytes, CancellationToken cancellationToken) => RequireEmpty(await SendAsync(
         HttpMethod.Put, $"/_walrus/quotas{PathOf(bucket)}", [("bytes", bytes.ToString(CultureInfo.InvariantCulture))], cancellationToken));
 
@@ -210,7 +210,9 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
                 .ToDictionary(static header => header.Key.ToLowerInvariant(), static header => header.Value.ToString())),
         cancellationToken);
 
-    /// <summary><paramref name="read"/> gets the answer of a success, and an action that restarts the timeout.</summary>
+    /// <summary>
+    /// Sends a request, and passes a successful response to <paramref name="read"/> with an action that restarts the timeout.
+    /// </summary>
     public async Task<T> CallAsync<T>(
         S3Call call, Func<HttpResponseMessage, Action, CancellationToken, Task<T>> read, CancellationToken cancellationToken)
     {
@@ -219,14 +221,16 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         return await ExchangeAsync(request, call.Timeout, read, cancellationToken);
     }
 
-    /// <summary>A call that answers with a document. A long copy starts its answer early, and may still end in an error.</summary>
+    /// <summary>
+    /// Sends a request whose response is an XML document. A long copy starts its response early, so the body may still be an error.
+    /// </summary>
     public async Task<XElement> CallAsync(S3Call call, string root, CancellationToken cancellationToken)
     {
         byte[] body = (await CallAsync(call, cancellationToken)).Body;
         return ReadXml(body, root) ?? throw ReadError(body) ?? Foreign($"no {root}");
     }
 
-    /// <summary>Names travel URL-encoded, because XML cannot carry every character of a key.</summary>
+    /// <summary>Lists one page of a folder. Names are URL-encoded, because XML cannot represent every character of a key.</summary>
     public async Task<S3FolderPage> ListFolderAsync(
         string bucket, string prefix, string? token, int count, CancellationToken cancellationToken)
     {
@@ -247,7 +251,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         XElement Field(XElement parent, string name) => parent.Element(Xml + name) ?? throw Foreign($"a listing without {name}");
     }
 
-    /// <summary>A link to an object, for browsers that reach S3 at <paramref name="origin"/>.</summary>
+    /// <summary>Creates a presigned link to an object, for browsers that reach S3 at <paramref name="origin"/>.</summary>
     public string Presign(
         Uri origin, HttpMethod method, string bucket, string key, TimeSpan lifetime, Dictionary<string, string>? query = null)
     {
@@ -261,7 +265,8 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     }
 
     /// <summary>
-    /// The server has the full rules. This check keeps a name such as <c>photos/a</c> from addressing, and overwriting, an object.
+    /// Returns a bucket's path. The server validates the name fully. This check only prevents a name such as <c>photos/a</c> from
+    /// addressing and overwriting an object.
     /// </summary>
     private static string PathOf(string bucket) =>
         bucket.Length >= 3 && bucket.All(static letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '.' or '-')
@@ -281,7 +286,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         await PostLongAsync(path, body: null, cancellationToken), S3Json.Default.S3SnapshotBody,
         static snapshot => snapshot.Taken != default);
 
-    /// <summary>Waits without a limit, but only for a server that has just answered.</summary>
+    /// <summary>Checks that the server responds, and then sends a POST request without a timeout.</summary>
     private async Task<byte[]> PostLongAsync(string path, byte[]? body, CancellationToken cancellationToken)
     {
         try
@@ -311,7 +316,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
 
     private static async Task<byte[]> ReadAllAsync(HttpResponseMessage answer, int maxBytes, CancellationToken cancellationToken)
     {
-        // The length in the answer to a HEAD is that of the object.
+        // In a response to HEAD, the content length is the object's length, and there is no body.
         if (answer.RequestMessage?.Method == HttpMethod.Head)
             return [];
         await answer.Content.LoadIntoBufferAsync(maxBytes, cancellationToken);

@@ -3,86 +3,93 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.S3;
 
-/// <summary>Additions to S3's own calls, for the dashboard.</summary>
+/// <summary>Extensions to the standard S3 API that the dashboard uses.</summary>
 internal static class S3Extensions
 {
-    /// <summary>In a presigned link: the origin whose pages may use it, whatever the bucket's CORS rules say.</summary>
+    /// <summary>The parameter of a presigned link that names the origin allowed to use it, regardless of the bucket's CORS rules.</summary>
     public const string OriginParameter = "walrus-origin";
 
-    /// <summary>In the answer to <c>GET ?acl</c>: no ACL was set, so the answer shows the default.</summary>
+    /// <summary>The header in a <c>GET ?acl</c> response that indicates that no ACL was set, so the default is shown.</summary>
     public const string DefaultAclHeader = "x-walrus-default-acl";
 }
 
-/// <summary>An access key. Only the answer that creates it has the secret. <c>Bucket</c> limits it to one of its user's buckets.</summary>
+/// <summary>
+/// An access key. The secret is included only in the response that creates the key. <c>Bucket</c> limits the key to one of its user's
+/// buckets.
+/// </summary>
 internal sealed record S3KeyBody(
     string AccessKey, string? SecretKey, string User, string? Bucket, bool ReadOnly, bool IsRoot, DateTimeOffset? Created);
 
 /// <summary>
-/// The answer of <c>GET /_walrus/status</c>. Amounts are FROST; <c>EpochsCovered</c> is null while nothing costs anything.
-/// Only the root key gets <c>Holds</c>.
+/// The response to <c>GET /_walrus/status</c>. Amounts are in FROST, and <c>EpochsCovered</c> is null if there are no costs. <c>Holds</c>
+/// is returned only for the root key.
 /// </summary>
 internal sealed record S3StatusBody(
     S3KeyBody Key, string Account, ulong Balance, ulong CostPerEpoch, ulong? EpochsCovered,
     DateTimeOffset? LastSnapshot, S3BucketBody[] Buckets, S3HoldBody[]? Holds = null);
 
-/// <summary>A backup's hold on quilts. Bytes are encoded bytes, as the network's capacity counts them.</summary>
-/// <param name="Id">Its number.</param>
-/// <param name="Name">The file name of its archive.</param>
-/// <param name="Ends">Its end, on the network's clock.</param>
-/// <param name="Quilts">The quilts that it holds.</param>
-/// <param name="Bytes">Their size.</param>
-/// <param name="RetainedBytes">The part that no object uses any more, and that no other hold keeps for longer.</param>
-/// <param name="SnapshotFailure">For a new hold, why no snapshot on the network has it yet.</param>
+/// <summary>A backup's hold on quilts. Sizes are in encoded bytes, like the network's capacity.</summary>
+/// <param name="Id">The number of the hold.</param>
+/// <param name="Name">The file name of the backup archive.</param>
+/// <param name="Ends">The time at which the hold ends, on the network's clock.</param>
+/// <param name="Quilts">The number of held quilts.</param>
+/// <param name="Bytes">The total size of the held quilts.</param>
+/// <param name="RetainedBytes">The bytes that are no longer used by any object, and that no other hold keeps for longer.</param>
+/// <param name="SnapshotFailure">For a new hold, the reason why it is not yet included in a snapshot on the network.</param>
 internal sealed record S3HoldBody(
     long Id, string Name, DateTimeOffset Ends, long Quilts, long Bytes, long RetainedBytes, string? SnapshotFailure = null)
 {
     public static readonly TimeSpan MaxDuration = TimeSpan.FromDays(3652.5);
 }
 
-/// <summary>A bucket, with its blobs and the small files that wait for a quilt. Only one with a quota has <c>UsedBytes</c>.</summary>
+/// <summary>
+/// A bucket, with the number of its blobs and of the small files waiting for a quilt. <c>UsedBytes</c> is set only if the bucket has a
+/// quota.
+/// </summary>
 internal sealed record S3BucketBody(
     string Name, string Owner, bool IsPublic, DateTimeOffset Created, long Blobs, ulong CostPerEpoch, long WaitingFiles,
     long? QuotaBytes = null, long? UsedBytes = null);
 
-/// <summary>The answer of <c>GET /bucket?walrus</c>. <c>OldVersions</c> includes delete markers.</summary>
+/// <summary>The response to <c>GET /bucket?walrus</c>. <c>OldVersions</c> includes delete markers.</summary>
 internal sealed record S3SizeBody(long Objects, long Bytes, long OldVersions, long OldBytes);
 
 /// <summary>
-/// The answer of <c>GET /bucket/key?walrus</c>: the object's blobs, the first of their ends, and whether bytes still wait for a quilt.
+/// The response to <c>GET /bucket/key?walrus</c>: the object's blobs, their earliest end epoch, and whether any bytes are still waiting for
+/// a quilt.
 /// </summary>
 internal sealed record S3PlacementBody(string[] BlobIds, long? EndEpoch, bool IsWaiting);
 
-/// <summary>The answer of <c>POST /_walrus/snapshot</c> and <c>POST /_walrus/restore</c>.</summary>
+/// <summary>The response to <c>POST /_walrus/snapshot</c> and <c>POST /_walrus/restore</c>.</summary>
 internal sealed record S3SnapshotBody(DateTimeOffset Taken, long Buckets, long Objects)
 {
     /// <summary>The number of blobs that the restored objects need but the network lacks, or null if there are none.</summary>
     public long? LostBlobs { get; init; }
 }
 
-/// <summary>The answer of <c>GET /_walrus/restore</c>: the rows that a restore has loaded so far.</summary>
+/// <summary>The response to <c>GET /_walrus/restore</c>: the number of rows that a restore has loaded so far.</summary>
 internal sealed record S3RestoreBody(long Rows);
 
 /// <summary>The body of <c>POST /_walrus/restore-locked</c>. <c>OldKey</c> is the seed of the key that locked the versions.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 internal sealed record S3LockedRestoreOrder(byte[]? OldKey = null, DateTimeOffset? Before = null, bool DiscardsSnapshot = false);
 
-/// <summary>The answer of <c>POST /_walrus/restore-locked</c>. The lists are cut off after 100 lines.</summary>
+/// <summary>The response to <c>POST /_walrus/restore-locked</c>. The lists are truncated to 100 lines.</summary>
 /// <param name="Buckets">The buckets with restored versions.</param>
 /// <param name="Versions">The versions that can be read again.</param>
-/// <param name="Unpaid">Those among them that the account has not registered and recorded again yet.</param>
-/// <param name="UnpaidReason">The first reason for that.</param>
+/// <param name="Unpaid">The restored versions that the account has not yet registered and recorded again.</param>
+/// <param name="UnpaidReason">The reason why the first of these versions is unpaid.</param>
 /// <param name="Forgeries">The records that were ignored because they are not valid, or contradict an earlier one.</param>
-/// <param name="FirstForgery">The time at which the first of these was certified.</param>
+/// <param name="FirstForgery">The time at which the first ignored record was certified.</param>
 /// <param name="Renamed">The versions that got a new id.</param>
 /// <param name="Failed">The number of versions and quilts that could not be restored or read.</param>
-/// <param name="Failures">Their names and reasons.</param>
+/// <param name="Failures">The name and the cause of each failure.</param>
 internal sealed record S3LockedRestoreBody(
     long Buckets, long Versions, long Unpaid, string? UnpaidReason, long Forgeries, DateTimeOffset? FirstForgery, string[] Renamed,
     long Failed, string[] Failures);
 
 /// <summary>
-/// The answer of <c>GET /bucket/key?walrus-receipt</c>. <c>Blobs</c> hold the version's bytes, and <c>Records</c> its name. Each has a
-/// proof of availability in BCS; they must be verified in their order.
+/// The response to <c>GET /bucket/key?walrus-receipt</c>. <c>Blobs</c> contain the version's bytes, and <c>Records</c> contain its name.
+/// Each has a BCS-encoded availability proof, and the proofs must be verified in order.
 /// </summary>
 internal sealed record S3ReceiptBody(
     int Format, string Bucket, string Key, string VersionId, long Size, string ETag, DateTimeOffset RetainUntil, string[] Blobs,
@@ -91,14 +98,17 @@ internal sealed record S3ReceiptBody(
     public const int CurrentFormat = 1, MaxBytes = 256 << 20;
 }
 
-/// <summary>An element of <c>GET /_walrus/extents</c>: bytes as they are stored, or null if the network cannot deliver them.</summary>
+/// <summary>
+/// An item in the response to <c>GET /_walrus/extents</c>. <c>Bytes</c> has the stored bytes, or is null if the network cannot deliver
+/// them.
+/// </summary>
 internal sealed record S3ExtentBody(long Id, byte[]? Bytes)
 {
     /// <summary>The limits of one request.</summary>
     public const int MaxCount = 500, MaxBytes = 32 << 20;
 }
 
-/// <summary>The file of <c>GET /_walrus/blobs/ID</c>: a whole blob, or some columns of a quilt.</summary>
+/// <summary>The location of a file for <c>GET /_walrus/blobs/ID</c>: a whole blob, or a range of columns in a quilt.</summary>
 internal sealed record S3BlobPlace(BlobId Blob, long Size, long? FirstColumn, long? EndColumn);
 
 /// <summary>A key, or one of its open uploads, whose bytes are lost or at risk.</summary>
@@ -106,8 +116,8 @@ internal sealed record S3FindingBody(
     string Bucket, string Key, string? UploadId, bool IsLost, string? BlobId, string Reason, string? VersionId = null);
 
 /// <summary>
-/// One line of <c>GET /_walrus/verify</c>: the number of keys that it covers, and those among them that are in trouble. <c>Warnings</c>
-/// are about the policy of a bucket.
+/// One line of the response to <c>GET /_walrus/verify</c>: the number of keys checked, and the keys that are lost or at risk.
+/// <c>Warnings</c> refer to a bucket's policy.
 /// </summary>
 internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool IsComplete = false, string[]? Warnings = null);
 

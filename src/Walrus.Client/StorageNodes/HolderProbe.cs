@@ -7,14 +7,14 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Asks the nodes whether they still hold a certified blob. A restored ledger also lists blobs that they have deleted.</summary>
+/// <summary>Checks whether the nodes still hold a certified blob. A restored ledger may list blobs that the nodes have deleted.</summary>
 internal sealed class HolderProbe(StorageNodeClients clients)
 {
     /// <summary>Returns true as soon as the nodes that confirm the blob have enough shards for a read.</summary>
     public Task<bool> IsReadableAsync(BlobId blob, BlobPersistence persistence, CommitteeSnapshot committee, CancellationToken stop) =>
         IsReadableAsync(blob, persistence, [.. committee.Members.Select(member => new Holder(clients.For(member), member.Weight))], stop);
 
-    /// <summary>Does the same for a committee as the ledger's API describes it.</summary>
+    /// <summary>Performs the same check for a committee returned by the ledger API.</summary>
     public Task<bool> IsReadableAsync(BlobId blob, BlobPersistence persistence, LedgerInfo network, CancellationToken stop)
     {
         Holder[] holders = [.. network.Members.Select(node => new Holder(clients.For(node.Url, node.NetworkKey), node.Shards.Length))];

@@ -1,6 +1,6 @@
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>The problems that keep a node from its work although it answers. They have the same names as in <c>/health</c>.</summary>
+/// <summary>The problems that prevent a responsive node from working. The names are the same as in <c>/health</c>.</summary>
 internal static class NodeHandicaps
 {
     public const string CatchingUp = "catching_up", Stalled = "ledger_stalled", NotVoting = "not_voting";
@@ -12,7 +12,9 @@ internal static class NodeHandicaps
 
     public static bool StopsReads(string name) => name is DiskHung or DiskFailed or ForeignData;
 
-    /// <summary>Drops the names that this release does not know. They come from other operators, and end up in logs.</summary>
+    /// <summary>
+    /// Removes names that this release does not recognize, because they come from other operators and are written to logs.
+    /// </summary>
     public static string[] Known(string[]? names) =>
         names is null ? [] : [.. names.Where(static name => StopsVotes(name) || StopsUploads(name)).Distinct()];
 }

@@ -3,31 +3,31 @@ using Walrus.Client.Http;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Why a storage node refuses a request.</summary>
+/// <summary>The reason why a storage node rejected a request.</summary>
 public enum StorageNodeReason
 {
-    /// <summary>The node gave a reason that this list does not know, or none.</summary>
+    /// <summary>The node gave no reason, or an unrecognized one.</summary>
     Other,
 
-    /// <summary>The blob is not registered, or no longer, or not as the request says.</summary>
+    /// <summary>The blob is not currently registered, or its registration does not match the request.</summary>
     NotRegistered,
 
     /// <summary>The node lacks the blob's metadata.</summary>
     MetadataNotFound,
 
-    /// <summary>The metadata do not hash to the blob id, or do not fit the network.</summary>
+    /// <summary>The metadata does not hash to the blob id, or does not match the network's parameters.</summary>
     InvalidMetadata,
 
     /// <summary>The blob is certified to be inconsistent.</summary>
     InvalidBlob,
 
-    /// <summary>An encoding other than RS2.</summary>
+    /// <summary>The encoding type is not RS2.</summary>
     UnsupportedEncodingType,
 
-    /// <summary>No room for uploads that wait for their registration.</summary>
+    /// <summary>The cache for uploads that are waiting for their registration is full.</summary>
     CacheSaturated,
 
-    /// <summary>The body has another media type, or its bytes do not decode.</summary>
+    /// <summary>The body has the wrong media type or cannot be decoded.</summary>
     InvalidContentType,
 
     /// <summary>The blob is blocked.</summary>
@@ -36,7 +36,7 @@ public enum StorageNodeReason
     /// <summary>The node lacks the sliver.</summary>
     SliverNotFound,
 
-    /// <summary>The pair index is not below the number of shards.</summary>
+    /// <summary>The pair index is greater than or equal to the number of shards.</summary>
     IndexOutOfRange,
 
     /// <summary>The pair belongs to a shard of another node.</summary>
@@ -45,49 +45,49 @@ public enum StorageNodeReason
     /// <summary>The sliver does not match the metadata.</summary>
     InvalidSliver,
 
-    /// <summary>The index inside the sliver is not the one of the path.</summary>
+    /// <summary>The index in the sliver does not match the index in the request path.</summary>
     SliverIndexMismatch,
 
-    /// <summary>The sliver is too large to wait for its registration.</summary>
+    /// <summary>The sliver is too large to be cached until the blob is registered.</summary>
     SliverTooLarge,
 
-    /// <summary>Some shard of the node lacks a sliver, so it cannot confirm.</summary>
+    /// <summary>The node cannot confirm the blob, because one of its shards lacks a sliver.</summary>
     MissingSlivers,
 
     /// <summary>None of the node's shards provides the symbol.</summary>
     SymbolNotPresentAtShards,
 
-    /// <summary>The filter of a symbol request makes no sense.</summary>
+    /// <summary>The filter in a symbol request is invalid.</summary>
     InvalidFilter,
 
-    /// <summary>A symbol request that names no symbols.</summary>
+    /// <summary>The symbol request does not specify any symbols.</summary>
     NoSymbolsSpecified,
 
-    /// <summary>A symbol request that names no target slivers.</summary>
+    /// <summary>The symbol request does not specify any target slivers.</summary>
     NoTargetSliversSpecified,
 
-    /// <summary>A symbol beyond the number of shards.</summary>
+    /// <summary>The symbol index is out of range for the number of shards.</summary>
     RecoverySymbolOutOfRange,
 
-    /// <summary>Too many such requests run at the node.</summary>
+    /// <summary>The node is handling too many requests of this kind.</summary>
     Unavailable,
 
-    /// <summary>The inconsistency proof does not hold.</summary>
+    /// <summary>The inconsistency proof is invalid.</summary>
     InvalidProof,
 
-    /// <summary>The requester may not ask for this shard.</summary>
+    /// <summary>The caller is not authorized to request this shard.</summary>
     RequestUnauthorized,
 
-    /// <summary>More slivers asked at once than the node gives.</summary>
+    /// <summary>The request exceeds the node's limit on the number of slivers.</summary>
     SliverCountExceedsLimit,
 
-    /// <summary>The signature of a request does not hold.</summary>
+    /// <summary>The request's signature is invalid.</summary>
     MessageVerificationFailed,
 
-    /// <summary>The request is for another epoch than the node's.</summary>
+    /// <summary>The request's epoch does not match the node's epoch.</summary>
     InvalidEpoch,
 
-    /// <summary>A failure inside the node.</summary>
+    /// <summary>An internal error occurred on the node.</summary>
     InternalError,
 }
 
@@ -132,7 +132,8 @@ public static class StorageNodeReasons
     private static readonly Dictionary<string, StorageNodeReason> ByName = Rows.ToDictionary(row => row.Value.Name, row => row.Key);
 
     /// <summary>
-    /// The answer of a node whose store takes no writes. The cause is in the metadata; clients that ignore it see an unavailable node.
+    /// The response of a node whose store rejects writes. The cause is in the metadata, and clients that ignore it treat the node as
+    /// unavailable.
     /// </summary>
     public static ErrorEnvelope Unwritable { get; } =
         new(ErrorStatus.Unavailable, StorageNodeReason.Unavailable.WireName(), ErrorDomains.Storage, "the node's store takes no writes")
@@ -140,23 +141,23 @@ public static class StorageNodeReasons
             Metadata = ImmutableSortedDictionary<string, string>.Empty.Add(CauseKey, UnwritableCause),
         };
 
-    /// <summary>The response of a node whose store takes no writes because its disk is full.</summary>
+    /// <summary>The response of a node whose store rejects writes because its disk is full.</summary>
     internal static ErrorEnvelope DiskFull { get; } = Unwritable with { Metadata = Unwritable.Metadata.Add(DiskFullKey, "true") };
 
     internal static bool SaysDiskFull(ErrorEnvelope envelope) => envelope.Metadata.GetValueOrDefault(DiskFullKey) == "true";
 
     internal static bool SaysUnwritable(ErrorEnvelope envelope) => envelope.Metadata.GetValueOrDefault(CauseKey) == UnwritableCause;
 
-    /// <summary>The name in JSON, such as <c>NOT_REGISTERED</c>.</summary>
+    /// <summary>Returns the name used in JSON, such as <c>NOT_REGISTERED</c>.</summary>
     public static string WireName(this StorageNodeReason reason) => Rows[reason].Name;
 
     /// <summary>
-    /// The class the reason usually has. <see cref="StorageNodeReason.MetadataNotFound"/> is a failed precondition
-    /// instead where metadata must come first: storing slivers and judging proofs.
+    /// Returns the usual error status for a reason. <see cref="StorageNodeReason.MetadataNotFound"/> is instead a failed precondition in
+    /// operations that require the metadata first: storing slivers and verifying proofs.
     /// </summary>
     public static ErrorStatus UsualStatus(this StorageNodeReason reason) => Rows[reason].Status;
 
-    /// <summary>The reason of a name in JSON; <see cref="StorageNodeReason.Other"/> for names not known.</summary>
+    /// <summary>Parses a JSON name. Returns <see cref="StorageNodeReason.Other"/> if the name is unknown.</summary>
     public static StorageNodeReason Parse(string? name) =>
         name is not null && ByName.TryGetValue(name, out var reason) ? reason : StorageNodeReason.Other;
 }

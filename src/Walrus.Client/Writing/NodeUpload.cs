@@ -8,45 +8,47 @@ using Walrus.Core.Messages;
 namespace Walrus.Client.Writing;
 
 /// <summary>
-/// An upload at one node: metadata, the slivers that it lacks, its confirmation. For a small blob that is one request. Larger ones take
-/// the steps in turn, with slivers in bundles, or one by one if the node knows only the official routes.
+/// Uploads a blob to one node: sends the metadata and the missing slivers, and gets the confirmation. A small blob takes one request. A
+/// larger blob takes separate steps, and its slivers are sent in bundles, or individually if the node supports only the official routes.
 /// </summary>
 internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverPairIndex> pairs, StorageNodeClient client)
 {
     // Small enough to stay in the processor's cache between the node's verification and its write.
     private const int BundleBytes = 2 << 20;
 
-    // From this length on, a bundle ends where the slivers stop being adjacent: a node in this process uses one piece without a copy.
+    // A bundle of this length ends at the first non-adjacent sliver, because an in-process node can use a contiguous buffer without
+    // copying.
     private const int ContiguousBytes = 256 << 10;
 
     private const int MaxConcurrentBundles = 4;
 
-    // A node of this process keeps its copy of a direct store until its disk has taken it, even if the uploader has given up.
+    // An in-process node keeps its copy of a direct store until it is written to disk, even if the upload was canceled.
     private const int MaxDirectBytesPerNode = 32 << 20;
 
     private static readonly ConditionalWeakTable<IInProcessNode, MemoryBudget> DirectBudgets = [];
 
-    // In the order in which they lie in a batch.
+    // The slots are in the same order as in a batch.
     private readonly SliverSlot[] _share = [.. pairs.OrderBy(static pair => pair.Value).SelectMany(SliverSlot.Of)];
     private SliverSlot[] _lacking = [];
 
-    /// <summary>Name of the node.</summary>
+    /// <summary>The name of the node.</summary>
     public string Name => name;
 
-    /// <summary>The pairs that the node needs slivers of, after <see cref="PrepareAsync"/>.</summary>
+    /// <summary>The pairs for which the node lacks slivers. This is set by <see cref="PrepareAsync"/>.</summary>
     public SliverPairIndex[] LackingPairs => [.. _lacking.Select(static slot => slot.Pair).Distinct()];
 
     private BlobId Blob => job.Metadata.BlobId;
 
-    /// <summary>Whether the node runs in this process, and takes its share in one call.</summary>
+    /// <summary>Returns whether the node runs in this process and can accept all its slivers in one call.</summary>
     public bool TakesDirectly(SliverBatch slivers) => client.FindInProcess() is not null && BundleLength(slivers) <= BundleBytes;
 
     /// <summary>
-    /// Does the whole upload in one request and returns the confirmation; null when it is too large or the node cannot do that.
+    /// Performs the whole upload in one request and returns the confirmation. Returns null if the upload is too large or the node does not
+    /// support this.
     /// </summary>
     public async Task<SignedMessage?> TrySendAtOnceAsync(SliverBatch slivers, CancellationToken cancellationToken)
     {
-        // A node in this process copies the pieces together. For a large share, that costs more than the requests that it saves.
+        // An in-process node copies the pieces into one buffer. For a large upload, that costs more than the additional requests.
         IInProcessNode? own = client.FindInProcess();
         if (BundleLength(slivers) > (own is null ? SliverBundle.MaxBytes : BundleBytes))
             return null;
@@ -67,7 +69,7 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
         StoreOutcome outcome = await OnceRegisteredAsync(
             token => client.PutMetadataAsync(Blob, job.MetadataBody, token), cancellationToken).ConfigureAwait(false);
         _lacking = _share;
-        // New metadata mean that there can be no slivers yet.
+        // If the metadata is new to the node, it cannot have any slivers yet.
         if (outcome != StoreOutcome.AlreadyStored)
             return null;
         try
@@ -102,14 +104,16 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
             TransferAsync(token => client.PutSliverAsync(Blob, slot.Pair, slot.Axis, batch.Body(slot), token), stop);
     }
 
-    /// <summary>Asks for the confirmation.</summary>
-    /// <exception cref="NodeInOtherEpochException">It is of another epoch; a node that is behind was given time.</exception>
+    /// <summary>Requests the node's confirmation.</summary>
+    /// <exception cref="NodeInOtherEpochException">
+    /// The confirmation is for another epoch, even after waiting for a lagging node.
+    /// </exception>
     public Task<SignedMessage> ConfirmAsync(CancellationToken cancellationToken) => RetryAsync(
         async token => RequireEpoch(
             await client.GetConfirmationAsync(Blob, job.Persistence, job.Options.RegistrationWait, token).ConfigureAwait(false)),
         cancellationToken);
 
-    /// <summary>Null if the node fails or hangs. The request over HTTP then names the cause.</summary>
+    /// <summary>Returns null if the node fails or hangs. The HTTP request that follows then reports the cause.</summary>
     private async Task<SignedMessage?> TryStoreDirectlyAsync(IInProcessNode node, ReadOnlyMemory<byte>[] body, CancellationToken stop)
     {
         MemoryBudget budget = DirectBudgets.GetOrAdd(node, static (_, time) => new MemoryBudget(MaxDirectBytesPerNode, time), job.Time);
@@ -151,7 +155,7 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
                 token => client.GetSliverStatusAsync(Blob, _share[i].Pair, _share[i].Axis, token), stop).ConfigureAwait(false);
     }
 
-    /// <summary>The lacking slivers of a batch, a request's worth at a time. One that exceeds a bundle stays alone.</summary>
+    /// <summary>Groups the missing slivers of a batch into one bundle per request. An oversized sliver gets its own request.</summary>
     private List<List<SliverSlot>> Bundles(SliverBatch batch)
     {
         List<List<SliverSlot>> bundles = [];
@@ -172,7 +176,7 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
         return bundles;
     }
 
-    // The first failure stops the rest: a node is served as a whole or not at all.
+    // The first failure cancels the remaining requests, because the upload to a node succeeds or fails as a whole.
     private static Task ForEachAsync<T>(
         IEnumerable<T> items, int concurrency, Func<T, CancellationToken, Task> act, CancellationToken cancellationToken) =>
         Parallel.ForEachAsync(

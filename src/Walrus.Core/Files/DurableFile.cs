@@ -78,8 +78,8 @@ public static partial class DurableFile
     }
 
     /// <summary>
-    /// Gives a finished file its name, unless the name is taken. On Unix, a move first looks for the name and then renames, so two
-    /// processes could both succeed, and the second would replace the file of the first. A hard link does both in one step.
+    /// Gives a finished file its final name, unless that name exists. On Unix, a move checks for the name and then renames, so two
+    /// processes could both succeed, and the second would replace the first one's file. Creating a hard link does both steps atomically.
     /// </summary>
     private static void Publish(string unfinished, string path)
     {
@@ -89,7 +89,7 @@ public static partial class DurableFile
             return;
         }
 
-        // If the name is taken, this reports it. It also works on file systems without hard links.
+        // The move throws if the name already exists. It also works on file systems without hard links.
         PortableFile.Move(unfinished, path, overwrite: false);
     }
 

@@ -5,13 +5,13 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>Something that needs attention.</summary>
-/// <param name="Level">How bad it is.</param>
-/// <param name="Text">What, and what follows from it.</param>
-/// <param name="Link">Where there is more of it.</param>
+/// <summary>A condition that needs the operator's attention.</summary>
+/// <param name="Level">The severity.</param>
+/// <param name="Text">A description of the condition and its consequences.</param>
+/// <param name="Link">A link to the page with details.</param>
 public sealed record Notice(Level Level, string Text, string Link);
 
-/// <summary>Finds what needs attention.</summary>
+/// <summary>Finds the conditions that need the operator's attention.</summary>
 public static class Notices
 {
     private const double NearlySold = 0.9;
@@ -20,7 +20,7 @@ public static class Notices
     private static readonly TimeSpan Late = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RecentErrors = TimeSpan.FromMinutes(5);
 
-    /// <summary>All of it, the worst first.</summary>
+    /// <summary>Returns all notices, the most severe first.</summary>
     public static IReadOnlyList<Notice> Of(NetworkMoment moment)
     {
         ArgumentNullException.ThrowIfNull(moment);
@@ -34,10 +34,10 @@ public static class Notices
         ];
     }
 
-    /// <summary>Where a node's page is.</summary>
+    /// <summary>Returns the link to a node's page.</summary>
     public static string LinkOf(ObjectId node) => $"nodes/{node}";
 
-    /// <summary>Notices about one member: that it is down, is repairing, or risks its rewards.</summary>
+    /// <summary>Returns the notices for one member, such as that it is down, is repairing blobs, or may lose its rewards.</summary>
     public static IEnumerable<Notice> OfMember(NetworkMoment moment, CommitteeMember member)
     {
         ArgumentNullException.ThrowIfNull(moment);

@@ -3,12 +3,12 @@ using Walrus.Dashboard.Watching;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>What the outlook means for the overview.</summary>
+/// <summary>Derives the alerts and the headline of the overview page from the outlook.</summary>
 internal static class OutlookView
 {
     private const int MaxOperatorAlerts = 3;
 
-    // The problems of /health with which data cannot be called safe.
+    // While /health reports any of these problems, the data must not be described as safe.
     private static readonly Dictionary<string, string> Threats = new()
     {
         ["blobs_unreadable"] = "Some blobs cannot be read.",
@@ -25,7 +25,7 @@ internal static class OutlookView
         ["outlook_failing"] = "The outlook cannot be updated.",
     };
 
-    // The overview judges these from newer probes, from the outlook or from the ledger.
+    // The overview evaluates these problems from newer probes, the outlook or the ledger instead.
     private static readonly string[] JudgedElsewhere =
     [
         "nodes_down", "nodes_impaired", "no_quorum", "cut_off", "node_stopped", "node_repairs", "node_unproven", "challenge_missed",
@@ -41,7 +41,10 @@ internal static class OutlookView
         _ => Level.Unknown,
     };
 
-    /// <summary>The entries that are shown with their remedy. Users' content gets one place, so it cannot crowd out the rest.</summary>
+    /// <summary>
+    /// Lists the entries that are shown with their remedy. At most one is about users' content, so that such entries cannot displace the
+    /// others.
+    /// </summary>
     public static OutlookBody[] ListAlerts(NetworkMoment moment)
     {
         OutlookBody[] all = moment.Outlook ?? [];
@@ -57,13 +60,13 @@ internal static class OutlookView
     public static IEnumerable<string> ListOtherProblems(NetworkMoment moment) =>
         moment.Problems.Except(Threats.Keys).Except(JudgedElsewhere);
 
-    /// <summary>The headline of a network whose nodes hold their data.</summary>
+    /// <summary>Returns the headline for a network whose nodes hold their data.</summary>
     public static (Level Level, string Headline) Judge(NetworkMoment moment, bool canWrite)
     {
         if (moment.Outlook is not { } outlook)
             return (Level.Unknown, "Checking the outlook");
 
-        // The caller judges redundancy from newer probes.
+        // The caller evaluates redundancy from newer probes.
         OutlookBody[] urgent = [.. outlook.Where(static entry => entry.NeedsOperator() && entry.Kind != OutlookBody.Redundancy)];
         Level level = urgent.Select(LevelOf).Append(Level.Warning).Max();
         if (urgent.Any(static entry => entry.LosesData) || ListThreats(moment).Any())
@@ -84,7 +87,7 @@ internal static class OutlookView
         if (isIncomplete)
             return (Level.Unknown, "The outlook is incomplete");
 
-        // A single disk is a layout and not a fault, so the level stays good.
+        // Using a single disk is a configuration choice and not a fault, so the level stays Good.
         if (expiring is null)
             return (Level.Good, isSafe ? "Your data is safe" : "Your data is intact, but a disk failure can lose it");
 

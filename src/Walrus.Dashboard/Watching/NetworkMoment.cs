@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>Everything that the dashboard knows at one moment. What people see is computed from it, and from nothing else.</summary>
+/// <summary>A snapshot of the dashboard's data. Everything that is displayed is computed from this snapshot alone.</summary>
 public sealed record NetworkMoment
 {
     private const string Treasury = "Treasury";
@@ -18,10 +18,10 @@ public sealed record NetworkMoment
     /// <summary>The latest probe results; null until the first round ends.</summary>
     public ImmutableDictionary<ObjectId, NodeSign>? Nodes { get; init; }
 
-    /// <summary>Blobs read and stored; null while nothing is measured.</summary>
+    /// <summary>The blob read and store traffic, or null if there are no measurements.</summary>
     public Traffic? Traffic { get; init; }
 
-    /// <summary>Whether a gateway runs in this process, whose traffic can be counted.</summary>
+    /// <summary>Whether this process runs a gateway, so that its traffic can be counted.</summary>
     public bool HasGateway { get; init; }
 
     /// <summary>The activity since the process started, oldest first.</summary>
@@ -33,16 +33,16 @@ public sealed record NetworkMoment
     /// <summary>The reason why this process cannot follow the ledger, or null.</summary>
     public string? Trouble { get; init; }
 
-    /// <summary>The state of ordering by the committee; null while one operator orders.</summary>
+    /// <summary>The consensus state, or null if a single operator orders the ledger.</summary>
     internal ConsensusBody? Consensus { get; init; }
 
     /// <summary>Why this process's ledger is, or may be, outdated; null if it is current.</summary>
     internal string? Outdated { get; init; }
 
-    /// <summary>Says which storage challenge was not held; null if the last one was.</summary>
+    /// <summary>A message about the missed storage challenge, or null if the last challenge took place.</summary>
     internal string? MissedChallenge { get; init; }
 
-    /// <summary>What runs out, the most urgent first; null until the cluster has been asked.</summary>
+    /// <summary>The resources that are running out, the most urgent first, or null until the cluster has been queried.</summary>
     internal OutlookBody[]? Outlook { get; init; } = [];
 
     /// <summary>The problems of the cluster's processes, named as in <c>/health</c>.</summary>
@@ -65,10 +65,10 @@ public sealed record NetworkMoment
         .Where(static known => known.Value.StartsWith(Watching.AccountNames.S3, StringComparison.Ordinal))
         .Select(static known => known.Key);
 
-    /// <summary>Whether this process serves requests of users.</summary>
+    /// <summary>Whether this process serves user requests.</summary>
     internal bool HasTraffic => HasGateway || Trends.Any(static point => point.Counts.S3 > 0);
 
-    /// <summary>Requests that failed with a server error in the last stretch of time, up to an hour.</summary>
+    /// <summary>Counts the requests that failed with a server error within the given recent period, which is at most an hour.</summary>
     internal long CountErrors(TimeSpan span) =>
         Recent.Where(point => point.Ended > Recent[^1].Ended - span).Sum(static point => point.Counts.ServerErrors);
 
@@ -83,6 +83,6 @@ public sealed record NetworkMoment
         : AccountNames.Where(known => name.Equals(known.Value, StringComparison.OrdinalIgnoreCase))
             .Select(static known => (Address?)known.Key).FirstOrDefault();
 
-    /// <summary>A node's probe result; null when it was not asked yet, or is in no committee.</summary>
+    /// <summary>Returns a node's probe result, or null if the node has not been probed yet or is not in a committee.</summary>
     public NodeSign? SignOf(ObjectId node) => Nodes?.GetValueOrDefault(node);
 }

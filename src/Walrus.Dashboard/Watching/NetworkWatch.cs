@@ -12,8 +12,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Dashboard.Watching;
 
 /// <summary>
-/// Watches the network once for all viewers of this process: it turns what the ledger and the nodes do into views, and tells the viewers at
-/// most twice a second. Without viewers it does nothing.
+/// Monitors the network for all viewers in this process. It builds views from the state of the ledger and the nodes, and notifies the
+/// viewers at most twice a second. It is idle when there are no viewers.
 /// </summary>
 public sealed partial class NetworkWatch(
     LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian,
@@ -43,7 +43,7 @@ public sealed partial class NetworkWatch(
     private long _asked;
     private EpochHistory _history = EpochHistory.Empty;
 
-    /// <summary>A watch that records no trends.</summary>
+    /// <summary>Creates an instance that does not record trends.</summary>
     public NetworkWatch(
         LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian,
         IMeterFactory meters, ILogger<NetworkWatch> logger)
@@ -52,7 +52,7 @@ public sealed partial class NetworkWatch(
     /// <summary>The source of <see cref="NetworkMoment.Consensus"/>.</summary>
     internal ConsensusWatch? Consensus { get; set; }
 
-    /// <summary>Where a failure to look at the network is reported.</summary>
+    /// <summary>The health board to which failures to query the network are reported.</summary>
     internal HealthBoard? Board { get; set; }
 
     internal AccountNames? Names { get; set; }
@@ -62,7 +62,7 @@ public sealed partial class NetworkWatch(
     /// <summary>The number of open pages.</summary>
     public int Viewers => _viewers.Count;
 
-    /// <summary>The newest view; if there was no viewer until now, one is made.</summary>
+    /// <summary>Returns the latest view. If there were no viewers, it starts monitoring and waits for the first view.</summary>
     public Task<NetworkView> LookAsync()
     {
         lock (_lock)
@@ -84,7 +84,7 @@ public sealed partial class NetworkWatch(
         return new Viewer(this, seen);
     }
 
-    /// <summary>The newest view; null before the first.</summary>
+    /// <summary>The latest view, or null if none has been created yet.</summary>
     public NetworkView? Current => _current;
 
     /// <inheritdoc/>
@@ -139,7 +139,7 @@ public sealed partial class NetworkWatch(
             }
             catch (Exception failure) when (!_ending.IsCancellationRequested)
             {
-                // The next round may succeed; until then the last view stays, without the parts that are no longer checked.
+                // The next round may succeed. Until then, keep the last view but remove the parts that are no longer being checked.
                 LogFailure(logger, failure);
                 Board?.Report(Failing, $"The dashboard cannot query the network, and shows stale data: {failure.Message}");
                 if (_current is { } last)
@@ -189,7 +189,9 @@ public sealed partial class NetworkWatch(
         };
     }
 
-    /// <summary>The first answers are waited for, so that the first view is complete; later ones are taken when they are there.</summary>
+    /// <summary>
+    /// Waits briefly for the first probe results, so that the first view is complete. Later results are used once they are available.
+    /// </summary>
     private async Task TakeSignsAsync()
     {
         if (_asking is null && (_signs is null || clock.Underlying.GetElapsedTime(_asked) >= BetweenProbes))

@@ -22,8 +22,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>
-/// Stores a blob (HTTP API 5.1, control plane 6.2): encode, join the blob's grain, and as the leader plan, register, upload and certify. If
-/// the upload fails, the registration stays paid for and uncertified, and the next store of the blob uses it.
+/// Stores a blob (HTTP API 5.1, control plane 6.2). It encodes the blob and joins the blob's grain. The leader then plans, registers,
+/// uploads and certifies. If the upload fails, the paid registration remains uncertified, and the next store of the blob reuses it.
 /// </summary>
 internal sealed partial class Publisher(
     Ed25519Account payer, Func<BlobId, IBlobStoreGrain> grains, LedgerReplica replica,
@@ -49,13 +49,13 @@ internal sealed partial class Publisher(
     /// <summary>The network's encoding.</summary>
     public RedStuffParameters Parameters => committees.Current.Parameters;
 
-    /// <summary>The arrival of a request that comes in now.</summary>
+    /// <summary>Returns the arrival time and block height for a request that is received now.</summary>
     public Arrival Now() => new(time.GetTimestamp(), replica.Read(static machine => machine.Head.Header.Height));
 
     /// <summary>
-    /// Stores the bytes, which are in use until the task completes. Equal stores that overlap, at any gateway, are carried out once.
+    /// Stores the bytes, which must remain valid until the task completes. Identical concurrent stores run only once, even across gateways.
     /// </summary>
-    /// <exception cref="RefusalException">The epochs exceed the limit, the blob is blocked here, or an equal store failed.</exception>
+    /// <exception cref="RefusalException">The epochs exceed the limit, the blob is blocked, or an identical store failed.</exception>
     public Task<PublishOutcome> StoreAsync(
         IBlobSource source, StoreRequest request, Arrival arrival, CancellationToken cancellationToken) =>
         StoreAsync(() => Task.FromResult(source), request, arrival, cancellationToken);
@@ -83,12 +83,12 @@ internal sealed partial class Publisher(
         return await WaitAsync(store, source, cancellationToken);
     }
 
-    /// <summary>Stores a blob that the nodes probably hold. The source is read only for those that do not.</summary>
+    /// <summary>Stores a blob that the nodes probably already hold. The source is read only if some nodes lack it.</summary>
     public Task<PublishOutcome> StoreAgainAsync(
         VerifiedBlobMetadata metadata, IBlobSource source, StoreRequest request, CancellationToken cancellationToken) =>
         WaitAsync(CreateTicket(metadata, request, Now()), source, cancellationToken);
 
-    /// <exception cref="RefusalException">The ledger does not sell so many epochs.</exception>
+    /// <exception cref="RefusalException">The number of epochs is outside the range that the ledger allows.</exception>
     public void RequireLifetime(uint epochs)
     {
         uint max = replica.Read(static machine => machine.Genesis.MaxEpochsAhead);
@@ -111,7 +111,10 @@ internal sealed partial class Publisher(
         };
     }
 
-    /// <summary>A waiting store holds only its body. If it gets the lead, it encodes what the nodes still lack.</summary>
+    /// <summary>
+    /// Waits for the leader while holding only the body. If this store becomes the leader, it encodes the slivers that the nodes still
+    /// lack.
+    /// </summary>
     private async Task<PublishOutcome> WaitAsync(StoreTicket store, IBlobSource source, CancellationToken cancellationToken)
     {
         while (!store.Leads)
@@ -129,7 +132,7 @@ internal sealed partial class Publisher(
         });
     }
 
-    /// <summary>The leader's work. Each step returns null if the ledger has overtaken its plan.</summary>
+    /// <summary>Runs the store as the leader. Each step returns null if a ledger change has made the plan stale.</summary>
     private async Task<PublishOutcome> RunAsync(StoreTicket store, SendSlivers send, CancellationToken cancellationToken)
     {
         long started = time.GetTimestamp();
@@ -158,7 +161,7 @@ internal sealed partial class Publisher(
             if (plans >= MinPlans && time.GetElapsedTime(started) >= PlanningTime)
                 break;
 
-            // The other store's payment may still wait for its block. Until then, every new plan is refused too.
+            // The other store's payment may not be in a block yet. Until it is, every new plan is also rejected.
             await nextBlock.WaitAsync(BlockWait, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -175,7 +178,7 @@ internal sealed partial class Publisher(
 
         async Task<UploadResult?> AttemptAsync(CommitteeSnapshot committee, CancellationToken stop)
         {
-            // A retry of a store whose blob has ended since then only learns its result.
+            // If this is a retry and the blob has since ended, there is nothing to upload, and the caller only gets the earlier result.
             if (replica.Read(machine => new StorePlanner(machine, store).FindConfirmable()) is not { } persistence
                 || await holders.IsReadableAsync(store.Blob, persistence, committee, stop))
                 return null;
@@ -232,7 +235,8 @@ internal sealed partial class Publisher(
     }
 
     /// <summary>
-    /// Null if another gateway has paid since the plan. Not cancellable: the next leader should find the payment on the ledger.
+    /// Submits a payment. Returns null if another gateway has paid since the plan was made. This cannot be canceled, because the next
+    /// leader should find the payment on the ledger.
     /// </summary>
     private async Task<TransactionEffects?> PayAsync(TransactionBuilder commands, PaymentFence fence)
     {
@@ -259,13 +263,13 @@ internal sealed partial class Publisher(
         catch (LedgerRefusedException)
             when (replica.Read(machine => machine.FindBlob(store.Blob)?.Objects.GetValueOrDefault(step.Object)?.CertifiedEpoch) is not null)
         {
-            // The previous leader's certificate was still on its way.
+            // The previous leader's certificate was still in flight, and has now been applied.
             return null;
         }
 
         async Task<StoreStep?> AttemptAsync(CommitteeSnapshot committee, CancellationToken stop)
         {
-            // If only a reused registration has expired, the client still wants the epochs after it.
+            // If a reused registration has expired, plan again, because the client still wants the later epochs.
             if (replica.Read(machine => machine.FindBlobObject(step.Object)) is { } registered && registered.End <= committee.Epoch)
                 return step.Operation is ResourceOperation.ReuseAndExtend ? null : throw Expired(registered);
             UploadResult upload = await send(committee, persistence, uploader.Deadline - time.GetElapsedTime(start), stop);
@@ -289,7 +293,7 @@ internal sealed partial class Publisher(
         return Created(step.Object, request.Share ? effects.Created[^1] : null, step.Operation, step.Cost + CostOf(effects));
     }
 
-    /// <summary>A store gives no WAL away, so its other cost is its fee.</summary>
+    /// <summary>Returns the total cost. A store does not transfer WAL, so its other cost consists only of the fee.</summary>
     private static ulong CostOf(TransactionEffects effects) => effects.Cost.Storage + effects.Cost.Write + effects.Cost.Other;
 
     private StoreStep.Done Created(ObjectId id, ObjectId? shared, ResourceOperation operation, ulong cost)
@@ -299,7 +303,7 @@ internal sealed partial class Publisher(
         return new StoreStep.Done(PublishOutcome.NewlyCreated.Of(found, operation, cost, shared));
     }
 
-    /// <summary>The blob is stored whether or not the ledger accepts this.</summary>
+    /// <summary>Burns the blob object. The blob remains stored even if the ledger rejects this transaction.</summary>
     private async Task BurnAsync(ObjectId id)
     {
         try

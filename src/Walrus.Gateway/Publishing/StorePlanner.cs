@@ -12,13 +12,13 @@ namespace Walrus.Gateway.Publishing;
 /// <summary>The work that is left for a store.</summary>
 internal abstract record StoreStep
 {
-    /// <summary>None: the ledger has the answer.</summary>
+    /// <summary>No work is left, because the result is already on the ledger.</summary>
     public sealed record Done(PublishOutcome Outcome) : StoreStep;
 
     /// <summary>Extend a certified object of the account.</summary>
     public sealed record Extend(BlobObject Blob, uint Epochs) : StoreStep;
 
-    /// <summary>Register an object, in space of the account or in new space, then certify it.</summary>
+    /// <summary>Register an object in a reservation that the account owns or in a new one, and then certify it.</summary>
     public sealed record Register(ObjectId? Space) : StoreStep;
 
     /// <summary>Upload and certify a registered object, for which this store has paid <paramref name="Cost"/>.</summary>
@@ -26,8 +26,8 @@ internal abstract record StoreStep
 }
 
 /// <summary>
-/// Decides from one state of the ledger what a store still has to do (HTTP API 5.1). The ledger is the only record of a store's progress,
-/// so the same decision starts a new store and resumes that of a dead gateway.
+/// Determines the remaining work of a store from the ledger's state (HTTP API 5.1). The ledger is the only record of a store's progress, so
+/// the same logic starts a new store and resumes the store of a failed gateway.
 /// </summary>
 internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
 {
@@ -51,14 +51,14 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
         uint missing = MissingEpochs(owned);
         if (owned.CertifiedEpoch is not null)
             return new StoreStep.Extend(owned, missing);
-        // Only a client that asked for reuse expects its names in the answer.
+        // Only a client that requested reuse expects the names of the reuse operations in the response.
         ResourceOperation operation = !_request.ReuseResources ? FromScratch
             : missing == 0 ? new ResourceOperation.ReuseRegistration(store.EncodedLength)
             : new ResourceOperation.ReuseAndExtend(store.EncodedLength, missing, WasCertified: false);
         return new StoreStep.Certify(owned.Id, operation, Cost: 0);
     }
 
-    /// <summary>A registration for which the nodes confirm the blob; null if it has none that is still running.</summary>
+    /// <summary>Finds a registration for which the nodes would confirm the blob, or null if none is still active.</summary>
     public BlobPersistence? FindConfirmable()
     {
         if (machine.FindBlob(store.Blob) is not { } info)
@@ -83,8 +83,8 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
     }
 
     /// <summary>
-    /// The result of an equal store whose gateway died between the certificate and its report: an object exactly as requested, certified
-    /// after this request arrived, that the blob's grain does not know.
+    /// Recovers the result of an identical store whose gateway failed after certifying but before reporting. The object must match the
+    /// request exactly, be certified after this request arrived, and be unknown to the blob's grain.
     /// </summary>
     private PublishOutcome.NewlyCreated? AsUnreportedResult(BlobObjectInfo known)
     {
@@ -104,7 +104,9 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
                 : null;
     }
 
-    /// <summary>Reads the height before it decodes the rest: a popular blob has thousands of objects, and the replica is locked.</summary>
+    /// <summary>
+    /// Checks the height before decoding the rest, because a popular blob has thousands of objects and the replica is locked.
+    /// </summary>
     private TransactionEffects? FindEffectsSinceArrival(EventId id)
     {
         ReadOnlySpan<byte> bytes = machine.FindEffectsBytes(id.TransactionDigest);
@@ -115,7 +117,7 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
         return reader.U64() > store.Arrival.Height ? machine.FindEffects(id.TransactionDigest) : null;
     }
 
-    /// <summary>The usable object of the account that needs the fewest extra epochs, a certified one first.</summary>
+    /// <summary>Finds the account's usable object that needs the fewest additional epochs. Ties go to a certified object.</summary>
     private BlobObject? FindOwned(BlobInfo info) => info.Objects.Values
         .Where(known => known.Deletable == !_request.Permanent)
         .Select(known => machine.FindObject(known.Id))
@@ -127,20 +129,21 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
     private ObjectId? FindSpace() => !_request.ReuseResources ? null : machine.OwnedReservations(store.Account).Take(MaxReservations)
         .FirstOrDefault(space => space.Covers(machine.Epoch) && space.End == _end && space.Size == store.EncodedLength)?.Id;
 
-    /// <summary>Whether the store may take over a registration whose client left or whose gateway died.</summary>
+    /// <summary>Whether the store may take over a registration whose client disconnected or whose gateway failed.</summary>
     private bool MayCertify(BlobObject found) => _request.ReuseResources || IsRequestedEnd(found.End) || _request.Key?.IsOn(found) == true;
 
     /// <summary>
-    /// Whether the store may share a certified object. Its first client still relies on it, so it is not given away and keeps its key.
+    /// Whether the store may reuse a certified object. The original client still relies on the object, so it must not be transferred or
+    /// lose its idempotency key.
     /// </summary>
     private bool MayKeep(BlobObject found) =>
         _request is { ReuseResources: true, Force: false, Share: false, Receiver: null }
         && (_request.Key is null || !IdempotencyKey.IsOnAny(found));
 
-    /// <summary>The lifetime may count from any epoch in which the store has waited.</summary>
+    /// <summary>Checks the end epoch. The requested lifetime may start in any epoch during which the store was waiting.</summary>
     private bool IsRequestedEnd(Epoch end) => end > machine.Epoch && end >= store.Epoch.Plus(_request.Epochs) && end <= _end;
 
-    /// <summary>A retry gets what the first attempt paid for.</summary>
+    /// <summary>Returns the number of epochs to add. A retry adds none, and keeps the lifetime that the first attempt paid for.</summary>
     private uint MissingEpochs(BlobObject found) =>
         found.End >= _end || _request.Key?.IsOn(found) == true ? 0 : _end.Value - found.End.Value;
 

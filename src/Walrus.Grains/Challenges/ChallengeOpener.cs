@@ -20,7 +20,7 @@ internal sealed partial class ChallengeOpener(
     LedgerReplica replica, ProcessAccount process, AccountSubmitters submitters, ChallengePace pace,
     NetworkClock clock, ILogger<ChallengeOpener> logger) : BackgroundService
 {
-    // Timers refuse spans beyond 49 days, and a wrong clock can put a round further away than that.
+    // Timers reject delays over 49 days, and an incorrect clock can make a round appear later than that.
     private static readonly TimeSpan MaxWait = TimeSpan.FromHours(1);
 
     private readonly RefusalBackoff<(Epoch, byte)> _backoff = new(clock, TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(1));
@@ -52,7 +52,7 @@ internal sealed partial class ChallengeOpener(
         }
     }
 
-    /// <summary>The chain, if this process's account founded the network.</summary>
+    /// <summary>Returns the hash chain if this process's account founded the network, and null otherwise.</summary>
     private ChallengeChain? FindChain(Genesis genesis)
     {
         if (genesis.ChallengeChainEnd == default)
@@ -61,7 +61,7 @@ internal sealed partial class ChallengeOpener(
         return chain.End == genesis.ChallengeChainEnd ? chain : null;
     }
 
-    /// <summary>Opens the round that waits for it. Returns when to look again; null: when the ledger moves.</summary>
+    /// <summary>Opens the pending round, if any. Returns the delay before the next check, or null to wait for a ledger change.</summary>
     private async Task<(TimeSpan Wait, TimeProvider Clock)?> TryOpenAsync(CancellationToken cancellationToken)
     {
         if (replica.Read(FindUnopened) is not { } round)
@@ -85,7 +85,7 @@ internal sealed partial class ChallengeOpener(
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            // Another process opened it, or it is over: the next attempt shows which.
+            // Another process has opened the round, or the round has ended. The next attempt finds out which.
             Log.NotOpened(logger, round.Number, round.Epoch, failure.Message);
             pace.OpensHere = false;
             _backoff.NoteRefusal();
@@ -111,11 +111,11 @@ internal sealed partial class ChallengeOpener(
         return round.IsFree || (round.WithoutChainMs > 0 && nowMs >= round.WithoutChainMs) ? default(Bytes32) : null;
     }
 
-    /// <summary>A round that has its nonces.</summary>
+    /// <summary>An unopened round for which a quorum has revealed its nonces.</summary>
     /// <param name="Epoch">The epoch.</param>
     /// <param name="Number">The round.</param>
     /// <param name="IsFree">Whether the network has no hash chain.</param>
-    /// <param name="WithoutChainMs">From when on it can be opened without the chain; 0 for never.</param>
+    /// <param name="WithoutChainMs">The time from which the round can be opened without the chain, or 0 if it never can.</param>
     private sealed record Unopened(Epoch Epoch, byte Number, bool IsFree, ulong WithoutChainMs);
 
     private static partial class Log

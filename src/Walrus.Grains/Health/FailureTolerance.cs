@@ -9,15 +9,17 @@ internal static class FailureTolerance
 {
     public static ToleranceBody OfNodes(NodeStatusBody[] nodes, int shards) => OfDisks(nodes, shards, []);
 
-    /// <summary>A disk counts as taking all shards of its nodes with it. A node whose disks are unknown counts as one disk.</summary>
+    /// <summary>
+    /// Assumes that a disk failure loses all shards of the nodes on that disk. A node with unknown disks counts as one disk.
+    /// </summary>
     public static ToleranceBody OfDisks(NodeStatusBody[] nodes, int shards, NodeDeviceBody[] devices)
     {
         List<HashSet<string>> groups = GroupByDisk(nodes, devices);
 
-        // Under load, many nodes lack one blob or another for a moment. That alone does not mean that nothing can be read.
+        // Under load, many nodes briefly lack some blob. That alone does not mean that reads fail.
         int reads = Math.Max(CountReaders(static node => node.Repairs == 0), Math.Min(0, CountReaders(static _ => true)));
 
-        // A store needs one quorum that votes and one that takes slivers. A recovering node does both.
+        // A store needs one quorum that votes and one that accepts slivers. A recovering node does both.
         int writes = Math.Min(CountWithout(NodeHandicaps.StopsVotes), CountWithout(NodeHandicaps.StopsUploads));
         return new ToleranceBody(writes, reads);
 
@@ -30,7 +32,9 @@ internal static class FailureTolerance
             ShardWeights.MinCorrect(shards));
     }
 
-    /// <summary>The sets of nodes that fail together. A disk that affects only nodes of another disk is never the worst to lose.</summary>
+    /// <summary>
+    /// Returns the sets of nodes that fail together. A subset of another disk's nodes is omitted, because it is never the worst case.
+    /// </summary>
     private static List<HashSet<string>> GroupByDisk(NodeStatusBody[] nodes, NodeDeviceBody[] devices)
     {
         IEnumerable<HashSet<string>> shared = from use in devices group use.Node by use.Device into disk select disk.ToHashSet();

@@ -14,14 +14,16 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Health;
 
 /// <summary>
-/// Finds the status of the whole network: it asks the storage nodes over HTTP, the processes of this cluster through their grains, and
-/// the journal. Callers that come together share one survey.
+/// Determines the status of the whole network. It queries the storage nodes over HTTP, this cluster's processes through their grains, and
+/// the journal. Concurrent callers share one survey.
 /// </summary>
 internal sealed class NetworkSurvey(
     LedgerReplica replica, ILedgerJournal journal, CommitteeProbe probe, ProcessReporter self, ISiloStatusOracle silos,
     IGrainFactory grains, NetworkClock clock, ConsensusWatch consensus, ILogger<NetworkSurvey> logger)
 {
-    /// <summary>A process knows of blobs that cannot be read. Nodes that start together cannot reach each other for a moment.</summary>
+    /// <summary>
+    /// A process has found unreadable blobs. The grace period covers startup, when nodes briefly cannot reach each other.
+    /// </summary>
     public static readonly Problem BlobsUnreadable = new("blobs_unreadable") { Grace = TimeSpan.FromSeconds(10) };
 
     private const string JournalPeer = "the ledger's journal";
@@ -75,7 +77,9 @@ internal sealed class NetworkSurvey(
         return AddOutlook(DiscountUnreadable(AddDiskTolerance(status)), probed);
     }
 
-    /// <summary>Nodes that heal count as a last reserve for reads, but not once a blob is known to be unreadable.</summary>
+    /// <summary>
+    /// Sets the read tolerance to -1 if a blob is known to be unreadable. Otherwise, healing nodes count as a last resort for reads.
+    /// </summary>
     private static NetworkStatusBody DiscountUnreadable(NetworkStatusBody status)
     {
         IEnumerable<ActiveProblemBody> problems = status.Processes.SelectMany(static process => process.Problems);
@@ -119,13 +123,16 @@ internal sealed class NetworkSurvey(
     {
         if (tolerance.Writes < 0 || ledger.IsStalled || !ledger.DatabaseAnswers)
             return NetworkStatusBody.Unhealthy;
-        // A node that has lost its shards and is down costs nothing: the others rebuild what it does not hand over.
+        // A node that is down and has no shards does not affect the status, because the others rebuild the data that it does not hand over.
         bool isWell = nodes.All(static node => node is { State: NodeStatusBody.Up, Problems: null } or { Shards: 0, PlannedShards: 0 })
             && processes.All(static process => process is { Answers: true, Problems: [] });
         return isWell ? NetworkStatusBody.Healthy : NetworkStatusBody.Degraded;
     }
 
-    /// <summary>The nodes that have shards, will get some, or still hand theirs over; by name, with node-2 before node-10.</summary>
+    /// <summary>
+    /// Lists the nodes that have shards, will receive shards, or are still handing them over. They are sorted by name, with node-2 before
+    /// node-10.
+    /// </summary>
     private static IEnumerable<ObjectId> NodesWithDuties(LedgerMachine machine)
     {
         bool isMoving = machine.CurrentCommittee.Members.Any(member => IsFetching(machine, member));
@@ -137,7 +144,9 @@ internal sealed class NetworkSurvey(
             .Select(static node => node.Id).Distinct();
     }
 
-    /// <summary>A transfer can take many epochs, so former members are listed for as long as they say that they keep shards.</summary>
+    /// <summary>
+    /// Probes the nodes. A transfer can take many epochs, so former members are included while they report that they still have shards.
+    /// </summary>
     private async Task<ProbeResult[]> AskNodesAsync()
     {
         Task<ProbeResult[]> asking = probe.AskAsync(PossibleSources, CancellationToken.None);
@@ -193,7 +202,9 @@ internal sealed class NetworkSurvey(
         }
     }
 
-    /// <summary>Asks the active silos. The cluster forgets a dead one's roles, so this remembers the gateways it has seen.</summary>
+    /// <summary>
+    /// Queries the active silos. The cluster does not keep the roles of a dead silo, so this method remembers the gateways it has seen.
+    /// </summary>
     private async Task<ProcessStatusBody[]> AskProcessesAsync()
     {
         SiloAddress[] active = [.. silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Union([silos.SiloAddress])];
@@ -235,7 +246,7 @@ internal sealed class NetworkSurvey(
             _outages.Answered(peer);
             return status;
         }
-        // Whatever the cause, the status shows the process as silent.
+        // Any failure is shown in the status as an unresponsive process.
         catch (Exception failure)
         {
             _outages.Failed(peer, failure);

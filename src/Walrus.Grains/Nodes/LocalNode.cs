@@ -28,76 +28,76 @@ public sealed class LocalNode
         Incoming = new IncomingShards { Table = Shards };
     }
 
-    /// <summary>Name its operator gave it: the key of its grains.</summary>
+    /// <summary>The name that the operator gave the node. It is the key of the node's grains.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Position in the genesis.</summary>
+    /// <summary>The node's position in the genesis.</summary>
     public required int Index { get; init; }
 
-    /// <summary>Base URL it is reached at.</summary>
+    /// <summary>The node's base URL.</summary>
     public required Uri Url { get; init; }
 
-    /// <summary>Signs confirmations and other protocol messages, until a committee has a later key of this node.</summary>
+    /// <summary>The key that signs confirmations and other protocol messages, until a committee lists a newer key for this node.</summary>
     public required BlsSecretKey ProtocolKey { get; init; }
 
     /// <summary>Pays for and signs the node's transactions.</summary>
     public required Ed25519Account Account { get; init; }
 
-    /// <summary>Where its slivers rest.</summary>
+    /// <summary>The store for the node's slivers.</summary>
     public required ISliverStore Store { get; init; }
 
     /// <summary>Remembers which ledger the slivers belong to.</summary>
     public ILedgerBookmark Bookmark { get; init; } = new MemoryLedgerBookmark();
 
-    /// <summary>Whether this process was started to continue with a ledger that lacks blocks which the node followed.</summary>
+    /// <summary>Whether this process was started with a restored ledger, which lacks blocks that the node had already processed.</summary>
     public bool LedgerWasRestored { get; init; }
 
-    /// <summary>Shards that it is being given.</summary>
+    /// <summary>The shards that are being transferred to the node.</summary>
     public IncomingShards Incoming { get; }
 
-    /// <summary>Reads its second, third or later protocol key; null if it has not been made.</summary>
+    /// <summary>Reads the node's second or a later protocol key. Returns null if that key has not been created.</summary>
     internal Func<int, BlsSecretKey?> FindRotatedKey { get; init; } = static _ => null;
 
     /// <summary>Called after each save of the node's state, which includes the grace period of a restore.</summary>
     internal Action? OnStateSaved { get; set; }
 
-    /// <summary>Maps a bookmark that a restore could not rewind on its disk to the block at which it belongs.</summary>
+    /// <summary>Returns the correct block for a bookmark that a restore could not rewind on disk.</summary>
     internal Func<BlockHeader, BlockHeader> CorrectBookmark { get; set; } = static block => block;
 
-    /// <summary>The state of its shards, as their grains have written it.</summary>
+    /// <summary>The state of the node's shards, as written by their grains.</summary>
     internal ShardTable Shards { get; }
 
-    /// <summary>Blobs that have ended but may not be deleted yet, with the block and the epoch in which the node saw that.</summary>
+    /// <summary>The blobs that have ended but must not be deleted yet, with the block and epoch in which the node saw them end.</summary>
     internal ConcurrentDictionary<BlobId, (ulong Height, Epoch Epoch)> Ended { get; } = new();
 
     internal RunningDeletions Deletions { get; } = new();
 
-    /// <summary>Why it does not follow the ledger; null while it does.</summary>
+    /// <summary>The reason why the node is not following the ledger, or null if it is.</summary>
     internal string? FollowingFailure { get; set; }
 
-    /// <summary>Why a rotated key cannot be read; null if all can.</summary>
+    /// <summary>The reason why a rotated key cannot be read, or null if all keys are readable.</summary>
     internal string? KeyFailure { get; private set; }
 
-    /// <summary>The disk of its slivers; null if they are kept elsewhere.</summary>
+    /// <summary>The disk that holds the node's slivers, or null if they are stored elsewhere.</summary>
     internal DriveInfo? Disk { get; init; }
 
-    /// <summary>Why it cannot store slivers; null if it can. A full disk counts before a write has failed.</summary>
+    /// <summary>The reason why the node cannot store slivers, or null. A full disk is reported even before a write fails.</summary>
     internal string? DiskFailure => Store.GetStatistics().Unwritable
         ?? (Disk is { IsReady: true, AvailableFreeSpace: < LeastFreeBytes } ? "its disk is full" : null);
 
-    /// <summary>Whether one of its disks does not respond. Only a process with <c>--disks</c> notices that.</summary>
+    /// <summary>Whether one of the node's disks is unresponsive. This is detected only in a process with <c>--disks</c>.</summary>
     internal bool IsDiskHung => Store is MultiDiskStore spread && spread.Disks.InService.Any(static disk => disk.Monitor.IsHung);
 
     /// <summary>Whether its slivers belong to another ledger.</summary>
     internal bool HasForeignSlivers { get; set; }
 
-    /// <summary>Its behaviour in storage challenges (development controls).</summary>
+    /// <summary>The node's behavior in storage challenges. This is a development control.</summary>
     public ChallengeConduct Conduct { get; set; }
 
-    /// <summary>How far the clock is off by which it takes part in storage challenges (development controls).</summary>
+    /// <summary>The error added to the node's clock in storage challenges. This is a development control.</summary>
     public TimeSpan ClockError { get; set; }
 
-    /// <summary>Whether it is drained, or stopped by a development control. Then it answers nothing and signs nothing.</summary>
+    /// <summary>Whether the node is drained or was stopped by a development control. A stopped node does not respond or sign.</summary>
     public bool Stopped
     {
         get => _stopped;
@@ -111,14 +111,14 @@ public sealed class LocalNode
             throw new NodeUnavailableException(Name);
     }
 
-    /// <summary>The key that it signs with in an epoch, or now.</summary>
+    /// <summary>Returns the node's signing key for the given epoch, or for the current epoch by default.</summary>
     internal BlsSecretKey KeyIn(LedgerReplica replica, Epoch? epoch = null) => KeyIn(replica.Read(machine =>
         new[] { machine.PreviousCommittee, machine.NextCommittee }.FirstOrDefault(other => other?.Epoch == epoch)
         ?? machine.CurrentCommittee).Certifying);
 
     /// <summary>
-    /// The newest of its keys that a committee knows; its newest if there is none. An older one may be there too: whoever stole it can
-    /// register it for another member.
+    /// Returns the node's newest key that the committee lists, or its newest key if none is listed. The committee may also list an older
+    /// key, because an attacker who stole that key can register it for another member.
     /// </summary>
     internal BlsSecretKey KeyIn(CertifyingCommittee committee)
     {
@@ -131,7 +131,9 @@ public sealed class LocalNode
         bool IsKnown(BlsSecretKey key) => committee.Members.Any(member => member.Key == key.PublicKey);
     }
 
-    /// <summary>A key may be made while the node runs. If it cannot be read, the others still serve their epochs.</summary>
+    /// <summary>
+    /// Reads keys that were created while the node was running. If one cannot be read, the others remain usable in their epochs.
+    /// </summary>
     private void ReadNewKeys()
     {
         try
@@ -152,27 +154,27 @@ public sealed class LocalNodes(IEnumerable<LocalNode> nodes)
 {
     private readonly Dictionary<string, LocalNode> _byName = nodes.ToDictionary(static node => node.Name, StringComparer.Ordinal);
 
-    /// <summary>All of them, in order of their index.</summary>
+    /// <summary>All nodes, ordered by index.</summary>
     public IReadOnlyList<LocalNode> All => [.. _byName.Values.OrderBy(static node => node.Index)];
 
-    /// <summary>The node of this name.</summary>
+    /// <summary>Returns the node with the given name.</summary>
     /// <exception cref="Contracts.Nodes.NodeUnavailableException">This process does not host it.</exception>
     public LocalNode Get(string name) =>
         _byName.TryGetValue(name, out LocalNode? node) ? node : throw new Contracts.Nodes.NodeUnavailableException(name);
 }
 
-/// <summary>How a node behaves in storage challenges: honestly, unless a developer wants to see it caught.</summary>
+/// <summary>How a node behaves in storage challenges. Developers can make a node misbehave to see how that is detected.</summary>
 public enum ChallengeConduct
 {
-    /// <summary>As the protocol wants it.</summary>
+    /// <summary>The node follows the protocol.</summary>
     Honest,
 
-    /// <summary>It reveals no nonce and commits to nothing.</summary>
+    /// <summary>The node does not reveal its nonce or commit to any answers.</summary>
     StaysSilent,
 
-    /// <summary>It commits to answers that it made up.</summary>
+    /// <summary>The node commits to fabricated answers.</summary>
     AnswersWrongly,
 
-    /// <summary>It disputes the answers of all other members.</summary>
+    /// <summary>The node disputes the answers of all other members.</summary>
     DisputesAll,
 }

@@ -8,27 +8,29 @@ namespace Walrus.Grains.Nodes;
 [GenerateSerializer, Alias("walrus.node-memory")]
 internal sealed class NodeMemory
 {
-    /// <summary>The store it knows; another one means that the disk was wiped or exchanged (interfaces 8.2).</summary>
+    /// <summary>The id of the node's last known store. A different id means that the disk was wiped or replaced (interfaces 8.2).</summary>
     [Id(0)] public Guid StoreId { get; set; }
 
     /// <summary>Used only by releases before 1.2, which delete a lost shard after a fixed time.</summary>
     [Id(1)] public Dictionary<ShardIndex, Epoch> LostSince { get; set; } = [];
 
-    /// <summary>Name of its status (control plane 5.5).</summary>
+    /// <summary>The name of the node's status (control plane 5.5).</summary>
     [Id(2)] public string Status { get; set; } = nameof(NodeStatusKind.Standby);
 
-    /// <summary>The last epoch that it entered; zero before the first.</summary>
+    /// <summary>The last epoch that the node entered, or zero if it has not entered any.</summary>
     [Id(3)] public Epoch Entered { get; set; }
 
-    /// <summary>The epoch in which it continued with a restored ledger; zero when it never did.</summary>
+    /// <summary>The epoch in which the node resumed with a restored ledger, or zero if it never did.</summary>
     [Id(4)] public Epoch Restored { get; set; }
 
-    /// <summary>How far it has checked its shards: a serialized repair cursor. Null if it has to check every blob.</summary>
+    /// <summary>
+    /// The serialized repair cursor, which records how far the shards were checked. Null means that every blob must be checked.
+    /// </summary>
     [Id(5)] public byte[]? Repair { get; set; }
 
-    /// <summary>Its other cursors, serialized, and the ledger and the stores for which they all count.</summary>
+    /// <summary>The other serialized cursors, and the ledger and stores for which all cursors are valid.</summary>
     [Id(10)] public byte[]? Cursors { get; set; }
 
-    /// <summary>The network time in milliseconds until which it keeps the data that a restored ledger does not know.</summary>
+    /// <summary>The network time, in milliseconds, until which the node keeps data that is unknown to a restored ledger.</summary>
     [Id(11)] public ulong GraceEndMs { get; set; }
 }

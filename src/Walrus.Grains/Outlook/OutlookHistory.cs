@@ -5,8 +5,8 @@ using Walrus.Core.Files;
 namespace Walrus.Grains.Outlook;
 
 /// <summary>Hourly readings of the last five weeks. It is not thread-safe.</summary>
-/// <param name="file">Has a line for each reading: Unix time, amount and series. Null keeps the readings in memory.</param>
-/// <param name="logger">Is told of damaged lines.</param>
+/// <param name="file">The file, with one line per reading: Unix time, amount and series. If null, readings stay in memory.</param>
+/// <param name="logger">The logger for reporting damaged lines.</param>
 internal sealed partial class OutlookHistory(string? file, ILogger<OutlookHistory> logger)
 {
     public const string FileName = "outlook.txt";
@@ -17,7 +17,7 @@ internal sealed partial class OutlookHistory(string? file, ILogger<OutlookHistor
     private Dictionary<string, List<Reading>>? _series;
     private bool _hasChanged;
 
-    /// <summary>Keeps the reading if one is due, and returns those of the series, oldest first.</summary>
+    /// <summary>Records the reading if one is due, and returns all readings of the series, oldest first.</summary>
     public IReadOnlyList<Reading> Add(string name, Reading reading)
     {
         _series ??= Load();
@@ -32,7 +32,7 @@ internal sealed partial class OutlookHistory(string? file, ILogger<OutlookHistor
         return _series.GetValueOrDefault(name) is [.., var last] ? last.Left : null;
     }
 
-    /// <summary>The file is not synced, because losing it only delays the forecasts.</summary>
+    /// <summary>Saves the readings. The file is not synced, because losing it only delays the forecasts.</summary>
     public void Save()
     {
         if (file is null || _series is null || !_hasChanged)

@@ -42,7 +42,7 @@ internal sealed class OutlookJob(
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
             {
-                // Its last entries stay, and the other sources are still read.
+                // Keep this source's previous entries, and continue with the other sources.
                 failures.Add(failure);
             }
         }

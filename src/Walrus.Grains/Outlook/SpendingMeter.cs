@@ -5,14 +5,14 @@ using Walrus.Ledger.Events;
 namespace Walrus.Grains.Outlook;
 
 /// <summary>
-/// Measures what accounts pay for storage and fees. That is the fall of a balance, less the WAL that the ledger's events show as
-/// transferred, staked, deposited or burned. It is not thread-safe.
+/// Measures what accounts pay for storage and fees: the decrease in the balance, minus the WAL that the ledger's events show as
+/// transferred, staked, deposited or burned. This class is not thread-safe.
 /// </summary>
 internal sealed class SpendingMeter(LedgerReplica replica, LedgerHistory history)
 {
     private const int PageSize = 1000;
 
-    // Only a process that catches up sees more events between two measurements.
+    // This limit is exceeded between two measurements only while a process is catching up.
     private const ulong MaxEvents = 1_000_000;
 
     private readonly Dictionary<Address, Sample> _samples = [];

@@ -13,12 +13,12 @@ internal sealed record DiskTenant(string Node, DiskSet Set, DiskStore Part)
     public long StoredBytes => IsInService ? Part.Store.GetStatistics().StoredBytes : 0;
 }
 
-/// <summary>The size of a file system and what is free of it, in bytes.</summary>
+/// <summary>The total size and the free space of a file system, in bytes.</summary>
 internal sealed record DiskSpace(long Total, long Free)
 {
     private const long MaxReserve = 256L << 20;
 
-    /// <summary>What new blobs may take. The rest is for blobs that have begun, and for the records of deletions.</summary>
+    /// <summary>The space available for new blobs. The rest is reserved for uploads in progress and for deletion records.</summary>
     public long Room => Free - Math.Min(MaxReserve, Total / 20);
 
     public bool IsNearlyFull => Room < Total / 100;
@@ -44,26 +44,26 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
 
     public string Folder => Known.Folder;
 
-    /// <summary>Why it was not found at the start; null if it was.</summary>
+    /// <summary>The reason why the disk was not found at startup, or null if it was found.</summary>
     public string? Absence { get; init; }
 
-    /// <summary>Null if it is missing.</summary>
+    /// <summary>The disk's mount, or null if the disk is missing.</summary>
     public Mount? Mount { get; init; }
 
-    /// <summary>Whether it had a label at the start.</summary>
+    /// <summary>Whether the disk had a label at startup.</summary>
     public bool HadLabel { get; init; }
 
-    /// <summary>The folder that it had at the last start, if a disk with the same label is still there.</summary>
+    /// <summary>The disk's folder at the previous startup, if that folder still has a disk with the same label.</summary>
     public string? Original { get; init; }
 
     public DiskMonitor Monitor { get; } = new(hardware.HangTimeout);
 
     public DiskSpace Space { get; set; } = new(0, 0);
 
-    /// <summary>Why one of its stores did not open.</summary>
+    /// <summary>The reason why one of the disk's stores failed to open.</summary>
     public string? OpenError { get; set; }
 
-    /// <summary>Complete before the process starts serving.</summary>
+    /// <summary>The stores on this disk. The list is complete before the process starts serving requests.</summary>
     public List<DiskTenant> Tenants { get; } = [];
 
     public string? Failure => OpenError ?? FindFirst(static tenant => tenant.Part.Failure);
@@ -84,10 +84,10 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
         _ => Tenants.Exists(static tenant => tenant.Part.IsFull) ? DiskBody.Full : DiskBody.Ok,
     };
 
-    /// <summary>Whether it is full, but its nodes have room elsewhere. That is normal after a disk was added.</summary>
+    /// <summary>Whether the disk is full but its nodes have space on other disks. This is normal after a disk is added.</summary>
     public bool IsRelieved => State == DiskBody.Full && Tenants.TrueForAll(static tenant => tenant.Set.FindObstacle() is null);
 
-    /// <summary>Releases a disk that is off the list once its blobs have moved, or have been healed if it could not be read.</summary>
+    /// <summary>Releases an unlisted disk once its blobs have been moved or, if the disk was unreadable, rebuilt.</summary>
     public void ReleaseIfDone(bool nodesAreWhole)
     {
         bool isUnused = !isListed && !Tenants.Exists(static tenant => tenant.IsInService);
@@ -95,15 +95,15 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
             Known = Known with { IsReleased = true };
     }
 
-    /// <summary>What the next start needs to know about it.</summary>
+    /// <summary>Returns the state of the disk that is saved for the next startup.</summary>
     public KnownDisk ToRecord() => Known with
     {
         Leaving = [.. from tenant in Tenants where tenant.Part.IsLeaving && tenant.IsInService select tenant.Node],
         LogEnds = _logEnds,
     };
 
-    /// <summary>Notes how far the logs are durable, without touching the disk.</summary>
-    /// <param name="includesGrowth">If false, only a log that a wipe has made shorter is noted.</param>
+    /// <summary>Records the durable position of each log, without accessing the disk.</summary>
+    /// <param name="includesGrowth">If false, a position is recorded only if a wipe has shortened the log.</param>
     public void NoteLogEnds(bool includesGrowth)
     {
         Dictionary<string, ulong> ends = new(_logEnds);
@@ -121,7 +121,9 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     /// <returns>The new check, or a completed task.</returns>
     public Task StartCheck() => _check.IsCompleted ? _check = DiskThreads.Shared.RunAsync(Check) : Task.CompletedTask;
 
-    /// <summary>Measures the space, and takes stores out of service whose files are gone. Open files would still take writes.</summary>
+    /// <summary>
+    /// Measures the space, and disables stores whose files are gone. Writes to their open files would otherwise still succeed.
+    /// </summary>
     public void Check()
     {
         foreach ((_, DiskSet set, DiskStore part) in Tenants.Where(static tenant => tenant.IsInService))

@@ -4,7 +4,7 @@ using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Hosting.Disks;
 
-/// <summary>Where things are on a disk. The data folder has the same layout, so it can be one of the disks.</summary>
+/// <summary>The folder layout of a disk. The data folder has the same layout, so it can be one of the disks.</summary>
 internal static class DiskFolders
 {
     private static readonly string[] StoreFiles = ["*.slivers", "ledger-?", "scrub-?", LogFormat.IdentityFile, LogFormat.LockFile];
@@ -32,7 +32,9 @@ internal static class DiskFolders
             return copied.Exists && copied.Length >= segment.Length;
         });
 
-    /// <summary>Whether a store's log ends before a position. The newest segment is never removed, so only an older copy does.</summary>
+    /// <summary>
+    /// Whether a store's log ends before a position. The newest segment is never removed, so this is true only for an older copy.
+    /// </summary>
     public static bool EndsBefore(string store, ulong position)
     {
         try
@@ -51,7 +53,7 @@ internal static class DiskFolders
         }
     }
 
-    /// <summary>The folders of all stores: in the data folder, on the given disks, and on those of the last start.</summary>
+    /// <summary>Lists the store folders in the data folder, on the configured disks, and on the disks of the previous startup.</summary>
     public static string[] ListStores(ServerOptions options)
     {
         if (options.DataFolder is not { } data)

@@ -8,16 +8,16 @@ namespace Walrus.Hosting.Disks;
 /// <summary>A disk as it was at the last start.</summary>
 /// <param name="Id">The content of its label.</param>
 /// <param name="Number">The number in its name.</param>
-/// <param name="Folder">Where it was.</param>
-/// <param name="IsOnSystemDisk">Whether that was on the root file system, or on that of the data folder.</param>
+/// <param name="Folder">The disk's folder.</param>
+/// <param name="IsOnSystemDisk">Whether the folder was on the root file system or on the data folder's file system.</param>
 /// <param name="Size">The size of its file system in bytes.</param>
-/// <param name="Nodes">The nodes that put new blobs on it; none if it was being emptied.</param>
+/// <param name="Nodes">The nodes that stored new blobs on the disk. Empty if the disk was being emptied.</param>
 internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSystemDisk, long Size, string[] Nodes)
 {
-    /// <summary>Whether it is off the list, and the other disks have all that it held. Only then may it be forgotten.</summary>
+    /// <summary>Whether the disk is unlisted and all its data is on other disks. Only then may its record be removed.</summary>
     public bool IsReleased { get; init; }
 
-    /// <summary>Equal for disks that shared a file system: the lowest of their numbers. Release 1.2 did not record it.</summary>
+    /// <summary>The lowest number among the disks that shared this disk's file system. Release 1.2 did not record it.</summary>
     public int? FileSystem { get; init; }
 
     /// <summary>The nodes that were still moving blobs off it.</summary>
@@ -27,10 +27,10 @@ internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSy
     public Dictionary<string, ulong> LogEnds { get; init; } = [];
 }
 
-/// <summary>What a process remembers of its disks, in its data folder. No sliver depends on it.</summary>
+/// <summary>The state of a process's disks, which is saved in its data folder. No sliver depends on this record.</summary>
 /// <param name="Disks">All disks, including those that are missing or being emptied.</param>
 /// <param name="Rosters">The stores of each node.</param>
-/// <param name="CapacityVotes">For each node, the capacities that are not its operator's own vote.</param>
+/// <param name="CapacityVotes">For each node, the capacities that were voted automatically and not by its operator.</param>
 internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRoster> Rosters, Dictionary<string, ulong[]> CapacityVotes)
 {
     private static readonly JsonSerializerOptions Format = new(JsonSerializerDefaults.Web)
@@ -42,11 +42,11 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
 
     private string? _saved;
 
-    /// <summary>The nodes that have lost slivers, and have not been seen to hold everything since.</summary>
+    /// <summary>The nodes that have lost slivers and are not yet known to have recovered all of them.</summary>
     public string[] Healing { get; set; } = [];
 
     /// <summary>
-    /// The epoch of the last start with <c>--disks-were-replaced</c>, or zero. It is the largest number until a node has seen the ledger.
+    /// The epoch of the last start with <c>--disks-were-replaced</c>, or zero. It has the maximum value until a node has read the ledger.
     /// </summary>
     public uint ReplacedInEpoch { get; set; }
 

@@ -36,7 +36,7 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
             + $"{Flag}.{earlier}");
     }
 
-    /// <summary>Requires that a copy which takes the place of a disk has everything, as long as the original is there to compare.</summary>
+    /// <summary>Checks that a copy that replaces a disk is complete, if the original is still available for comparison.</summary>
     /// <exception cref="OptionException">The original has slivers that the copy lacks.</exception>
     public void RequireCurrentCopies()
     {
@@ -51,7 +51,7 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
         }
     }
 
-    /// <summary>Whether the disk is only missing. It keeps its nodes, and nothing takes its place.</summary>
+    /// <summary>Whether the disk is missing but has not been replaced. Such a disk keeps its nodes.</summary>
     private bool IsAwaited(KnownDisk known) => FindSuccessor(known) is { IsListed: true, Absence: not null };
 
     private bool IsReplacedByUsedDisk(KnownDisk known) =>
@@ -60,13 +60,16 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     private Disk? FindSuccessor(KnownDisk known) =>
         found.FirstOrDefault(disk => disk.Known.Id == known.Id) ?? found.FirstOrDefault(disk => disk.Known.Number == known.Number);
 
-    /// <summary>A disk that has only lost its label is still the same disk. An older copy of a store counts as no store.</summary>
+    /// <summary>
+    /// Lists the nodes whose store on this disk is missing or is an older copy. A disk that has only lost its label is still the same disk.
+    /// </summary>
     private IEnumerable<string> ListNodesWithoutStore(KnownDisk known)
     {
         Disk? now = FindSuccessor(known);
         bool isSame = now is { Absence: null } && (now.Known.Id == known.Id || !now.HadLabel);
 
-        // A start deletes an emptied store before it saves the record, so the label alone vouches for the stores that were leaving.
+        // Startup deletes an emptied store before saving the record. If the label is present, a missing store that was being emptied is not
+        // a loss.
         string[] leaving = isSame && now!.HadLabel ? [] : known.Leaving;
         IEnumerable<string> nodes = known.Nodes.Union(leaving).Where(record.Rosters.ContainsKey);
         return isSame ? nodes.Where(node => !HasCurrentStore(now!.Folder, node)) : nodes;

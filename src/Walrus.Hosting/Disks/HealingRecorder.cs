@@ -8,8 +8,8 @@ using Walrus.Storage;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Records which nodes are still healing and how long their logs are, so that the next start counts neither their disks nor older copies
-/// as redundancy. It also tells the healing when the operator last accepted a loss of disks.
+/// Records which nodes are still healing and how long their logs are, so that the next startup does not count their disks or older copies
+/// as redundancy. It also tells the rebuilder when the operator last accepted a loss of disks.
 /// </summary>
 internal sealed partial class HealingRecorder(
     ProcessDisks disks, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, ILogger<HealingRecorder> logger)
@@ -34,7 +34,9 @@ internal sealed partial class HealingRecorder(
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>An operator may stop the server to replace the next disk as soon as the status shows that the last one is healed.</summary>
+    /// <summary>
+    /// Saves the record, because an operator may stop the server to replace the next disk as soon as the status shows that healing is done.
+    /// </summary>
     public Task StopAsync(CancellationToken cancellationToken)
     {
         try
@@ -49,7 +51,10 @@ internal sealed partial class HealingRecorder(
         return Task.CompletedTask;
     }
 
-    /// <summary>A backlog alone does not count: every node has one under load, and while it checks blobs that turn out complete.</summary>
+    /// <summary>
+    /// A backlog alone does not mean that slivers are missing. Every node has one under load, and while it checks blobs that prove
+    /// complete.
+    /// </summary>
     private static bool LacksSlivers(LocalNode node, NodeHealer healer) =>
         !healer.Repair.IsComplete
         || !healer.Repair.Cursor.Lacking.IsEmpty

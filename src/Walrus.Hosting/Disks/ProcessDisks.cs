@@ -19,12 +19,14 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
 
     public IReadOnlyList<Disk> All => _disks;
 
-    /// <summary>The stores of the nodes that run, by name. <see cref="OpenStoreAsync"/>'s caller closes them.</summary>
+    /// <summary>The stores of the running nodes, by name. The caller of <see cref="OpenStoreAsync"/> closes them.</summary>
     public IReadOnlyDictionary<string, MultiDiskStore> Stores => _stores;
 
     private string IndexesFolder => Path.Combine(_data, "indexes");
 
-    /// <summary>A start that forgets the option must not heal all slivers into the data folder.</summary>
+    /// <summary>
+    /// Throws if the slivers are on other disks, so that omitting the option by mistake does not rebuild them in the data folder.
+    /// </summary>
     public static void RequireNone(string data)
     {
         string[] folders = [.. DiskRecord.Read(data).Disks.Select(static disk => disk.Folder)];
@@ -112,14 +114,16 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
-    /// <summary>Records whether a node still lacks slivers. The next <see cref="Save"/> writes that.</summary>
+    /// <summary>Records whether a node still lacks slivers. The next call to <see cref="Save"/> persists the change.</summary>
     public void RecordHealing(string node, bool isHealing)
     {
         lock (_lock)
             _record.Healing = isHealing ? [.. _record.Healing.Union([node])] : [.. _record.Healing.Except([node])];
     }
 
-    /// <summary>Returns the epoch of the last start with <c>--disks-were-replaced</c>, or zero. The first call after it sets it.</summary>
+    /// <summary>
+    /// Returns the epoch of the last start with <c>--disks-were-replaced</c>, or zero. The first call after such a start sets the epoch.
+    /// </summary>
     public Epoch DateReplacement(Epoch now)
     {
         lock (_lock)
@@ -170,7 +174,10 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
-    /// <summary>Asks the log, because a wrong index must not delete a store. Closes the store if that fails.</summary>
+    /// <summary>
+    /// Checks against the log that a store is empty, because an incorrect index must not cause its deletion. Closes the store on an
+    /// exception.
+    /// </summary>
     private static async Task<bool> IsEmptyAsync(EmbeddedSliverStore store, CancellationToken cancellationToken)
     {
         try
@@ -196,7 +203,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // A dead disk may look blank. It must not keep the others from starting.
+            // A failed disk may appear blank. It must not prevent the other disks from being used.
             if (disk.IsListed && !_record.Disks.Any(known => known.Number == disk.Known.Number))
                 throw new OptionException($"--disks: {disk.Folder} cannot be written. {error.Message}");
             disk.OpenError = error.Message;
@@ -221,7 +228,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
-    /// <summary>Returns null if the store cannot be opened, or has been emptied. In that case it is deleted.</summary>
+    /// <summary>Opens a store. Returns null if it cannot be opened or has been emptied. An emptied store is deleted.</summary>
     private async Task<DiskStore?> TryOpenAsync(Disk disk, string node, CancellationToken cancellationToken)
     {
         string folder = DiskFolders.Store(disk.Folder, node);

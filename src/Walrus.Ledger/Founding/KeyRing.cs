@@ -170,7 +170,9 @@ public sealed class KeyRing
         return TryKeep(BucketsFile, AccountKeyFile.Format(seed)) ? seed : Buckets();
     }
 
-    /// <summary>The secret behind S3's buckets, or null. It never writes, and only a ring without files derives the secret.</summary>
+    /// <summary>
+    /// Returns the secret for S3 buckets, or null. It never writes a file, and derives the secret only if the key ring has no folder.
+    /// </summary>
     /// <exception cref="InvalidDataException">The file does not hold an account's key.</exception>
     internal byte[]? FindBuckets()
     {
@@ -229,7 +231,9 @@ public sealed class KeyRing
     private static byte[] DecodeSeed(string file, string text) => AccountKeyFile.Parse(text) ?? throw new InvalidDataException(
         $"'{file}' is not an account's key file: {AccountKeyFile.Expected}. Restore it from a backup of the keys.");
 
-    /// <summary>Saves a new key. Returns false if another process that shares the folder was first: the caller reads that key.</summary>
+    /// <summary>
+    /// Saves a new key. Returns false if another process created the file first, in which case the caller reads that key.
+    /// </summary>
     private static bool TryKeep(string? file, string text)
     {
         if (file is null)

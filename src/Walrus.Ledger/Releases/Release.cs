@@ -3,25 +3,25 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Ledger.Releases;
 
-/// <summary>A release of the program, which stands for the ledger's rules that it knows (control plane 8.5).</summary>
+/// <summary>A release of the program, which identifies the ledger rules that it supports (control plane 8.5).</summary>
 internal readonly record struct Release(ushort Major, ushort Minor) : IComparable<Release>
 {
     /// <summary>The entry of a profile's <see cref="NodeMetadata.Extra"/> in which a node states its release.</summary>
     public const string ProfileKey = "walrus.release";
 
-    /// <summary>Release 1.0, whose nodes state nothing.</summary>
+    /// <summary>Release 1.0, whose nodes do not state their release.</summary>
     public static readonly Release First = new(1, 0);
 
-    /// <summary>The release that brought <see cref="Networks.Feature.OpenNetwork"/>.</summary>
+    /// <summary>The release that introduced <see cref="Networks.Feature.OpenNetwork"/>.</summary>
     public static readonly Release OfOpenNetwork = new(1, 1);
 
-    /// <summary>The release that brought <see cref="Networks.Features.NewRules"/>.</summary>
+    /// <summary>The release that introduced <see cref="Networks.Features.NewRules"/>.</summary>
     public static readonly Release OfNewRules = new(1, 2);
 
     /// <summary>The release of this program.</summary>
     public static readonly Release Current = new(1, 3);
 
-    /// <summary>Reads <c>MAJOR.MINOR</c>. Execution depends on this, so any other text counts as no statement.</summary>
+    /// <summary>Parses <c>MAJOR.MINOR</c>. Ledger execution depends on the result, so any other string is treated as release 1.0.</summary>
     public static Release Parse(string? text)
     {
         if (text?.Split('.') is not [string major, string minor] || !IsNumber(major) || !IsNumber(minor))
@@ -42,7 +42,7 @@ internal readonly record struct Release(ushort Major, ushort Minor) : IComparabl
 
     public static bool operator >=(Release left, Release right) => left.CompareTo(right) >= 0;
 
-    /// <summary>The profile with this release stated, and everything else as it was.</summary>
+    /// <summary>Returns a copy of the profile that states this release.</summary>
     public NodeProfile StateIn(NodeProfile profile) =>
         profile with { Metadata = profile.Metadata with { Extra = profile.Metadata.Extra.With(ProfileKey, ToString()) } };
 

@@ -7,12 +7,12 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Releases;
 
 /// <summary>
-/// Keeps a change unknown to the ledger until all members run a release that knows it (control plane 8.5). Two releases would otherwise
-/// compute different headers for the block that proposes it.
+/// Makes the ledger treat a change as unknown until all members run a release that supports it (control plane 8.5). Two releases would
+/// otherwise compute different headers for the block that proposes the change.
 /// </summary>
 internal static class ReleaseAgreement
 {
-    /// <summary>Whether release 1.0 knows a change. These are the numbers that it shipped with, so nothing is ever added here.</summary>
+    /// <summary>Whether release 1.0 supports a change. These are the numbers that it shipped with, so never add to them.</summary>
     public static bool IsKnownToFirstRelease(GovernedChange change) => change switch
     {
         GovernedChange.SetParameter set => (int)set.Parameter is (>= 1 and <= 3) or (>= 10 and <= 17) or 20 or 21,
@@ -20,7 +20,7 @@ internal static class ReleaseAgreement
         _ => false,
     };
 
-    /// <summary>The first release that knows a change.</summary>
+    /// <summary>Returns the first release that supports a change.</summary>
     public static Release RequiredFor(GovernedChange change)
     {
         if (change is GovernedChange.Activate activation && Features.NewRules.Contains(activation.Feature))
@@ -28,17 +28,17 @@ internal static class ReleaseAgreement
         return IsKnownToFirstRelease(change) ? Release.First : Release.OfOpenNetwork;
     }
 
-    /// <summary>Whether a change may be proposed, if this program knows it.</summary>
+    /// <summary>Whether a change that this program supports may be proposed.</summary>
     public static bool Admits(LedgerState state, GovernedChange change) => !Lagging(state, RequiredFor(change)).Any();
 
-    /// <summary>The members that hold back the changes of a release, by id.</summary>
+    /// <summary>Lists the members, ordered by id, that must upgrade before the changes of a release can be proposed.</summary>
     public static IEnumerable<StorageNode> Lagging(LedgerState state, Release release) =>
         release <= Implied(state) ? [] : Members(state).Where(node => Of(state, node) < release);
 
     /// <summary>The earliest release that a member runs.</summary>
     public static Release Agreed(LedgerState state) => Members(state).Min(node => Of(state, node));
 
-    /// <summary>The release that a node has stated, and at least the one without which it could not follow this ledger.</summary>
+    /// <summary>Returns the release that a node has stated, or the minimum release needed to follow this ledger if that is later.</summary>
     public static Release Of(LedgerState state, StorageNode node) => Release.Max(Release.StatedIn(node.Profile), Implied(state));
 
     private static Release Implied(LedgerState state)
@@ -48,7 +48,9 @@ internal static class ReleaseAgreement
         return state.IsActive(Feature.OpenNetwork) ? Release.OfOpenNetwork : Release.First;
     }
 
-    /// <summary>Until the next committee is chosen, the nodes that the present stakes would choose stand in for it.</summary>
+    /// <summary>
+    /// Lists the members of the current and next committees. Until the next one is chosen, it is forecast from the current stakes.
+    /// </summary>
     private static IEnumerable<StorageNode> Members(LedgerState state)
     {
         EpochState epochs = state.Epochs.Value;

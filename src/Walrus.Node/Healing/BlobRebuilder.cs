@@ -22,8 +22,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// Completes a node's part of a blob: first the metadata, then the slivers that former owners of its shards have, and then the rest, from
-/// symbols or from the whole blob, whichever costs less. A blob that turns out to be inconsistent is reported.
+/// Restores a node's missing parts of a blob. It fetches the metadata, and then the slivers that the shards' former owners have. It
+/// recovers the remaining slivers from symbols or from the whole blob, whichever costs less. It also reports inconsistent blobs.
 /// </summary>
 public sealed partial class BlobRebuilder(
     BlobReader reader, SymbolRecovery bySymbols, WholeBlobRebuild byBlob, InconsistencyReporter reporter,
@@ -31,7 +31,8 @@ public sealed partial class BlobRebuilder(
 {
     private const int Rounds = 3;
 
-    // Within one process bytes are free, but for each proof a node reads and hashes a whole sliver. Symbols pay only if few are lost.
+    // In-process transfers are free, but each proof requires reading and hashing a whole sliver. Symbols are cheaper only if few slivers
+    // are lost.
     private const int LocalProofFactor = 16;
 
     private static readonly TimeSpan DiskRetry = TimeSpan.FromSeconds(5);
@@ -45,14 +46,16 @@ public sealed partial class BlobRebuilder(
     /// <summary>The epoch in which the operator last accepted the loss of disks, or zero.</summary>
     internal Epoch DisksReplacedIn { get; set; }
 
-    /// <summary>Without it, the slivers of gained shards are recovered like lost ones.</summary>
+    /// <summary>
+    /// Fetches slivers from former owners. If null, the slivers of newly assigned shards are recovered like lost slivers.
+    /// </summary>
     internal BundleTransfer? Transfer { get; init; }
 
     /// <summary>
-    /// Stores durably what the node lacks of the blob. Returns the shards that were rebuilt; none also when the blob turned out to be
-    /// inconsistent, which the ledger knows by then.
+    /// Durably stores the parts of the blob that the node lacks, and returns the rebuilt shards. If the blob is inconsistent, this is
+    /// reported to the ledger and the result is empty.
     /// </summary>
-    /// <exception cref="BlobUnavailableException">Too few other nodes answer.</exception>
+    /// <exception cref="BlobUnavailableException">Too few other nodes respond.</exception>
     /// <exception cref="InconsistencyNotCertifiedException">The blob is inconsistent, and too few nodes confirm that now.</exception>
     public async Task<IReadOnlyList<ShardIndex>> RebuildAsync(LocalNode node, BlobId blob, CancellationToken cancellation = default)
     {
@@ -62,7 +65,7 @@ public sealed partial class BlobRebuilder(
         return rebuilt;
     }
 
-    /// <summary>As <see cref="RebuildAsync"/>, but the caller flushes the store.</summary>
+    /// <summary>Works like <see cref="RebuildAsync"/>, but the caller must flush the store.</summary>
     internal async Task<IReadOnlyList<ShardIndex>> CompleteAsync(LocalNode node, BlobId blob, CancellationToken cancellation)
     {
         try
@@ -98,7 +101,7 @@ public sealed partial class BlobRebuilder(
     /// <inheritdoc/>
     public void Dispose() => Budget.Dispose();
 
-    /// <summary>The blobs that the node has fetched or rebuilt something of since the start.</summary>
+    /// <summary>Returns the number of blobs for which the node has fetched or rebuilt data since startup.</summary>
     internal long CountHealed(LocalNode node) => _healed.GetValueOrDefault(node);
 
     /// <summary>
@@ -131,7 +134,10 @@ public sealed partial class BlobRebuilder(
         });
     }
 
-    /// <summary>Fetches nothing for a disk that refuses writes, except now and then: only a write shows that it works again.</summary>
+    /// <summary>
+    /// Throws if the disk rejects writes, to avoid useless downloads. An occasional attempt is allowed, because only a write shows that the
+    /// disk works again.
+    /// </summary>
     private void RequireDisk(LocalNode node)
     {
         if (node.DiskFailure is not { } cause)
@@ -179,7 +185,7 @@ public sealed partial class BlobRebuilder(
         HashSet<ShardIndex> rebuilt = [];
         try
         {
-            // Own slivers that recovery works with may turn out to be damaged: they are lost then as well.
+            // Local slivers used for recovery may turn out to be damaged, and must then be recovered in another round.
             for (int round = 0; round < Rounds && Lost(node, metadata.BlobId) is { Length: > 0 } lost; round++)
             {
                 await RecoverAsync(node, metadata, lost, cancellationToken);
@@ -211,14 +217,18 @@ public sealed partial class BlobRebuilder(
         }
         catch (BlobUnavailableException few) when (!isWholeCheaper)
         {
-            // Primary slivers take symbols of two thirds of the shards; the blob as a whole takes the slivers of one third.
+            // Recovering a primary sliver needs symbols from two thirds of the shards, but reading the whole blob needs slivers from only
+            // one third.
             Log.FewSymbols(logger, node.Name, metadata.BlobId, few.Message);
             if (!await TryWholeAsync(node, metadata, lost, cancellationToken))
                 throw;
         }
     }
 
-    /// <summary>False when only symbols can help: the blob is too large for memory, or inconsistent, which they prove.</summary>
+    /// <summary>
+    /// Rebuilds from the whole blob. Returns false if symbols are required, because the blob is too large for memory or its inconsistency
+    /// must be proven.
+    /// </summary>
     private async Task<bool> TryWholeAsync(
         LocalNode node, VerifiedBlobMetadata metadata, SliverKey[] lost, CancellationToken cancellationToken)
     {

@@ -19,7 +19,7 @@ internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, Ledge
         return new([.. entries.OfType<OutlookEntry>()]);
     }
 
-    /// <summary>One entry for all repairs that have only lost blobs left, because every node lacks those.</summary>
+    /// <summary>Returns a single entry for all repairs in which only lost blobs remain, because every node lacks the same blobs.</summary>
     private OutlookEntry? DescribeLostBlobs()
     {
         LocalNode[] lacking = [.. nodes.All.Where(node => healers.For(node).Repair.Cursor is { Left: > 0, CanProgress: false })];

@@ -7,11 +7,11 @@ using Walrus.Ledger.Queries;
 
 namespace Walrus.Node.Healing;
 
-/// <summary>One walk over a range of certified blobs. It heals many at a time, and reports their outcomes in order.</summary>
+/// <summary>One pass over a range of certified blobs. It heals blobs concurrently, and reports their outcomes in order.</summary>
 internal sealed partial class RepairPass(
     LocalNode node, RepairRange range, NodeRepair repair, BlobRebuilder rebuilder, LedgerReplica replica, TimeProvider time, ILogger logger)
 {
-    /// <summary>The most blobs between the cursor and the newest one that was started.</summary>
+    /// <summary>The maximum number of blobs between the cursor and the most recently started blob.</summary>
     public const int Window = 2 * RepairBudget.MaxBlobs;
 
     private readonly Backoff _backoff = CreateBackoff(time);
@@ -19,10 +19,10 @@ internal sealed partial class RepairPass(
     private int _failuresInARow;
     private long _complete;
 
-    /// <summary>Why the last blob that failed did so.</summary>
+    /// <summary>The exception from the most recent blob that failed.</summary>
     public Exception? Failure { get; private set; }
 
-    /// <summary>The complete blobs that it had to look at in order to retry others.</summary>
+    /// <summary>The number of complete blobs that the pass had to check in order to retry other blobs.</summary>
     public long CompleteInSparseRange { get; private set; }
 
     public bool IsInterrupted => _isAbandoned || node.Stopped || rebuilder.Budget.IsStopped;
@@ -74,7 +74,7 @@ internal sealed partial class RepairPass(
             if (isNewLoss || ++_failuresInARow % Window != 0)
                 return;
 
-            // The other nodes or the disk are out of service. The pass still goes on, because these blobs may be lost for good.
+            // The other nodes or the disk are unavailable. The pass continues anyway, because these blobs may be permanently lost.
             Log.Failing(logger, node.Name, _failuresInARow, Failure);
             await _backoff.PauseAsync(CancellationToken.None);
         }

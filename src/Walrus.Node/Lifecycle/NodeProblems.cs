@@ -74,7 +74,7 @@ internal sealed partial class NodeProblems(
             ? $"has not proven {unproven} of its shards in this epoch's storage challenge. `walrus node rehearse` checks its data."
             : null);
 
-        // A later round does not end the problem until it is over.
+        // While a later round is running, keep reporting the result of the previous round.
         int CountUnproven(LedgerMachine machine) => machine.RunningRound is null
             ? unproven = MissedChallenges.IsHeld(machine) ? machine.CountUnproven(node.Name) : 0
             : unproven;

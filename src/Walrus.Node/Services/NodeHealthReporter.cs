@@ -8,7 +8,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Services;
 
-/// <summary>Puts together what a node says of itself (HTTP API 7.7).</summary>
+/// <summary>Builds a node's health report (HTTP API 7.7).</summary>
 internal sealed class NodeHealthReporter(LocalNode node, LedgerReplica replica, IGrainFactory grains, TimeProvider time)
 {
     private readonly long _started = time.GetTimestamp();
@@ -39,7 +39,9 @@ internal sealed class NodeHealthReporter(LocalNode node, LedgerReplica replica, 
         };
     }
 
-    /// <summary>A node that fails to follow the ledger may lack any blob that was certified since. This counts the first few.</summary>
+    /// <summary>
+    /// Counts, up to a limit, the blobs certified since the node stopped following the ledger. The node may lack any of them.
+    /// </summary>
     private int CountUnchecked(ulong cursor) =>
         node.FollowingFailure is null ? 0 : replica.ListCertified(cursor, ulong.MaxValue).Take(RepairPass.Window).Count();
 
@@ -48,7 +50,7 @@ internal sealed class NodeHealthReporter(LocalNode node, LedgerReplica replica, 
         if (replica.IsBehind)
             yield return NodeHandicaps.CatchingUp;
 
-        // The journal of a sole orderer is that of all its nodes, and has its own line in the status.
+        // With a single orderer, all nodes share its journal, and the status reports that journal separately.
         if (replica.IsRefilled && replica.JournalTrouble is not null)
             yield return NodeHandicaps.Stalled;
         if (replica.Contact is { } contact && contact.FindVoter(node) is not { CanVote: true })

@@ -4,9 +4,8 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// Decides what a failed read means. If the disk itself is failing, the store stops writing and forgets nothing. If the log shows that
-/// the entry's payload is corrupt, the entry is deleted. In every other case the entry is only hidden, in memory, until a healed copy
-/// replaces it.
+/// Handles a failed read. If the disk is failing, the store stops writing and keeps all entries. If the log shows that the payload is
+/// corrupt, the entry is deleted. Otherwise, the entry is only hidden in memory until a healed copy replaces it.
 /// </summary>
 internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
 {

@@ -52,7 +52,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
             await failures.RequireWorkingDiskAsync(bundle.Key.Segment, cancellationToken);
             if (await HasHeaderAsync(bundle.Key, cancellationToken))
                 continue;
-            // If the header was erased since the lookup, its parts have moved or gone, and none is hidden.
+            // If the header was erased after the lookup, its parts have been moved or deleted, and none of them is hidden.
             foreach ((uint slot, LogLocation location) in bundle)
             {
                 if (await writer.HideAsync(new EntryKey(blob, slot), location))
@@ -150,7 +150,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
         return isRead;
     }
 
-    /// <summary>Returns whether each part was read. The disk works on all of them at once.</summary>
+    /// <summary>Reads the parts with concurrent disk requests, and returns whether each one was read.</summary>
     private async ValueTask<bool[]> FillAllAsync(
         uint segment, (long Offset, Memory<byte> Target)[] parts, CancellationToken cancellationToken)
     {

@@ -106,7 +106,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
         }
         catch (Exception error) when (error is StorageException or IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
-            // Writers report a full or failing disk, and a wiped store has other segments.
+            // Writers already report a full or failing disk. After a wipe, the old segments no longer exist.
             return false;
         }
     }
@@ -199,8 +199,8 @@ internal sealed class StoreRewriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Frees what flushes have left, including segments that are only kept for their deletions. These may go once nothing that they
-    /// delete can be read, not even after a power failure.
+    /// Frees the space that flushes did not, including segments that are kept only for their deletion records. Such a segment can be
+    /// removed once the records that it deletes cannot reappear, even after a power failure.
     /// </summary>
     private async Task ReleaseAsync(CancellationToken cancellationToken)
     {
@@ -222,7 +222,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
         List<LogSegment> FindBlocking(SliverBooks books)
         {
             List<LogSegment> found = new LogReclaim(log, books).FindBlocking(log.DurablePoint);
-            // Earlier releases may have left deleted records behind. Only a walk over the log can confirm that these are dead.
+            // Earlier releases may have left deleted records behind. Only a scan of the log can confirm that they are dead.
             foreach (LogSegment segment in found)
                 segment.ContradictsIndex |= books.UseOf(segment.Number).HasUnerased;
             return found;
@@ -248,7 +248,7 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
     /// <summary>The entry to append.</summary>
     public LogEntry Entry => new(Header.Kind, Header.Key, Payload?.Memory ?? default, Header.PayloadChecksum) { Former = Location };
 
-    /// <summary>Reads and verifies the walk's current record. Null when it is damaged: it stays in place for the scrub to find.</summary>
+    /// <summary>Reads and verifies the current record. Returns null if it is damaged, and leaves it for the scrub to find.</summary>
     public static async ValueTask<RecordCopy?> ReadAsync(LogSegment segment, LogWalk walk, uint seed, CancellationToken cancellationToken)
     {
         if (walk.Header.Kind != LogRecordKind.Put)

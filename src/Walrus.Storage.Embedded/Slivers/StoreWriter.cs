@@ -112,8 +112,8 @@ internal sealed class StoreWriter : IAsyncDisposable
     /// <summary>Completes when everything that was appended before the call is durable.</summary>
     public Task FlushAsync() => _commit.JoinAsync();
 
-    /// <summary>Stops all writes until the next start, so that nothing about a failing disk is persisted.</summary>
-    /// <param name="log">The log whose files could not be read. After a wipe, that says nothing about the disk.</param>
+    /// <summary>Stops all writes until the next start, so that nothing is persisted based on reads from a failing disk.</summary>
+    /// <param name="log">The log whose files could not be read. The failure is ignored if this log has since been wiped.</param>
     /// <param name="reason">The error.</param>
     public ValueTask FailAsync(SliverLog log, string reason) => Queue.RunAsync(() =>
     {
@@ -127,7 +127,7 @@ internal sealed class StoreWriter : IAsyncDisposable
         return ValueTask.CompletedTask;
     });
 
-    /// <summary>Deletes an entry whose payload is corrupt. Returns false if it has moved or gone since it was read.</summary>
+    /// <summary>Deletes an entry whose payload is corrupt. Returns false if it was moved or deleted after it was read.</summary>
     public ValueTask<bool> DeleteCorruptAsync(EntryKey key, LogLocation location) => DropAsync(key, location, async () =>
     {
         try
@@ -140,7 +140,7 @@ internal sealed class StoreWriter : IAsyncDisposable
         }
     });
 
-    /// <summary>Hides an entry that cannot be read. Returns false if it has moved or gone since it was read.</summary>
+    /// <summary>Hides an entry that cannot be read. Returns false if it was moved or deleted after the read.</summary>
     /// <exception cref="StoreUnreachableException">Too many entries are hidden.</exception>
     public ValueTask<bool> HideAsync(EntryKey key, LogLocation location) => DropAsync(key, location, () =>
     {
@@ -148,14 +148,14 @@ internal sealed class StoreWriter : IAsyncDisposable
         return ValueTask.CompletedTask;
     });
 
-    /// <summary>Schedules a rebuild of the index, because a segment has records that it does not know.</summary>
+    /// <summary>Schedules a rebuild of the index, because a segment has records that are missing from the index.</summary>
     public void ReportWrongIndex(LogSegment segment)
     {
         segment.ContradictsIndex = true;
         MaintenanceDue?.Invoke();
     }
 
-    /// <summary>Rebuilds the index from the log. Writes wait meanwhile.</summary>
+    /// <summary>Rebuilds the index from the log. Writes are blocked during the rebuild.</summary>
     public ValueTask RebuildIndexAsync(CancellationToken cancellationToken) => Queue.RunAsync(async () =>
     {
         await Index.RebuildAsync(cancellationToken);
@@ -297,7 +297,9 @@ internal sealed class StoreWriter : IAsyncDisposable
         }
     }
 
-    /// <summary>If a full disk has no room for a blob's deletion record, erasing the blob makes some.</summary>
+    /// <summary>
+    /// Appends payload-free records. If the disk is too full for a blob's deletion record, it erases the blob first to make room.
+    /// </summary>
     private async ValueTask<int> AppendNotesAsync(List<LogEntry> notes)
     {
         int erased = 0;
@@ -390,7 +392,7 @@ internal sealed class StoreWriter : IAsyncDisposable
 
     private async ValueTask WipeInTurnAsync()
     {
-        // Whatever fails below, the old log must not be written again.
+        // The old log must not be written again, even if a step below fails.
         _log.Broken = "the store is being wiped";
         try
         {

@@ -5,8 +5,9 @@ using Walrus.Storage.Slivers.Index;
 namespace Walrus.Storage.States;
 
 /// <summary>
-/// The ledger's state in RocksDB. The journal is its write-ahead log, so it has none: when it is opened again, it is as it was at its last
-/// flush. Thread-safe, even against <see cref="Dispose"/>. Every failure is a <see cref="StateStoreException"/>.
+/// Stores the ledger's state in RocksDB. The journal serves as the write-ahead log, so RocksDB's own is disabled, and a reopened store
+/// reverts to its last flush. All members are thread-safe, including <see cref="Dispose"/>. Every failure is thrown as a
+/// <see cref="StateStoreException"/>.
 /// </summary>
 internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
 {
@@ -34,7 +35,7 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         + "allow_concurrent_memtable_write=false;write_buffer_size=32M;max_write_buffer_number=3;"
         // A block that fills a buffer must reach the disk together with the small write that follows it.
         + "min_write_buffer_number_to_merge=2;"
-        // Writes are never slowed down, and stop only far behind the compactions. A nearly full disk can then be used up.
+        // Writes are never throttled, and stop only when compactions are far behind. This allows a nearly full disk to be used completely.
         + "level0_slowdown_writes_trigger=256;level0_stop_writes_trigger=256;soft_pending_compaction_bytes_limit=0;"
         + "memtable_prefix_bloom_size_ratio=0.02;memtable_whole_key_filtering=true;"
         + "avoid_flush_during_shutdown=true;wal_recovery_mode=kTolerateCorruptedTailRecords;max_manifest_file_size=4M;"
@@ -42,7 +43,7 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(10), MaxStall = TimeSpan.FromMinutes(5);
 
-    // RocksDB repeats a failed compaction every second.
+    // RocksDB retries a failed compaction every second.
     private static readonly TimeSpan FailureMemory = TimeSpan.FromSeconds(30);
 
     private static readonly string[] PassingErrors =
@@ -74,10 +75,10 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         Rocks.SetNoSlowdown(_writeOptions, 1);
     }
 
-    /// <summary>Roughly how much memory the writes since the last <see cref="Flush"/> take.</summary>
+    /// <summary>The approximate memory used by the writes since the last <see cref="Flush"/>.</summary>
     public long UnflushedBytes { get; private set; }
 
-    /// <summary>Whether flushes or compactions have failed lately, as they do on a nearly full disk. Poll this regularly.</summary>
+    /// <summary>Whether flushes or compactions have failed recently, as they do on a nearly full disk. Poll this regularly.</summary>
     public bool IsBackgroundWorkFailing()
     {
         using Call call = new(this);
@@ -120,7 +121,7 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         }
     }
 
-    /// <summary>Makes the present state durable. If that fails in the background, the next write throws.</summary>
+    /// <summary>Makes the current state durable. If that fails in the background, the next write throws.</summary>
     public void Flush(bool wait)
     {
         using Call call = new(this);
@@ -142,7 +143,7 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         return new View(this, snapshot);
     }
 
-    /// <summary>Waits for the calls in progress, and drops what was not flushed.</summary>
+    /// <summary>Waits for the calls in progress, and discards unflushed changes.</summary>
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _isClosed, 1) == 1)
@@ -160,7 +161,9 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         Rocks.DestroyWriteOptions(_writeOptions);
     }
 
-    /// <summary>A full disk or a missing permission says nothing about the contents. A missing or unreadable file does.</summary>
+    /// <summary>
+    /// Whether an error indicates damaged contents. A missing or unreadable file does, but a full disk or a missing permission does not.
+    /// </summary>
     private static bool IsDamage(string error)
     {
         if (PassingErrors.Any(passing => error.Contains(passing, StringComparison.Ordinal)))
@@ -254,7 +257,7 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         return slice == 0 ? null : value.Bytes.ToArray();
     }
 
-    /// <summary>Reads growing pages, so that no iterator stays open between two calls.</summary>
+    /// <summary>Reads pages of increasing size, so that no iterator stays open between calls.</summary>
     private IEnumerable<StateEntry> Scan(byte[] first, byte[] end, bool descending, View? view)
     {
         for (int limit = FirstPageEntries; first.AsSpan().SequenceCompareTo(end) < 0; limit = Math.Min(limit * 4, MaxPageEntries))
@@ -279,7 +282,7 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
             nint options = view?.CreateReadOptions() ?? Rocks.CreateReadOptions();
             Rocks.SetLowerBound(options, lower, first.Length);
             Rocks.SetUpperBound(options, upper, end.Length);
-            // A long scan must not evict what lookups need.
+            // A long scan must not evict the cached blocks that lookups need.
             if (limit == MaxPageEntries)
                 Rocks.SetFillCache(options, 0);
             nint iterator = Rocks.CreateIterator(_database, options);
@@ -313,7 +316,7 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
                 Rocks.Next(iterator);
         }
 
-        // A failed iterator looks like one at its end.
+        // A failed iterator looks like one that has reached the end, so check for an error.
         nint error = 0;
         Rocks.GetIteratorError(iterator, ref error);
         Check(error);
@@ -338,7 +341,7 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         public void Dispose() => Interlocked.Decrement(ref _store._calls);
     }
 
-    /// <summary>Its owner must not dispose it during a read.</summary>
+    /// <summary>A read-only snapshot of the store. It must not be disposed during a read.</summary>
     private sealed class View(RocksStateStore store, nint snapshot) : IStateView
     {
         private bool _isDisposed;

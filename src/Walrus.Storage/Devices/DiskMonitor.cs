@@ -3,16 +3,16 @@ using System.Diagnostics;
 namespace Walrus.Storage.Devices;
 
 /// <summary>
-/// Notices that a disk hangs, from the age of the calls that have not returned. Reads and writes are tracked separately, because a frozen
-/// file system still serves reads. No member waits for the disk itself. Safe for concurrent use.
+/// Detects a hung disk from the age of its pending calls. Reads and writes are tracked separately, because a frozen file system still
+/// serves reads. No member accesses the disk. This class is thread-safe.
 /// </summary>
 /// <param name="hangTimeout">How long a call may take before the disk counts as hung.</param>
 internal sealed class DiskMonitor(TimeSpan hangTimeout)
 {
-    /// <summary>Long enough for a hard disk to spin up.</summary>
+    /// <summary>The default timeout, which is long enough for a hard disk to spin up.</summary>
     public static readonly TimeSpan DefaultHangTimeout = TimeSpan.FromSeconds(15);
 
-    // A call to a disk cannot be canceled, and keeps its thread and its buffers. So new calls wait behind one that is this old.
+    // A disk call cannot be canceled, and holds its thread and buffers. New calls therefore wait once a pending call is this old.
     private static readonly TimeSpan SlowCall = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
@@ -39,15 +39,15 @@ internal sealed class DiskMonitor(TimeSpan hangTimeout)
     }
 }
 
-/// <summary>The calls of one kind that a disk has not answered yet. Safe for concurrent use.</summary>
+/// <summary>Tracks the pending disk calls of one kind. This class is thread-safe.</summary>
 internal sealed class PendingCalls
 {
     private readonly Lock _lock = new();
     private readonly LinkedList<long> _startTimes = [];
 
     /// <summary>
-    /// For how long the oldest call has been the oldest; zero if there is none. Time in the queue of a busy disk does not count. The end of
-    /// a later call changes nothing, because the cache still answers while the disk hangs.
+    /// The time since the oldest pending call became the oldest, or zero if there is none. This excludes time spent queued on a busy disk.
+    /// The completion of a later call does not reset it, because the cache still serves reads while the disk hangs.
     /// </summary>
     public TimeSpan LongestWait
     {
@@ -58,7 +58,7 @@ internal sealed class PendingCalls
         }
     }
 
-    /// <summary>Counts a call until the result is disposed.</summary>
+    /// <summary>Tracks a call until the result is disposed.</summary>
     public PendingCall Begin()
     {
         lock (_lock)

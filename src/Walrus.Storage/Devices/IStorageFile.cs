@@ -40,7 +40,7 @@ public interface IStorageFile : IDisposable
     /// <returns>False if the caller must read the pieces itself. The targets may have been overwritten even then.</returns>
     ValueTask<bool> TryReadScatteredAsync(IReadOnlyList<(long Offset, Memory<byte> Target)> pieces) => ValueTask.FromResult(false);
 
-    /// <summary>Skips a hole: everything from <paramref name="offset"/> up to the returned offset reads as zeros.</summary>
+    /// <summary>Returns the end of the hole at <paramref name="offset"/>. All bytes between the two offsets read as zeros.</summary>
     internal long FindData(long offset) => offset;
 
     /// <summary>Hints that a range will be read soon, so that the system can start reading it now.</summary>

@@ -5,8 +5,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Storage.Disks;
 
 /// <summary>
-/// Decides which disk takes a write, and keeps each blob on one disk. A blob moves in three steps: copy, sync, delete the original.
-/// A crash in between leaves it on both disks. Hold the blob's lock for every call.
+/// Chooses the disk for each write, and keeps each blob on one disk. A blob is moved by copying it, syncing the copy and deleting the
+/// original. A crash between these steps leaves it on both disks. Callers must hold the blob's lock.
 /// </summary>
 internal sealed class BlobPlacement(DiskSet disks)
 {
@@ -27,7 +27,9 @@ internal sealed class BlobPlacement(DiskSet disks)
 
     public DiskStore[] FindHolders(BlobId blob) => Array.FindAll(disks.InService, disk => disk.Knows(blob));
 
-    /// <summary>Writes to the blob's disk. If that is leaving or refuses, the whole blob moves to another.</summary>
+    /// <summary>
+    /// Writes to the blob's disk. If that disk is being removed or rejects the write, the whole blob moves to another disk.
+    /// </summary>
     public ValueTask<T> WriteAsync<T>(BlobId blob, Func<ISliverStore, ValueTask<T>> write, CancellationToken cancellationToken) =>
         TryEachDiskAsync(blob, except: null, async (target, sources) =>
         {
@@ -43,7 +45,7 @@ internal sealed class BlobPlacement(DiskSet disks)
             return result;
         });
 
-    /// <summary>Copies all of a blob to one disk other than this one, and returns that disk. The caller syncs it.</summary>
+    /// <summary>Copies a whole blob to a disk other than the given one, and returns the target disk. The caller must sync it.</summary>
     public ValueTask<DiskStore> CopyOffAsync(BlobId blob, DiskStore disk, CancellationToken cancellationToken) =>
         TryEachDiskAsync(blob, except: disk, async (target, sources) =>
         {
@@ -66,7 +68,7 @@ internal sealed class BlobPlacement(DiskSet disks)
             }
             catch (StoreUnwritableException error)
             {
-                // The blob has moved all the same, so a read-only disk can be emptied.
+                // The blob still counts as moved, so that a read-only disk can be emptied.
                 source.NoteRefusal(error);
             }
         }
@@ -79,7 +81,9 @@ internal sealed class BlobPlacement(DiskSet disks)
         source.Store is ILocalStore local && local.ListUnreadable(blob).Any(
             key => key.IsMetadata ? !target.Store.ContainsMetadata(blob) : !target.Store.ContainsSliver(key.ToSliverKey()));
 
-    /// <summary>Runs a write with its target and the blob's other holders, until a disk takes it.</summary>
+    /// <summary>
+    /// Tries a write on each disk until one accepts it. The callback receives the target and the other disks that hold the blob.
+    /// </summary>
     private async ValueTask<T> TryEachDiskAsync<T>(BlobId blob, DiskStore? except, Func<DiskStore, DiskStore[], ValueTask<T>> write)
     {
         List<DiskStore> untried = [.. disks.InService.Where(disk => disk != except && disk is { IsLeaving: false, IsReadOnly: false })];
@@ -108,7 +112,9 @@ internal sealed class BlobPlacement(DiskSet disks)
         IsDiskFull = disks.InService.Any(static disk => disk is { IsFull: true, IsLeaving: false, WriteError: null }),
     };
 
-    /// <summary>Draws a disk in proportion to its room, so that all of them share the writes and fill up together.</summary>
+    /// <summary>
+    /// Picks a disk with a probability proportional to its free space, so that all disks share the writes and fill up together.
+    /// </summary>
     private static DiskStore? Choose(BlobId blob, List<DiskStore> candidates)
     {
         List<DiskStore> open = candidates.FindAll(static disk => disk.TakesNewBlobs);
@@ -123,7 +129,7 @@ internal sealed class BlobPlacement(DiskSet disks)
         return open.LastOrDefault();
     }
 
-    /// <summary>Has a random seed in each process, so uploaders cannot aim at a disk.</summary>
+    /// <summary>Hashes a blob id with a random per-process seed, so that uploaders cannot target a specific disk.</summary>
     private static uint Hash(BlobId blob) => unchecked((uint)HashCode.Combine(blob));
 
     private async ValueTask CopyAsync(BlobId blob, ISliverStore source, ISliverStore target, CancellationToken cancellationToken)
@@ -145,12 +151,14 @@ internal sealed class BlobPlacement(DiskSet disks)
         if (read is not null && !target.ContainsMetadata(blob))
             await target.PutMetadataAsync(blob, metadata, cancellationToken);
 
-        // A disk that was absent has missed renewals, so the later end counts.
+        // A disk that was offline has missed renewals, so keep the later end epoch.
         if (end is { } known && !(target.FindEnd(blob) >= known))
             await target.SetEndAsync(blob, known, cancellationToken);
     }
 
-    /// <summary>An original is deleted only in favor of a verified copy. Reading a damaged copy drops it, so it is copied again.</summary>
+    /// <summary>
+    /// Verifies existing copies on the target before the originals are deleted. Reading a damaged copy drops it, so it is copied again.
+    /// </summary>
     private async ValueTask VerifyDuplicatesAsync(
         BlobId blob, ISliverStore source, ISliverStore target, CancellationToken cancellationToken)
     {
@@ -176,7 +184,7 @@ internal sealed class BlobPlacement(DiskSet disks)
     private static bool LacksMetadata(BlobId blob, ISliverStore source, ISliverStore target) =>
         source.ContainsMetadata(blob) && !target.ContainsMetadata(blob);
 
-    /// <summary>In the order in which a bundle lies on the disk.</summary>
+    /// <summary>Lists the slivers that the target lacks, in the order in which a bundle stores them.</summary>
     private static IEnumerable<SliverKey> ListLacking(BlobId blob, ISliverStore source, ISliverStore target) =>
         source.ListSlivers(blob).Except(target.ListSlivers(blob)).OrderBy(static key => key.Axis);
 

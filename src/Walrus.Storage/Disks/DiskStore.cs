@@ -8,7 +8,7 @@ namespace Walrus.Storage.Disks;
 /// <summary>One node's store on one disk, and that disk's condition.</summary>
 internal sealed class DiskStore(string folder, ISliverStore store, TimeProvider time)
 {
-    /// <summary>How long a disk gets no new blobs after it has refused a write.</summary>
+    /// <summary>How long a disk is skipped for new blobs after it has rejected a write.</summary>
     public static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
 
     private readonly string? _readOnlyReason = store.GetStatistics().Unwritable;
@@ -23,33 +23,33 @@ internal sealed class DiskStore(string folder, ISliverStore store, TimeProvider 
     /// <summary>Tracks the calls of all stores on this disk.</summary>
     public DiskMonitor Monitor { get; init; } = new(DiskMonitor.DefaultHangTimeout);
 
-    /// <summary>Whether its blobs are to move to the node's other disks.</summary>
+    /// <summary>Whether this store's blobs must be moved to the node's other disks.</summary>
     public bool IsLeaving { get; init; }
 
-    /// <summary>Whether it was absent for a time, so that the node may have healed its blobs onto other disks.</summary>
+    /// <summary>Whether the disk was temporarily offline, so that the node may have rebuilt its blobs on other disks.</summary>
     public bool MayHaveDuplicates { get; set; }
 
-    /// <summary>The bytes that new blobs may take, as last measured.</summary>
+    /// <summary>The space available for new blobs, in bytes, as last measured.</summary>
     public long Room { get; set; }
 
-    /// <summary>Why it was taken out of service; null if it was not, or because it is empty.</summary>
+    /// <summary>The failure that took the store out of service. Null if it is in service, or was removed because it is empty.</summary>
     public string? Failure { get; set; }
 
     public bool IsReadOnly => _readOnlyReason is not null;
 
     public bool IsFull => Room <= 0 || RecentRefusal is { IsForSpace: true };
 
-    /// <summary>Why writes fail, unless it is for lack of space.</summary>
+    /// <summary>The reason why writes fail, or null if they succeed or fail only for lack of space.</summary>
     public string? WriteError => _readOnlyReason ?? (_refusal is { IsForSpace: false } refusal ? refusal.Reason : null);
 
     public bool TakesNewBlobs => !IsLeaving && !IsReadOnly && Room > 0 && RecentRefusal is null;
 
     private Refusal? RecentRefusal => _refusal is { } last && time.GetElapsedTime(last.Timestamp) < RetryPause ? last : null;
 
-    /// <summary>Whether it has anything of the blob, even only its end.</summary>
+    /// <summary>Whether the store has any data for the blob, even if only its end epoch.</summary>
     public bool Knows(BlobId blob) => store.ContainsMetadata(blob) || store.FindEnd(blob) is not null || store.ListSlivers(blob).Count > 0;
 
-    /// <summary>Waits while the disk is slow to answer earlier reads.</summary>
+    /// <summary>Waits while earlier reads from the disk are slow to complete.</summary>
     /// <exception cref="StoreUnreachableException">The disk hangs.</exception>
     public async ValueTask WaitToReadAsync(CancellationToken cancellationToken)
     {
@@ -57,7 +57,7 @@ internal sealed class DiskStore(string folder, ISliverStore store, TimeProvider 
             throw new StoreUnreachableException($"The disk of {folder} does not respond.");
     }
 
-    /// <summary>Waits while the disk is slow to answer earlier calls.</summary>
+    /// <summary>Waits while earlier calls to the disk are slow to complete.</summary>
     /// <exception cref="StoreUnwritableException">The disk hangs.</exception>
     public async ValueTask WaitToWriteAsync(CancellationToken cancellationToken)
     {
@@ -68,7 +68,10 @@ internal sealed class DiskStore(string folder, ISliverStore store, TimeProvider 
     public void NoteRefusal(StoreUnwritableException error) =>
         _refusal = new Refusal(error.Message, error.InnerException is { } cause && DiskFull.Is(cause), time.GetTimestamp());
 
-    /// <summary>A put of what is held already succeeds on any disk, so the store itself says whether writes work again.</summary>
+    /// <summary>
+    /// Clears the last rejection if the store reports that it is writable. A successful put is no proof, because a put of existing data
+    /// always succeeds.
+    /// </summary>
     public void NoteSuccess()
     {
         if (_refusal is not null && store.GetStatistics().Unwritable is null)

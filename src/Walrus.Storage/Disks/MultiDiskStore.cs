@@ -5,12 +5,12 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Storage.Disks;
 
 /// <summary>
-/// A node's slivers on several disks, each with a complete store of its own. It holds whatever any disk in service holds: there is no
-/// map from blobs to disks that could be lost or outdated. <see cref="BlobPlacement"/> directs the writes.
+/// Stores a node's slivers on several disks, each with its own complete store. Its contents are the union of the disks in service, so there
+/// is no map from blobs to disks that could be lost or outdated. <see cref="BlobPlacement"/> chooses the disk for each write.
 /// </summary>
 internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads, IBitRot
 {
-    /// <summary>Takes over the stores. There must be at least one.</summary>
+    /// <summary>Takes ownership of the stores. There must be at least one.</summary>
     public MultiDiskStore(IReadOnlyList<DiskStore> disks, DiskRoster? before = null)
     {
         Disks = new DiskSet(disks, before);
@@ -184,7 +184,7 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
         return damaged;
     }
 
-    /// <summary>The sums over the disks in service. A blob that is on two of them counts twice.</summary>
+    /// <summary>Returns the totals over the disks in service. A blob that is on two disks is counted twice.</summary>
     public SliverStoreStatistics GetStatistics()
     {
         SliverStoreStatistics[] parts = [.. Parts.Select(static part => part.GetStatistics())];
@@ -209,7 +209,7 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
 
     private HashSet<T> Union<T>(Func<ISliverStore, IEnumerable<T>> list) => Disks.Query(parts => parts.SelectMany(list).ToHashSet());
 
-    /// <summary>The positions of the keys by the part that probably holds them, with one search for each blob.</summary>
+    /// <summary>Groups the positions of the keys by the store that probably holds them, using one search per blob.</summary>
     private Dictionary<ISliverStore, List<int>> GroupByPart(IReadOnlyList<SliverKey> keys)
     {
         Dictionary<ISliverStore, List<int>> groups = [];
@@ -247,14 +247,17 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
 
     private async ValueTask<T> WriteAsync<T>(BlobId blob, Func<ISliverStore, ValueTask<T>> write, CancellationToken cancellationToken)
     {
-        // A flush syncs every disk, so one that hangs holds up the writes to the others too.
+        // A flush syncs every disk, so a hung disk also blocks writes to the others.
         foreach (DiskStore disk in Disks.InService)
             await disk.WaitToWriteAsync(cancellationToken);
         using BlobLock held = await Placement.LockAsync(blob, cancellationToken);
         return await Placement.WriteAsync(blob, write, cancellationToken);
     }
 
-    /// <summary>One disk that refuses must not stall the node. It shows in the status, and the audit deletes what it has kept.</summary>
+    /// <summary>
+    /// Deletes from every disk. A disk that rejects the deletion must not stall the node: the status reports it, and the audit deletes the
+    /// leftovers.
+    /// </summary>
     private async ValueTask<List<T>> DeleteEverywhereAsync<T>(Func<ISliverStore, ValueTask<T>> delete)
     {
         List<T> results = [];

@@ -11,7 +11,7 @@ internal interface ILocalStore
     /// <summary>The reason why the disk cannot be read, or null if it can. A failed store rejects writes until it is reopened.</summary>
     string? Failure { get; }
 
-    /// <summary>What is wrong with the index, with a remedy; null if nothing is. The store works all the same.</summary>
+    /// <summary>A description of a problem with the index and its remedy, or null. The store keeps working despite the problem.</summary>
     string? IndexProblem { get; }
 
     /// <summary>The entries of a blob that count as missing after a failed read, but may still be intact.</summary>

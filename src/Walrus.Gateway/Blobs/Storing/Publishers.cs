@@ -44,10 +44,12 @@ internal sealed class Publishers
 
     public Publisher For(Ed25519Account payer, bool burnsAfterStore = false) => Create(payer, _uploader, burnsAfterStore);
 
-    /// <summary>Uploads nothing in the background, so a series of large blobs holds the slivers of only one at a time.</summary>
+    /// <summary>
+    /// Creates a publisher without background uploads, so that a series of large blobs keeps only one blob's slivers in memory at a time.
+    /// </summary>
     public Publisher SerialFor(Ed25519Account payer) => Create(payer, _serialUploader, burnsAfterStore: false);
 
-    /// <summary>A relay uploads blobs that its clients have paid for.</summary>
+    /// <summary>Creates a relay, which uploads blobs that its clients have paid for.</summary>
     public UploadRelay CreateRelay() =>
         new(Get<LedgerReplica>(), Get<CommitteeDirectory>(), _uploader, _limiter, Get<ILogger<UploadRelay>>(), _blocklist);
 

@@ -48,14 +48,14 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
 
     public bool IsPaused { get; set; }
 
-    /// <summary>A fault that the store works around; null if there is none.</summary>
+    /// <summary>A description of a fault that the store is working around, or null if there is none.</summary>
     public string? Warning => _index.DiskFailure is { } cause ? $"{cause} It is in memory now. Fix the disk, and restart the node." : null;
 
     /// <summary>Opens a store or creates one. Any other process that has it open loses the right to write.</summary>
     /// <param name="container">The container, which is created if it does not exist.</param>
     /// <param name="prefix">The prefix of the store's blobs, such as <c>node-3/</c>.</param>
     /// <param name="folder">The folder for the index; null keeps it in memory.</param>
-    /// <param name="cancellationToken">Stops opening.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="StoreUnreachableException">Azure or the folder's disk has failed.</exception>
     /// <exception cref="StoreLockedException">Another process uses the folder.</exception>
     /// <exception cref="StorageFormatException">A later release wrote the store.</exception>
@@ -125,7 +125,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
 
     public Epoch? FindEnd(BlobId blob) => RequireIndex().Find(blob).End is { Value: > 0 } end ? end : null;
 
-    /// <summary>Also nominates the blobs without an end, so that the ledger supplies the ends that the index has lost.</summary>
+    /// <summary>Also lists blobs without an end epoch, so that the ledger can supply the end epochs that the index has lost.</summary>
     public IReadOnlyList<NotedEnd> ListEnded(Epoch now, NotedEnd? after, int limit) =>
         RequireIndex().ListEnds(after, limit).FindAll(noted => noted.End <= now);
 
@@ -154,7 +154,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
     public ValueTask<int> PutSliversAsync(
         BlobId blob, ReadOnlyMemory<byte> metadata, IReadOnlyList<SliverPayload> slivers, CancellationToken cancellationToken = default)
     {
-        // Slivers that are read together become neighbors.
+        // Sort the slivers so that those which are read together are adjacent.
         List<NewPart> parts = metadata.IsEmpty ? [] : [new NewPart(EntryKey.MetadataSlot, metadata)];
         parts.AddRange(
             from sliver in slivers
@@ -250,7 +250,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
     /// <summary>
     /// Checks that the store still belongs to this process, rebuilds an index that has failed, and frees some space. Call it periodically.
     /// </summary>
-    /// <returns>Whether there is more to do.</returns>
+    /// <returns>Whether more work remains.</returns>
     public Task<bool> MaintainAsync(IOwedEntries owed, CancellationToken cancellationToken) => RunAloneAsync(
         async () =>
         {
@@ -304,7 +304,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
         }
     }
 
-    /// <summary>An incomplete index must not say that something is missing.</summary>
+    /// <summary>Throws if the index is incomplete, because it could wrongly report entries as missing.</summary>
     private BundleIndex RequireIndex() => _index.Obstacle is { } obstacle ? throw new StoreUnreachableException(obstacle) : _index;
 
     private BundleIndex RequireWritable() => (_sync.LostOwnership ?? _index.Obstacle) is { } obstacle

@@ -4,13 +4,13 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Slivers.Bundles;
 
 /// <summary>
-/// Frees the space of deleted entries, a page at a time: it deletes empty bundles and rewrites those with holes. Its cursors pass
-/// over a blob that Azure refuses, so that this one does not hold up the rest. For one caller at a time.
-/// A rewrite frees nothing by itself: its original then passes the <see cref="GarbageCheck"/> like any other bundle.
+/// Frees the space of deleted entries, one page at a time, by deleting empty bundles and rewriting bundles with holes. It skips a blob for
+/// which Azure rejects the request, so that the others are not blocked. A rewrite does not free space by itself: the original bundle must
+/// then pass the <see cref="GarbageCheck"/> like any other. This class is not thread-safe.
 /// </summary>
 internal sealed class BundleCleaner(GarbageCheck check, BundleIndex index, IndexSync sync, BundleReader reader, BundleWriter writer)
 {
-    // A start lists about so many bundles.
+    // This is roughly the number of bundles that must be listed at startup.
     private const int BundlesPerGeneration = 1000;
     private const int DeletionsPerPage = 1024, RewritesPerPage = 64, AtOnce = 8;
 
@@ -22,10 +22,12 @@ internal sealed class BundleCleaner(GarbageCheck check, BundleIndex index, Index
 
     public long RewrittenBytes => Interlocked.Read(ref _rewrittenBytes);
 
-    /// <summary>Skips the next rewrite. Shards leave one after another, and a bundle should be copied only after the last.</summary>
+    /// <summary>
+    /// Skips the next rewrite. Shards are deleted one at a time, and a bundle should be copied only after the last deletion.
+    /// </summary>
     public void Postpone() => Volatile.Write(ref _isPostponed, true);
 
-    /// <summary>Returns whether there is more to do.</summary>
+    /// <summary>Processes one page, and returns whether more work remains.</summary>
     public async Task<bool> StepAsync(IOwedEntries owed, bool mayRewrite, CancellationToken cancellationToken)
     {
         bool isPostponed = Interlocked.Exchange(ref _isPostponed, false);
@@ -77,7 +79,10 @@ internal sealed class BundleCleaner(GarbageCheck check, BundleIndex index, Index
         }
     }
 
-    /// <summary>An outage ends the page. A refusal of one blob, such as for a lease or the archive tier, is thrown at its end.</summary>
+    /// <summary>
+    /// Processes a page. An outage stops it immediately. An error for a single blob, such as a lease or the archive tier, is thrown at the
+    /// end.
+    /// </summary>
     private static async Task ForEachAsync<T>(List<T> page, Func<T, CancellationToken, Task> work, CancellationToken cancellationToken)
     {
         ExceptionDispatchInfo? refusal = null;

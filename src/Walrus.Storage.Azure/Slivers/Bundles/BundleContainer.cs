@@ -5,7 +5,7 @@ using Azure.Storage.Blobs.Models;
 
 namespace Walrus.Storage.Slivers.Bundles;
 
-/// <summary>A range of a bundle, and the buffer for it.</summary>
+/// <summary>A byte range of a bundle, and the buffer to read it into.</summary>
 internal sealed class RangeRead(int offset, Memory<byte> target)
 {
     public int Offset => offset;
@@ -14,11 +14,13 @@ internal sealed class RangeRead(int offset, Memory<byte> target)
 
     public int End => offset + target.Length;
 
-    /// <summary>Stays false if the bundle is missing or too short.</summary>
+    /// <summary>Whether the range was read. It stays false if the bundle is missing or too short.</summary>
     public bool IsRead { get; set; } = target.IsEmpty;
 }
 
-/// <summary>All requests of one store. Paths are relative to its prefix, and errors are those of Azure's client.</summary>
+/// <summary>
+/// Sends all Azure requests of one store. Paths are relative to the store's prefix, and Azure client exceptions are not translated.
+/// </summary>
 internal sealed class BundleContainer(BlobContainerClient container, string prefix)
 {
     private const string TableKey = "parts";
@@ -36,7 +38,7 @@ internal sealed class BundleContainer(BlobContainerClient container, string pref
 
     public Task CreateAsync(CancellationToken cancellationToken) => container.CreateIfNotExistsAsync(cancellationToken: cancellationToken);
 
-    /// <summary>Null if there is no store.</summary>
+    /// <summary>Reads the store's stamp, or returns null if the store does not exist.</summary>
     public async Task<(StoreStamp Stamp, ETag Tag)?> ReadStampAsync(CancellationToken cancellationToken)
     {
         try
@@ -50,7 +52,9 @@ internal sealed class BundleContainer(BlobContainerClient container, string pref
         }
     }
 
-    /// <summary>Replaces the stamp that has this tag, or creates the first. False if another process was faster.</summary>
+    /// <summary>
+    /// Replaces the stamp that has this ETag, or creates the first stamp. Returns false if another process wrote one first.
+    /// </summary>
     public async Task<bool> TryWriteStampAsync(StoreStamp stamp, ETag? replaced, CancellationToken cancellationToken)
     {
         BlobRequestConditions conditions = replaced is null ? new() { IfNoneMatch = ETag.All } : new() { IfMatch = replaced };
@@ -62,12 +66,12 @@ internal sealed class BundleContainer(BlobContainerClient container, string pref
         }
         catch (RequestFailedException error) when (error.ErrorCode is "ConditionNotMet" or "BlobAlreadyExists")
         {
-            // The client repeats a request whose response was lost.
+            // The Azure client retries if a response is lost, so the conflict may be with this call's own write.
             return (await ReadStampAsync(cancellationToken))?.Stamp == stamp;
         }
     }
 
-    /// <summary>One request, so a bundle exists whole or not at all.</summary>
+    /// <summary>Uploads a bundle in a single request, so that it is created atomically.</summary>
     public async Task<Bundle> UploadAsync(BundleName name, List<NewPart> parts, CancellationToken cancellationToken)
     {
         byte[] table = BundleFormat.WriteTable(name, parts);
@@ -96,7 +100,7 @@ internal sealed class BundleContainer(BlobContainerClient container, string pref
         }
         catch (RequestFailedException error) when (error.ErrorCode == "BlobNotFound" || error.Status == 416)
         {
-            // A missing container, or a 404 from a proxy, says nothing about this bundle.
+            // A missing container or a 404 from a proxy is not caught, because it does not prove that the bundle is missing.
             return error.Status == 416;
         }
     }
@@ -113,7 +117,10 @@ internal sealed class BundleContainer(BlobContainerClient container, string pref
 
     public string PathOf(BlobItem item) => item.Name[prefix.Length..];
 
-    /// <summary>Takes the table from the listing, or from the bundle if a copy has lost its metadata. Null if both are damaged.</summary>
+    /// <summary>
+    /// Reads the table from the listing's metadata, or from the bundle if the metadata was lost in a copy. Returns null if both are
+    /// damaged.
+    /// </summary>
     public ValueTask<Bundle?> ReadTableAsync(BundleName name, BlobItem item, CancellationToken cancellationToken) =>
         ReadTableAsync(name, item.Properties.ContentLength.GetValueOrDefault(), item.Metadata, cancellationToken);
 
@@ -169,7 +176,7 @@ internal sealed class BundleContainer(BlobContainerClient container, string pref
         return runs;
     }
 
-    /// <summary>Two ranges of a run are either equal or disjoint.</summary>
+    /// <summary>Reads a run of ranges in one request. Any two ranges must be either equal or disjoint.</summary>
     private static async Task ReadRunAsync(BlobClient blob, List<RangeRead> run, CancellationToken cancellationToken)
     {
         int start = run[0].Offset;

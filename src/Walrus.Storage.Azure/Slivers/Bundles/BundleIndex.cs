@@ -8,10 +8,10 @@ using Walrus.Storage.Slivers.Index;
 namespace Walrus.Storage.Slivers.Bundles;
 
 /// <summary>
-/// The local cache of what a store has in Azure. After a crash, it is as it was after some earlier change. Safe for concurrent use.
-/// Once it has failed, it throws <see cref="StoreUnreachableException"/> until it is cleared.
+/// The local cache of a store's contents in Azure. After a crash, it reverts to an earlier consistent state. It is thread-safe. After a
+/// failure, it throws <see cref="StoreUnreachableException"/> until it is cleared.
 /// </summary>
-/// <param name="folder">Its folder; null keeps it in memory.</param>
+/// <param name="folder">The folder of the index, or null to keep the index in memory.</param>
 internal sealed class BundleIndex(string? folder) : IDisposable
 {
     // An index of another version is rebuilt.
@@ -34,14 +34,14 @@ internal sealed class BundleIndex(string? folder) : IDisposable
 
     public string? Folder => folder;
 
-    /// <summary>Why the index has moved from its folder into memory; null if it has not.</summary>
+    /// <summary>The reason why the index was moved from its folder into memory, or null if it was not.</summary>
     public string? DiskFailure { get; private set; }
 
     public bool IsOnDisk => folder is not null && DiskFailure is null;
 
     public string? Failure => _failure;
 
-    /// <summary>Why it cannot say what the store holds; null if it can.</summary>
+    /// <summary>The reason why the index cannot be queried, or null if it can.</summary>
     public string? Obstacle => _failure ?? (_header.ReplayFrom == 0 ? "The index of the slivers in Azure is being rebuilt." : null);
 
     /// <summary>Whether a crash would lose a change that neither a listing nor the ledger restores.</summary>
@@ -51,7 +51,7 @@ internal sealed class BundleIndex(string? folder) : IDisposable
 
     public static Guid NewId() => new(RandomNumberGenerator.GetBytes(16));
 
-    /// <summary>Opens what an earlier process left. If this returns false, call <see cref="Clear"/>.</summary>
+    /// <summary>Opens the existing index. If this returns false, call <see cref="Clear"/>.</summary>
     public bool TryOpen()
     {
         if (!Directory.Exists(folder))
@@ -73,7 +73,9 @@ internal sealed class BundleIndex(string? folder) : IDisposable
         }
     }
 
-    /// <summary>Replaces it with an empty index, which keeps only the stamps. After a second failure, that is in memory.</summary>
+    /// <summary>
+    /// Replaces the index with an empty one that keeps only the stamps. After a second failure, the new index is in memory.
+    /// </summary>
     public void Clear()
     {
         using Lock.Scope flushing = _flushLock.EnterScope();
@@ -109,12 +111,12 @@ internal sealed class BundleIndex(string? folder) : IDisposable
 
     public List<BlobId> ListBlobsWithHoles(BlobId? after, int limit) => ListBlobs(Holes, after, limit);
 
-    /// <summary>Blobs in the order of their ends. Those without one come first, with the end 0.</summary>
+    /// <summary>Lists blobs ordered by end epoch. Blobs without an end epoch come first, with epoch 0.</summary>
     public List<NotedEnd> ListEnds(NotedEnd? after, int limit) => List(
         Ends, after is { } last ? EndKey(last.End, last.Blob) : null, limit,
         static key => new NotedEnd(new Epoch(BinaryPrimitives.ReadUInt32BigEndian(key)), new BlobId(key[sizeof(uint)..])));
 
-    /// <summary>The paths that wait for their deletion in Azure.</summary>
+    /// <summary>Lists the paths that are pending deletion in Azure.</summary>
     public List<string> ListGarbage(string? after, int limit) =>
         List(Garbage, after is null ? null : GarbageKey(after), limit, static key => Encoding.UTF8.GetString(key));
 
@@ -153,7 +155,7 @@ internal sealed class BundleIndex(string? folder) : IDisposable
         Commit(_header with { Newest = copy.Name });
     });
 
-    /// <summary>Takes a bundle back from the garbage. Its parts are verified, so they replace other copies.</summary>
+    /// <summary>Restores a bundle that was marked as garbage. Its parts have been verified, so they replace other copies.</summary>
     public void Recover(Bundle bundle) => Use(() =>
     {
         BlobRecord before = Find(bundle.Name.Blob);
@@ -164,10 +166,10 @@ internal sealed class BundleIndex(string? folder) : IDisposable
         Commit(_header);
     });
 
-    /// <summary>Writes a record from which entries were removed, and returns their number.</summary>
+    /// <summary>Removes entries from a blob's record, and returns the number of removed entries.</summary>
     /// <param name="blob">The blob.</param>
-    /// <param name="remove">Removes them.</param>
-    /// <param name="isLoss">Whether the node still owes them.</param>
+    /// <param name="remove">A function that returns the record without the entries.</param>
+    /// <param name="isLoss">Whether the node is still required to store the entries.</param>
     public int Remove(BlobId blob, Func<BlobRecord, BlobRecord> remove, bool isLoss = false) => Use(() =>
     {
         BlobRecord before = Find(blob), after = remove(before);
@@ -180,7 +182,10 @@ internal sealed class BundleIndex(string? folder) : IDisposable
         return removed;
     });
 
-    /// <summary>A crash may lose a blob's first end, because <see cref="ListEnds"/> then nominates it. So uploads need no sync.</summary>
+    /// <summary>
+    /// Sets a blob's end epoch. The first value may be lost in a crash, because <see cref="ListEnds"/> then lists the blob for a check.
+    /// Uploads therefore need no sync.
+    /// </summary>
     public void SetEnd(BlobId blob, Epoch end) => Use(() =>
     {
         BlobRecord before = Find(blob);
@@ -221,7 +226,7 @@ internal sealed class BundleIndex(string? folder) : IDisposable
         }
         catch (Exception error) when (!IsOnDisk && error is IOException or UnauthorizedAccessException)
         {
-            // The disk's failure is reported already, and the next stamp outdates what is left there.
+            // The disk failure has already been reported, and the next stamp invalidates any files that remain.
         }
     }
 

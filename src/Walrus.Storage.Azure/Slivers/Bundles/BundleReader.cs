@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers.Bundles;
 
-/// <summary>The read of one entry. Whoever takes its bytes disposes them.</summary>
+/// <summary>The state of reading one entry. The code that takes the bytes must dispose them.</summary>
 internal sealed class EntryRead(EntryKey key)
 {
     public EntryKey Key => key;
@@ -38,7 +38,7 @@ internal sealed class BundleReader(BundleContainer container, BundleIndex index)
         catch
         {
             Array.ForEach(reads, static read => read.Bytes?.Dispose());
-            // The caller will not learn of what was dropped.
+            // The caller will not be told which entries were dropped.
             if (Array.Exists(reads, static read => read.IsDamaged))
                 index.NoteUnreportedLoss();
             throw;
@@ -107,7 +107,7 @@ internal sealed class BundleReader(BundleContainer container, BundleIndex index)
             Drop(name, static _ => true);
     }
 
-    /// <summary>False if the entries have been deleted or moved meanwhile.</summary>
+    /// <summary>Drops damaged entries. Returns false if they have been deleted or moved in the meantime.</summary>
     private bool Drop(BundleName name, Func<uint, bool> isDamaged)
     {
         int dropped = index.Remove(name.Blob, record => record.Without(isDamaged, name), isLoss: true);

@@ -3,21 +3,21 @@ using System.Collections.Concurrent;
 namespace Walrus.Storage.Slivers.Bundles;
 
 /// <summary>
-/// The only place that deletes from the container. The index merely nominates a bundle. Each entry in the bundle's own table must be dead:
-/// the ledger has released it, another bundle has an intact copy, or its bytes are wrong. Other entries go back into the index.
+/// Performs all deletions from the container. The index only proposes a bundle. Every entry in the bundle's own table must be dead:
+/// released by the ledger, intact in another bundle, or corrupt. Any other entries are restored to the index.
 /// </summary>
 internal sealed class GarbageCheck(BundleContainer container, BundleIndex index)
 {
     private readonly ConcurrentDictionary<(BundleName Bundle, uint Slot), bool> _rejected = new();
 
-    /// <summary>Records that the node has found an entry not to match its blob, although its checksum may hold.</summary>
+    /// <summary>Records that the node found an entry that does not match its blob, even if its checksum is valid.</summary>
     public void Reject(EntryKey key)
     {
         if (index.Find(key.Blob).Find(key.Slot) is var (bundle, _))
             _rejected[(bundle, key.Slot)] = true;
     }
 
-    /// <summary>Deletes a nominated blob of the container, or recovers its live entries.</summary>
+    /// <summary>Deletes an Azure blob that is marked as garbage, or recovers its live entries.</summary>
     public async Task SettleAsync(string path, IOwedEntries owed, CancellationToken cancellationToken)
     {
         if (BundleName.TryParse(path) is not { } name)
@@ -31,7 +31,7 @@ internal sealed class GarbageCheck(BundleContainer container, BundleIndex index)
     private async Task SettleOfLiveBlobAsync(BundleName name, IOwedEntries owed, CancellationToken cancellationToken)
     {
         (bool exists, Bundle? table) = await container.FindTableAsync(name, cancellationToken);
-        // One failed read is not damage.
+        // Retry once, because a single failed read does not prove damage.
         if (exists && table is null)
             (exists, table) = await container.FindTableAsync(name, cancellationToken);
         HashSet<uint> live = table is null ? [] : await FindLiveSlotsAsync(table, owed, cancellationToken);

@@ -2,10 +2,12 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers.Bundles;
 
-/// <summary>What the ledger says that a node must hold. A store asks this before it frees bytes, because its index may be wrong.</summary>
+/// <summary>
+/// The entries that the ledger requires a node to hold. A store checks this before freeing space, because its index may be wrong.
+/// </summary>
 internal interface IOwedEntries
 {
-    /// <summary>Returns false if the ledger cannot answer now.</summary>
+    /// <summary>Catches up with the ledger. Returns false if the ledger is currently unavailable.</summary>
     Task<bool> TryCatchUpAsync(CancellationToken cancellationToken);
 
     /// <summary>Whether the blob has neither ended nor been deleted.</summary>

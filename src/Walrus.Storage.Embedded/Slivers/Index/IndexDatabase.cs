@@ -7,7 +7,7 @@ internal sealed class IndexFailedException(string message, Exception? inner = nu
     private static readonly string[] WriteErrors =
         ["No space left", "not enough space", "quota exceeded", "File too large", "Read-only file system"];
 
-    /// <summary>Whether the disk is full or read-only. The files of the index are intact then.</summary>
+    /// <summary>Whether the disk is full or read-only, in which case the index files are intact.</summary>
     public bool IsUnwritable => WriteErrors.Any(text => Message.Contains(text, StringComparison.OrdinalIgnoreCase));
 }
 
@@ -33,7 +33,7 @@ internal sealed unsafe class IndexDatabase : IDisposable
         + "allow_concurrent_memtable_write=false;write_buffer_size=4M;max_write_buffer_number=2;"
         // Nearly all keys that are looked up before a write are new. A filter detects that faster than a write buffer search.
         + "memtable_prefix_bloom_size_ratio=0.05;memtable_whole_key_filtering=true;"
-        // A disk may have room for flushes, but not for a compaction. Writes and flushes would then wait for it forever.
+        // A disk may have room for flushes but not for a compaction. Disable stalls, which would then block writes and flushes forever.
         + "level0_slowdown_writes_trigger=1000000;level0_stop_writes_trigger=1000000;"
         + "soft_pending_compaction_bytes_limit=0;hard_pending_compaction_bytes_limit=0;"
         + "keep_log_file_num=1;info_log_level=WARN_LEVEL;stats_dump_period_sec=0;write_identity_file=false";

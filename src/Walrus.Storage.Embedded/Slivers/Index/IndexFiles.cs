@@ -12,7 +12,7 @@ internal sealed class IndexFiles(string? folder)
     // The folder number of the index in use, or 0 if that index is in memory.
     private int _current;
 
-    // The folder of the index that was opened last, which may still turn out not to match the log.
+    // The folder number of the most recently opened index, which has not necessarily been checked against the log yet.
     private int _candidate;
 
     /// <summary>The error that forced the index from its folder into memory, or null if there was none.</summary>
@@ -41,7 +41,7 @@ internal sealed class IndexFiles(string? folder)
         return SliverBooks.Open(IndexDatabase.CreateInMemory(), storeId);
     }
 
-    /// <summary>Makes the index that was opened last the one in use, and removes all older ones.</summary>
+    /// <summary>Makes the most recently opened index the current one, and removes all older ones.</summary>
     public void Accept()
     {
         _current = _candidate;

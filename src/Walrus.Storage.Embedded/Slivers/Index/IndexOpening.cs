@@ -15,7 +15,7 @@ internal sealed class IndexOpening(
     /// <inheritdoc cref="LogRecovery.IsRunning"/>
     public bool IsRunning { get; init; }
 
-    /// <summary>The findings of the walk.</summary>
+    /// <summary>The results of scanning the log.</summary>
     public LogRecovery Recovery { get; private set; } = null!;
 
     /// <summary>Whether an existing index had to be rebuilt.</summary>
@@ -28,7 +28,10 @@ internal sealed class IndexOpening(
     public async ValueTask<SliverBooks> OpenAsync(CancellationToken cancellationToken) =>
         await TryAsync(() => files.OpenNewest(storeId), cancellationToken) ?? await ReplaceAsync(_failure, cancellationToken);
 
-    /// <summary>Replaces an index that has failed or does not match the log. A full or read-only disk causes no rebuild.</summary>
+    /// <summary>
+    /// Replaces an index that has failed or does not match the log. If the disk is full or read-only, the index is copied to memory instead
+    /// of being rebuilt.
+    /// </summary>
     public async ValueTask<SliverBooks> ReplaceAsync(IndexFailedException? failure, CancellationToken cancellationToken)
     {
         if (failure is { IsUnwritable: true } && await TryAsync(() => files.CopyToMemory(storeId, failure), cancellationToken) is { } copy)

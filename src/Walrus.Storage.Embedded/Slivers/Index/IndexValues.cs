@@ -108,7 +108,7 @@ internal static class IndexValues
         garbage.Blob.Bytes.CopyTo(bytes[12..]);
     }
 
-    /// <summary>Releases before 1.3 wrote only the length.</summary>
+    /// <summary>Reads the hints of a garbage range, if present. Releases before 1.3 wrote only the length.</summary>
     public static Garbage ReadHints(Garbage garbage, ReadOnlySpan<byte> bytes) => bytes.Length < GarbageLength ? garbage : garbage with
     {
         Bundle = BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]),

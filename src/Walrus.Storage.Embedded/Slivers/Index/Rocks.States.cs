@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Storage.Slivers.Index;
 
-/// <content>The functions for the ledger's store, and those that keep a full disk from blocking a caller.</content>
+/// <content>The functions that the ledger's store uses, and the functions that prevent a full disk from blocking callers.</content>
 internal static unsafe partial class Rocks
 {
     [LibraryImport(Library, EntryPoint = "rocksdb_writebatch_delete_range")]

@@ -13,7 +13,7 @@ internal static unsafe partial class Rocks
 
     static Rocks() => NativeLibrary.SetDllImportResolver(typeof(Rocks).Assembly, RocksLibrary.Resolve);
 
-    /// <summary>Throws and frees the error that a function reported, if any. RocksDB requires that it was 0 before the call.</summary>
+    /// <summary>Frees and throws the error that a function reported, if any. RocksDB requires the error to be 0 before each call.</summary>
     /// <exception cref="IndexFailedException">The function reported an error.</exception>
     public static void Check(nint error)
     {

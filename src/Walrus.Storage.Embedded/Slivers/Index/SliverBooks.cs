@@ -83,7 +83,7 @@ internal sealed class SliverBooks : IDisposable
     /// <summary>The id of the index and its most recent loss. Thread-safe.</summary>
     public IndexHistory History => _history;
 
-    /// <summary>The newest mark of the log that the index has seen. Null if the index is new, or from an earlier release.</summary>
+    /// <summary>The newest log mark that the index has seen, or null if the index is new or was written by an earlier release.</summary>
     public LogMark? Mark { get; set; }
 
     /// <inheritdoc cref="IndexDatabase.Reads"/>
@@ -162,10 +162,10 @@ internal sealed class SliverBooks : IDisposable
         return page;
     }
 
-    /// <summary>Makes <see cref="NextGarbage"/> return the ranges again that have not been settled.</summary>
+    /// <summary>Makes <see cref="NextGarbage"/> start again with the ranges that have not been settled.</summary>
     public void RewindGarbage() => _lastGarbage = default;
 
-    /// <summary>Notes the disk space of a closed segment.</summary>
+    /// <summary>Records the disk space that a closed segment uses.</summary>
     public void NoteSize(uint segment, long bytes) => Change(segment, UseOf(segment) with { AllocatedBytes = bytes });
 
     /// <summary>Records that a segment may still have readable records that were deleted.</summary>

@@ -89,7 +89,7 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         }
     }
 
-    /// <summary>In the writer's turn: replaces the index with one that is made from the log. Readers use the old one meanwhile.</summary>
+    /// <summary>Rebuilds the index from the log, while readers continue to use the old index. Must run on the write queue.</summary>
     public ValueTask RebuildAsync(CancellationToken cancellationToken) => RebuildAsync(_books, failure: null, cancellationToken);
 
     /// <summary>Starts an empty index for a new store id. Must run on the write queue.</summary>

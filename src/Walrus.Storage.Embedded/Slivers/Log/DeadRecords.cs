@@ -2,9 +2,9 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers.Log;
 
-/// <summary>A range that the index nominates for erasing. Every field is only a hint, which the log has to confirm.</summary>
+/// <summary>A range that the index proposes to erase. Every field is only a hint, and must be confirmed against the log.</summary>
 /// <param name="Deletion">The start of the record or part that deleted or replaced the range.</param>
-/// <param name="Range">Records and parts of one blob.</param>
+/// <param name="Range">The range, which contains records and parts of one blob.</param>
 internal readonly record struct Garbage(LogPoint Deletion, LogRange Range)
 {
     /// <summary>The blob. A part's header cannot be verified without it.</summary>
@@ -17,7 +17,7 @@ internal readonly record struct Garbage(LogPoint Deletion, LogRange Range)
     public uint DeletionBundle { get; init; }
 }
 
-/// <summary>The log's verdict on a <see cref="Garbage"/> range.</summary>
+/// <summary>The result of checking a <see cref="Garbage"/> range against the log.</summary>
 internal sealed class Confirmation(Garbage garbage)
 {
     public Garbage Garbage => garbage;
@@ -72,7 +72,8 @@ internal sealed class DeadRecords(SliverLog log)
                 found.ContradictsIndex = true;
         }
 
-        // A bad sector confirms nothing, but would keep its segment forever. A lone header stays, because live parts may need it.
+        // Bad sectors cannot be checked, but would keep the segment forever, so erase them too. Keep a lone header, which live parts may
+        // need.
         if (deletion is not null && !found.ContradictsIndex && garbage.Range.Length != LogRecordHeader.Length)
             found.Dead.AddRange(window.BadBlocks.Select(range.Intersect).Where(static overlap => overlap.Length > 0));
         return found;
@@ -93,7 +94,7 @@ internal sealed class DeadRecords(SliverLog log)
         }
     }
 
-    /// <summary>Whether a segment has an entry or a blob's end that is neither erased nor among the confirmed ranges.</summary>
+    /// <summary>Whether a segment has a put or end record that is neither erased nor in the confirmed ranges.</summary>
     /// <exception cref="IOException">The segment cannot be read.</exception>
     public async ValueTask<bool> HasRecordsAsync(LogSegment segment, IReadOnlySet<LogRange> confirmed)
     {

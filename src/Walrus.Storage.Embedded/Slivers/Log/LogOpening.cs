@@ -9,7 +9,7 @@ namespace Walrus.Storage.Slivers.Log;
 /// </summary>
 internal sealed class LogOpening(IStorageDevice device, string? indexFolder, EmbeddedStoreOptions options)
 {
-    // Inspected before the index is touched, so that a store of a later version is refused unchanged.
+    // These are inspected before the index is opened, so that a store of a later version is rejected without being modified.
     private const int NewestSegments = 8;
 
     // Segments with a damaged header. Each record identifies its own store and position, so no data is lost and the damage is only counted.
@@ -117,7 +117,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
         TryWrite(() => device.Delete(torn.File.Name));
     }
 
-    /// <summary>Cuts the torn tail, erases what was not written whole, and makes the rest durable.</summary>
+    /// <summary>Truncates the torn tail, erases incompletely written records, and makes the rest durable.</summary>
     private async ValueTask SettleAsync(SliverLog log, SliverBooks books, List<LogRange> torn)
     {
         if (log.Snapshot() is [.., LogSegment last] && last.File.Length > last.End)

@@ -34,7 +34,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         return hasErased;
     }
 
-    /// <summary>Does the same, and also retries what errors have postponed.</summary>
+    /// <summary>Reclaims space, and also retries the work that was postponed because of errors.</summary>
     public async ValueTask RunAgainAsync(LogPoint durable)
     {
         books.RewindGarbage();
@@ -44,8 +44,8 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     }
 
     /// <summary>
-    /// Finds the segments that keep later segments of deletions from being removed, because their deleted records are still readable
-    /// or could be after a power failure.
+    /// Finds the segments whose deleted records are still readable, or could be after a power failure. They block the removal of later
+    /// segments that contain the deletion records.
     /// </summary>
     public List<LogSegment> FindBlocking(LogPoint durable) => Classify(NoGarbage, durable).Blocking;
 
@@ -67,7 +67,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         return rows.Count;
     }
 
-    /// <summary>The whole page is confirmed before any of it is erased, because a deletion's record may itself be garbage.</summary>
+    /// <summary>Confirms the whole page before any of it is erased, because a deletion record may itself be garbage.</summary>
     private async ValueTask<ILookup<uint, Confirmation>> ConfirmAsync(List<Garbage> page)
     {
         List<Confirmation> confirmed = [];
@@ -88,7 +88,9 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         return confirmed.ToLookup(SegmentOf);
     }
 
-    /// <summary>A segment that this garbage leaves empty is removed without being erased first, if it may be removed already.</summary>
+    /// <summary>
+    /// Frees confirmed garbage. A segment that becomes empty is removed without being erased first, if it can already be removed.
+    /// </summary>
     private async ValueTask FreeAsync(ILookup<uint, Confirmation> confirmed, LogPoint durable)
     {
         HashSet<uint> emptied = [.. from segment in confirmed where books.UseOf(segment.Key).Live == 0 select segment.Key];
@@ -101,7 +103,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         await EraseAsync(unerased.Where(segment => !removed.Contains(segment.Key)), durable);
     }
 
-    /// <summary>All holes are made before the first sync, so that the syncs share one commit of the file system's journal.</summary>
+    /// <summary>Punches all holes before the first sync, so that the syncs share one commit of the file system's journal.</summary>
     private async ValueTask EraseAsync(IEnumerable<IGrouping<uint, Confirmation>> segments, LogPoint durable)
     {
         List<IGrouping<uint, Confirmation>> erased = [];
@@ -111,7 +113,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
                 erased.Add(confirmed);
         }
 
-        // Records that came back after a power failure would contradict the index. The next flush syncs the newest segments.
+        // Records that reappeared after a power failure would contradict the index. The next flush syncs the newest segments.
         foreach (IGrouping<uint, Confirmation> confirmed in erased)
         {
             if (confirmed.Key >= durable.Segment || await TryAsync(confirmed.Key, static segment => segment.SyncHolesAsync()))
@@ -129,7 +131,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         }
     }
 
-    /// <summary>Returns false if the disk refuses. The segment's garbage then stays in the index.</summary>
+    /// <summary>Changes a segment. Returns false on a disk error, in which case the segment's garbage stays in the index.</summary>
     private async ValueTask<bool> TryAsync(uint number, Func<LogSegment, ValueTask> change)
     {
         if (log.Find(number) is not { } segment)
@@ -146,17 +148,17 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         }
     }
 
-    /// <summary>Removes the segments that have nothing but erased records and this confirmed garbage, and returns their numbers.</summary>
+    /// <summary>Removes the segments that contain only erased records and confirmed garbage, and returns their numbers.</summary>
     private async ValueTask<HashSet<uint>> RemoveDeadAsync(ILookup<uint, Confirmation> confirmed, LogPoint durable)
     {
         HashSet<uint> removed = [];
         List<LogSegment> dead = Classify(confirmed, durable).Dead;
         if (dead.Count == 0)
             return removed;
-        // After a crash, an index that had forgotten the deletions could no longer find them in the log.
+        // Persist the index first. If a crash lost these deletions from it, they could no longer be replayed from the log.
         books.Commit(books.State.Applied, durable);
         books.Persist();
-        // If a segment has to stay, so do the deletions after it.
+        // If a segment cannot be removed, the deletion records in later segments must also be kept.
         foreach (LogSegment segment in dead)
         {
             if (!await TryRemoveAsync(segment, confirmed[segment.Number]))
@@ -205,7 +207,10 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
             books.NoteSize(segment, log.Sizes.Of(segment));
     }
 
-    /// <summary>Only segments before the durable point may be dead, because the next start expects all later ones.</summary>
+    /// <summary>
+    /// Finds dead and blocking segments. Only segments before the durable point can be dead, because startup expects all later ones to
+    /// exist.
+    /// </summary>
     private (List<LogSegment> Dead, List<LogSegment> Blocking) Classify(ILookup<uint, Confirmation> confirmed, LogPoint durable)
     {
         List<LogSegment> dead = [], unerased = [];
@@ -216,7 +221,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
             bool isInDoubt = segment.ContradictsIndex || segment.IsPostponed;
             bool hasGarbage = use.PendingGarbage > confirmed[segment.Number].Count();
             bool isEmpty = use.Live == 0 && !hasGarbage && segment.Number < durable.Segment && !isInDoubt;
-            // A deletion must stay for as long as an older segment could bring back the records that it deletes.
+            // A deletion record must be kept while the records that it deletes could reappear in an older segment.
             if (isEmpty && !(use.HasDeletes && unerased.Count > 0))
             {
                 dead.Add(segment);

@@ -72,7 +72,9 @@ internal readonly record struct LogLocation(uint Segment, uint Offset, int Lengt
 
 /// <summary>Identifies a record of the kind <see cref="LogRecordKind.Durable"/>, which is never erased.</summary>
 /// <param name="Place">The start of the record.</param>
-/// <param name="Opening">A random value of the process that wrote it. Copies of a store that have diverged have different ones.</param>
+/// <param name="Opening">
+/// A random value that identifies the writing process. It differs between copies of a store that have diverged.
+/// </param>
 internal readonly record struct LogMark(LogPoint Place, Guid Opening)
 {
     private const int OpeningLength = 16;
@@ -92,14 +94,16 @@ internal readonly record struct LogRange(LogPoint Start, int Length)
     /// <summary>The point after the last byte.</summary>
     public LogPoint End => new(Segment, Start.Offset + (uint)Length);
 
-    /// <summary>The bytes that it shares with another range of the same segment. The length is not positive if there are none.</summary>
+    /// <summary>
+    /// Returns the overlap with another range in the same segment. The length is zero or negative if they do not overlap.
+    /// </summary>
     public LogRange Intersect(LogRange other)
     {
         uint start = Math.Max(Start.Offset, other.Start.Offset);
         return new LogRange(new LogPoint(Segment, start), (int)(Math.Min(End.Offset, other.End.Offset) - (long)start));
     }
 
-    /// <summary>The same bytes in order, neighbours as one range.</summary>
+    /// <summary>Sorts the ranges and merges adjacent ones.</summary>
     public static List<LogRange> Merge(IEnumerable<LogRange> ranges)
     {
         List<LogRange> merged = [];
@@ -182,7 +186,9 @@ internal static class LogRecords
         return null;
     }
 
-    /// <summary>Reads the header of a record, or of a part if <paramref name="bundle"/> is not 0. Null if there is no valid one.</summary>
+    /// <summary>
+    /// Reads the header of a record, or of a part if <paramref name="bundle"/> is not 0. Returns null if the header is invalid.
+    /// </summary>
     public static async ValueTask<LogRecordHeader?> ReadHeaderAsync(
         LogSegment segment, LogPoint place, BlobId blob, uint bundle, uint seed, CancellationToken cancellationToken)
     {

@@ -7,7 +7,7 @@ namespace Walrus.Storage.Slivers.Log;
 /// verified only after the last durable point. Damage before that point is counted, and incomplete records after it are discarded.
 /// </summary>
 /// <param name="books">The index.</param>
-/// <param name="seed">Binds records to their store.</param>
+/// <param name="seed">The checksum seed, which binds records to their store.</param>
 /// <param name="headless">The segments whose header is damaged.</param>
 internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<LogSegment> headless)
 {
@@ -17,7 +17,9 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
     private readonly List<(LogPoint Start, long Length, bool IsErased)> _holes = [];
     private readonly List<LogRange> _badBlocks = [];
 
-    /// <summary>Whether the store is open. Every record was then written whole, so nothing is cut, whatever the disk returns.</summary>
+    /// <summary>
+    /// Whether the store is open. If so, every record was completely written, and nothing is truncated regardless of what the disk returns.
+    /// </summary>
     public bool IsRunning { get; init; }
 
     /// <summary>The point up to which the log records that it was durable.</summary>
@@ -32,7 +34,7 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
     /// <summary>The number of incompletely written bytes after the durable point.</summary>
     public long CutBytes { get; private set; }
 
-    /// <summary>Records that were not written whole, but precede others that were: they have to be erased.</summary>
+    /// <summary>The incompletely written records that are followed by complete ones, and must therefore be erased.</summary>
     public List<LogRange> Torn { get; } = [];
 
     /// <summary>Scans the segments in order, and sets the last segment's end to the next append position.</summary>
@@ -48,7 +50,7 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
             books.RemoveSegment(segment);
         foreach (LogSegment segment in segments)
             await WalkAsync(segment, isLast: segment == segments[^1], cancellationToken);
-        // A tail that cannot be read must not be cut like a torn one: it may have been acknowledged.
+        // An unreadable tail must not be truncated like a torn one, because its writes may have been acknowledged.
         if (_badBlocks is [.., LogRange bad] && bad.End > Durable)
             throw new IOException($"{LogFormat.SegmentName(bad.Segment)} cannot be read at offset {bad.Start.Offset}.");
         LogPoint end = segments is [.., LogSegment last] ? new LogPoint(last.Number, (uint)last.End) : default;

@@ -37,7 +37,7 @@ internal sealed class LogSegment(IStorageFile file, uint number, long? end)
     /// <summary>Whether the index has been rebuilt because of this segment. That happens at most once per process lifetime.</summary>
     public bool HasCausedRebuild { get; set; }
 
-    /// <summary>Whether an error has prevented an erasure or its removal. The rewriter tries again later.</summary>
+    /// <summary>Whether an error prevented erasing records or removing the segment. The rewriter retries later.</summary>
     public bool IsPostponed { get; set; }
 
     /// <summary>Whether the file begins with an intact header.</summary>

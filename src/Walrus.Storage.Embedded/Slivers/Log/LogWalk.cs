@@ -16,10 +16,10 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start, long? e
     // The offset of the current bundle, which extends to the next record, or 0 outside a bundle.
     private uint _bundle;
 
-    /// <summary>Whether it asks the file system for the end of a hole, instead of reading the zeros.</summary>
+    /// <summary>Whether to query the file system for the end of a hole instead of reading its zeros.</summary>
     public bool SkipsHoles { get; init; } = true;
 
-    /// <summary>The record found last. Each part of a bundle appears as a put.</summary>
+    /// <summary>The header of the current record. Each part of a bundle appears as a put.</summary>
     public LogRecordHeader Header { get; private set; }
 
     /// <summary>The location of the current record's payload.</summary>

@@ -3,8 +3,8 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>
-/// Reads a segment around its bad sectors, which appear as damaged bytes. It gives up if there are many, or if the segment's header
-/// cannot be read either, because the disk itself is failing then.
+/// Reads a segment despite bad sectors, which appear as damaged bytes. It throws if there are too many or if the segment's header is also
+/// unreadable, because that indicates a failing disk.
 /// </summary>
 internal sealed class SalvageWindow(LogSegment segment) : IFileWindow
 {
@@ -14,7 +14,7 @@ internal sealed class SalvageWindow(LogSegment segment) : IFileWindow
     private readonly FileWindow _window = new(segment.File);
     private readonly SortedSet<long> _badBlocks = [];
 
-    /// <summary>The blocks that have failed on their own, after a longer read had failed.</summary>
+    /// <summary>The blocks that could not be read individually after a longer read failed.</summary>
     public IEnumerable<LogRange> BadBlocks =>
         _badBlocks.Select(offset => new LogRange(new LogPoint(segment.Number, (uint)offset), BlockLength));
 

@@ -203,8 +203,10 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         Publish(segment, length: 0);
     }
 
-    /// <summary>Zeroes dead or torn records, and frees their blocks where the file system can. Durable after a sync.</summary>
-    /// <exception cref="StoreUnwritableException">The device refused.</exception>
+    /// <summary>
+    /// Zeroes dead or torn records, and frees their blocks if the file system supports it. The change is durable after a sync.
+    /// </summary>
+    /// <exception cref="StoreUnwritableException">The device rejected the write.</exception>
     public async ValueTask EraseAsync(IEnumerable<LogRange> records)
     {
         try
@@ -218,7 +220,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         }
     }
 
-    /// <summary>Cuts everything behind a point; what cannot be cut is left, and is not used.</summary>
+    /// <summary>Truncates the log at a point. Any data that cannot be truncated is left unused.</summary>
     public void CutTo(LogPoint point)
     {
         foreach (LogSegment segment in Snapshot().Where(segment => segment.Number >= point.Segment))

@@ -7,14 +7,14 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers.Scrub;
 
 /// <summary>
-/// Scrubs an embedded store segment by segment. Only the index knows which records a suspect segment should have, and finding them
-/// takes a scan of the index. So suspects are collected, and share one scan.
+/// Scrubs an embedded store one segment at a time. Finding the records that a suspect segment should contain requires a scan of the index,
+/// so suspect segments are collected and checked in a single scan.
 /// </summary>
 internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, StoreWriter writer, StoreReader reader) : IScrubWalk
 {
     private const int PageSize = 256;
 
-    // A suspect waits for at most this many further segments: nine hours at the default rate.
+    // A suspect segment is checked after at most this many further segments, which is nine hours at the default rate.
     private const int MaxSuspectDelay = 1024;
 
     // The number of bytes that a blob lookup counts for in the rate limit.

@@ -4,8 +4,8 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers.Scrub;
 
 /// <summary>
-/// Reads one segment front to back, and verifies every record. A record whose header is destroyed cannot be seen that way. So it also
-/// compares the bytes that it found with the live bytes that the index counts, which needs no lookup for each record.
+/// Reads one segment sequentially and verifies every record. To detect records with destroyed headers, it also compares the bytes found
+/// with the index's count of live bytes, which avoids a lookup for each record.
 /// </summary>
 internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, SliverLog log, LogSegment segment, ScrubCallbacks callbacks)
 {
@@ -41,7 +41,7 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
 
     private async Task WalkAsync(CancellationToken cancellationToken)
     {
-        // Holes cost the disk nothing, so they do not count against the rate.
+        // Reading holes causes no disk I/O, so they do not count against the rate limit.
         log.Sizes.Invalidate(segment.Number, segment.File);
         double density = Math.Min(1, log.Sizes.Of(segment.Number) / (double)Math.Max(_end, 1));
         ScrubWindow window = new(segment.File, _end, (bytes, token) => callbacks.OnRead((long)(bytes * density), token));
