@@ -3,13 +3,13 @@ using System.Xml.Linq;
 
 namespace Walrus.Pack;
 
-/// <summary>The NuGet packages of a checkout. Directory.Build.targets decides which projects become packages.</summary>
+/// <summary>Builds the NuGet packages of a checkout. Directory.Build.targets decides which projects become packages.</summary>
 internal sealed class Packages(Checkout checkout)
 {
-    /// <summary>Release 1.2.0. Programs that were written against it must keep working; it has the API of all earlier ones.</summary>
+    /// <summary>The commit of release 1.2.0, whose API includes that of all earlier releases and must remain compatible.</summary>
     private const string BaselineCommit = "0a1f8fb8";
 
-    /// <summary>The platforms that the server runs on: RocksDB comes for no others.</summary>
+    /// <summary>The platforms that the server runs on. RocksDB is not available for any others.</summary>
     public static readonly string[] Platforms = ["linux-x64", "linux-arm64", "osx-x64", "osx-arm64", "win-x64"];
 
     private readonly string _solution = WriteSolution(checkout);
@@ -33,7 +33,10 @@ internal sealed class Packages(Checkout checkout)
 
     public void Build() => checkout.Dotnet("build", _solution);
 
-    /// <summary>With no platforms named, the tool is packed for all, and without its server for the rest.</summary>
+    /// <summary>
+    /// Creates the packages. If no platforms are specified, the tool is packed for every supported platform, and without its server for all
+    /// other platforms.
+    /// </summary>
     public void Pack(string folder, string version, string[] platforms, string? baseline)
     {
         string toolPlatforms = string.Join(' ', platforms.Length > 0 ? platforms : [.. Platforms, "any"]);
@@ -57,7 +60,7 @@ internal sealed class Packages(Checkout checkout)
         TarFile.ExtractToDirectory(archive, folder, overwriteFiles: true);
     }
 
-    /// <summary>Writes a solution of the product without its tests.</summary>
+    /// <summary>Writes a solution file that contains the product's projects but not the tests.</summary>
     private static string WriteSolution(Checkout checkout)
     {
         string folder = Directory.CreateDirectory(checkout.PathOf("artifacts")).FullName;

@@ -3,12 +3,12 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>Pages whose server goes away under them.</summary>
+/// <summary>Tests how an open page behaves when it loses the connection to the server.</summary>
 public sealed class ConnectionTests(Browser browser, Network network)
 {
     private const float Soon = 60_000;
 
-    // Lightness as WCAG 2.1 computes it.
+    // Computes the contrast ratio from the relative luminance, as defined by WCAG 2.1.
     private const string Contrast = """
         notice => {
           const light = colour => {

@@ -47,7 +47,7 @@ public sealed class OverviewTests(Browser browser, Network network)
         Assert.Equal(0, await window.OverflowAsync());
         await page.GetByRole(AriaRole.Link, new() { Name = "1h" }).ClickAsync();
         await Expect(page.GetByRole(AriaRole.Link, new() { Name = "1h" })).ToHaveAttributeAsync("aria-current", "true");
-        // The server takes its first sample seconds after its start.
+        // The server takes its first sample a few seconds after it starts, so wait for a chart that has data.
         await page.Locator("figure:has-text('Stored data') .plot:not(:has(span))").HoverAsync();
         await Expect(page.Locator(".chart-tooltip")).ToHaveTextAsync(new Regex(@"\d\d:\d\d:\d\d UTC\s*user data .*B\s*encoded .*B$"));
 

@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace Walrus.Support;
 
-/// <summary>The server as a real process on loopback ports of its own, on a data folder that outlives it.</summary>
+/// <summary>Runs the server as a real process on its own loopback ports. The data folder outlives the process.</summary>
 internal sealed class ServerProcessHandle : IAsyncDisposable
 {
     private const string Server = "Walrus.Server.dll";
@@ -21,7 +21,7 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
     {
         ProcessStartInfo start = maxFiles is null ? new("dotnet") : new("sh", ["-c", $"ulimit -n {maxFiles} && exec dotnet \"$@\"", "sh"]);
         start.RedirectStandardOutput = start.RedirectStandardError = true;
-        // 2000 calls: a server that lives for seconds gains from optimising only its hottest code.
+        // Optimize a method only after 2000 (0x7d0) calls. A short-lived server benefits from optimizing only its hottest code.
         start.Environment["DOTNET_TC_CallCountThreshold"] = "7d0";
         start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, assembly));
         foreach (string argument in arguments)
@@ -44,20 +44,20 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
 
     public HttpClient Gateway { get; } = new() { Timeout = TimeSpan.FromMinutes(2) };
 
-    /// <summary>The system's number of the process.</summary>
+    /// <summary>The operating system's process id.</summary>
     public int Id => _process.Id;
 
-    /// <summary>Every line it said.</summary>
+    /// <summary>All lines that the process wrote to standard output and standard error.</summary>
     public IReadOnlyCollection<string> Output => _output;
 
-    /// <summary>Whether it has a file open. Linux alone tells.</summary>
+    /// <summary>Returns whether the process has the file open. This works only on Linux.</summary>
     public bool HasOpen(string file) => Directory.EnumerateFiles($"/proc/{_process.Id}/fd")
         .Any(descriptor => new FileInfo(descriptor).LinkTarget == file);
 
-    /// <summary>Those of them that it said to the error stream.</summary>
+    /// <summary>The lines that the process wrote to standard error.</summary>
     public IReadOnlyCollection<string> Errors => _errors;
 
-    /// <summary>Starts a server and waits for nothing.</summary>
+    /// <summary>Starts a server without waiting for it to become ready.</summary>
     public static ServerProcessHandle Begin(IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null)
     {
         ServerProcessHandle server = new(arguments, environment);
@@ -90,11 +90,11 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
         }
     }
 
-    /// <summary>Runs a server that is expected to end by itself.</summary>
+    /// <summary>Runs a server that is expected to exit on its own.</summary>
     public static Task<(int ExitCode, string Output)> RunToEndAsync(params string[] arguments) =>
         RunToEndAsync(arguments, environment: null);
 
-    /// <summary>Runs a server that is expected to end by itself.</summary>
+    /// <summary>Runs a server that is expected to exit on its own.</summary>
     public static async Task<(int ExitCode, string Output)> RunToEndAsync(
         string[] arguments, IReadOnlyDictionary<string, string>? environment)
     {
@@ -103,7 +103,10 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
         return (await server.WaitForExitAsync(), string.Join('\n', server.Output));
     }
 
-    /// <summary>Nodes and a gateway; all roles if <paramref name="more"/> names the port of another one.</summary>
+    /// <summary>
+    /// Builds the arguments for a server with nodes and a gateway. If <paramref name="more"/> specifies the dashboard port or the S3 port,
+    /// the server runs all roles.
+    /// </summary>
     public static IEnumerable<string> Arguments(ServerPorts ports, string data, params string[] more)
     {
         string[] otherPorts = ["--dashboard-port", "--s3-port"];
@@ -114,14 +117,14 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
         return ["--data", data, "--gateway-port", $"{ports.Gateway}", "--node-base-port", $"{ports.NodeBase}", .. roles, .. more];
     }
 
-    /// <summary>SIGKILL: nothing is flushed, nothing is said goodbye to.</summary>
+    /// <summary>Sends SIGKILL, so the server cannot flush data or shut down gracefully.</summary>
     public async Task KillAsync()
     {
         _process.Kill();
         await WaitForExitAsync();
     }
 
-    /// <summary>SIGTERM: drains and stops. Returns the exit code.</summary>
+    /// <summary>Sends SIGTERM, waits for the server to drain and stop, and returns the exit code.</summary>
     public Task<int> TerminateAsync()
     {
         Posix.Terminate(_process.Id);
@@ -136,7 +139,7 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
         Gateway.Dispose();
     }
 
-    /// <summary>Waits until it has ended. Returns the exit code.</summary>
+    /// <summary>Waits for the process to exit, and returns the exit code.</summary>
     public async Task<int> WaitForExitAsync()
     {
         using CancellationTokenSource limit = new(StartLimit);

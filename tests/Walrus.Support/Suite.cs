@@ -3,73 +3,75 @@ using Xunit.v3;
 namespace Walrus.Support;
 
 /// <summary>
-/// The suites of the campaign. Each runs alone, with <c>./test campaign NAME</c>, in up to 40 minutes on two cores.
-/// The script reads their names from this file.
+/// The suites of long-running tests. Each suite runs separately with <c>./test campaign NAME</c>, and takes up to 40 minutes on two cores.
+/// The script reads the suite names from this file.
 /// </summary>
 public enum Suite
 {
-    /// <summary>The gate's properties with a new seed, and the codec on other processors. No test is marked with it.</summary>
+    /// <summary>
+    /// Runs the regular property tests with a new seed, and the codec on other processors. No test is marked with this value.
+    /// </summary>
     Seeds,
 
-    /// <summary>Long runs of the simulators of consensus and of the ledger.</summary>
+    /// <summary>Long runs of the consensus and ledger simulators.</summary>
     Simulations,
 
-    /// <summary>Networks in one process, over many epochs and under load.</summary>
+    /// <summary>Tests of in-process networks over many epochs and under load.</summary>
     Epochs,
 
-    /// <summary>Killed processes and damaged files.</summary>
+    /// <summary>Tests that kill processes and corrupt files.</summary>
     Crashes,
 
-    /// <summary>A server on disks that fail, fill up and are mixed up, with new seeds for 20 minutes.</summary>
+    /// <summary>Runs a server for 20 minutes with new seeds, on disks that fail, fill up and are swapped.</summary>
     Disks,
 
-    /// <summary>Millions of blocks and names.</summary>
+    /// <summary>Tests with millions of ledger blocks and S3 names.</summary>
     Scale,
 
-    /// <summary>The dashboard in every colour and size, and with a large network.</summary>
+    /// <summary>Tests of the dashboard in every color scheme and window size, and with a large network.</summary>
     Dashboard,
 
-    /// <summary>Kubernetes, Compose, Aspire and key files.</summary>
+    /// <summary>Tests of Kubernetes, Compose and Aspire deployments, and of key files.</summary>
     Deployments,
 
-    /// <summary>A cluster that grows, replaces nodes, and keeps strangers out.</summary>
+    /// <summary>Tests of a cluster that grows, replaces nodes and rejects unauthorized peers.</summary>
     Hosts,
 
-    /// <summary>A cluster whose links are cut.</summary>
+    /// <summary>Tests of a cluster under network partitions.</summary>
     Partitions,
 
-    /// <summary>Independent operators that fail or lie.</summary>
+    /// <summary>Tests with independent operators that fail or act dishonestly.</summary>
     Operators,
 
-    /// <summary>Independent operators under strangers who do their worst.</summary>
+    /// <summary>Tests of independent operators under attack by outsiders.</summary>
     Strangers,
 
     /// <summary>Rolling upgrades from every earlier release.</summary>
     Upgrades,
 
-    /// <summary>Large folders, real web builds, and keeping over many epochs.</summary>
+    /// <summary>Tests that publish large folders and real web builds, and renew them over many epochs.</summary>
     Publishing,
 
-    /// <summary>Proofs on two EVMs, the keeper under faults, and the NFT sample.</summary>
+    /// <summary>Tests of proofs on two EVMs, the keeper under faults, and the NFT sample.</summary>
     Contracts,
 
-    /// <summary>Real S3 clients and applications.</summary>
+    /// <summary>Tests with real S3 clients and applications.</summary>
     S3Clients,
 
-    /// <summary>S3 while processes are killed, and over many epochs.</summary>
+    /// <summary>Tests of S3 while processes are killed, and over many epochs.</summary>
     S3Faults,
 
-    /// <summary>Restores after a loss or an intrusion.</summary>
+    /// <summary>Tests that restore a backup after data loss or an intrusion.</summary>
     Backups,
 
-    /// <summary>The NuGet packages, built from a fresh clone and used as the manual says.</summary>
+    /// <summary>Builds the NuGet packages from a fresh clone, and uses them as the documentation describes.</summary>
     Packages,
 
-    /// <summary>The archives of a release, also under Wine and qemu, and the public API.</summary>
+    /// <summary>Tests of the public API and of the release archives, including runs under Wine and qemu.</summary>
     Release,
 }
 
-/// <summary>Takes a test or a class out of the gate, and into a suite.</summary>
+/// <summary>Excludes a test or class from the regular test run, and assigns it to a suite.</summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class SuiteAttribute(Suite suite) : Attribute, ITraitAttribute
 {

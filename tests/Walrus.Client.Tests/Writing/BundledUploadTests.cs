@@ -11,7 +11,7 @@ using Walrus.Core.Metadata;
 namespace Walrus.Client.Tests.Writing;
 
 /// <summary>
-/// Uploads as a gateway makes them, to four nodes with four shards each: any three are a quorum. The clock moves only when told to.
+/// Tests a gateway's uploads to four nodes with four shards each, so any three nodes are a quorum. The clock is advanced manually.
 /// </summary>
 public sealed class BundledUploadTests : IAsyncLifetime
 {
@@ -196,7 +196,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
         return _network.Nodes.Where(node => node.HoldsAll(blob)).Select(static node => node.Index);
     }
 
-    /// <summary>Refuses a direct store when the test says so, which sends the uploader to HTTP.</summary>
+    /// <summary>A node that rejects an in-process store when the test signals it, so that the uploader falls back to HTTP.</summary>
     private sealed class RefusingNode : IInProcessNode
     {
         private long _receivedBytes;

@@ -10,19 +10,21 @@ using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Operators;
 
-/// <summary>The programs of one release.</summary>
+/// <summary>The server and the command-line tool of one release.</summary>
 internal sealed record Release(string[] Server, string Command)
 {
     public static Release Current { get; } = new(HostCluster.Server, Path.Combine(AppContext.BaseDirectory, "walrus.dll"));
 
-    /// <summary>Release 1.0.0, which is built from the history the first time.</summary>
+    /// <summary>Returns release 1.0.0, which is built from the Git history on first use.</summary>
     public static Task<Release> BuildFirstAsync() => BuildAsync(ReleasedServer.Release10);
 
     public static async Task<Release> BuildAsync(string commit) =>
         new(["dotnet", await ReleasedServer.BuildAsync(commit)], await ReleasedServer.BuildCommandAsync(commit));
 }
 
-/// <summary>An operator as <c>docs/run/operators.md</c> sets it up: one process, with its files in its host's folder.</summary>
+/// <summary>
+/// An operator that is set up as described in <c>docs/run/operators.md</c>. It runs one process and stores its files in the host's folder.
+/// </summary>
 internal sealed class OperatorHost(TestHost host, TestHost client) : IDisposable
 {
     private readonly HttpClient _gateway = client.CreateClient(new Uri($"http://{host.Address}:{HostCluster.GatewayPort}"));
@@ -35,28 +37,28 @@ internal sealed class OperatorHost(TestHost host, TestHost client) : IDisposable
 
     public string GatewayUrl => $"http://{host.Address}:{HostCluster.GatewayPort}";
 
-    /// <summary>What its next start and its next command run.</summary>
+    /// <summary>The release that is used for the next server start and the next command.</summary>
     public Release Release { get; set; } = Release.Current;
 
-    /// <summary>Null until the first start.</summary>
+    /// <summary>The server process, or null if it has never been started.</summary>
     public HostService? Service { get; private set; }
 
     public WalrusTestClient Blobs => new(_gateway);
 
     public LedgerClient Ledger => new(_gateway);
 
-    /// <summary>The account that pays for its gateway's stores. The caller disposes it.</summary>
+    /// <summary>Loads the account that pays for the gateway's uploads. The caller must dispose it.</summary>
     public Ed25519Account LoadGatewayAccount() =>
         new KeyRing(Path.Combine(host.Folder, "keys"), seed: null).Account(NetworkFounder.GatewayAccount);
 
-    /// <summary>Runs a script in the host's folder, where <c>walrus</c> talks to this operator's gateway.</summary>
+    /// <summary>Runs a script in the host's folder. In the script, <c>walrus</c> connects to this operator's gateway.</summary>
     public Task<string> RunAsync(string script) => host.RunAsync($$"""
         export WALRUS_URL={{GatewayUrl}}
         walrus() { dotnet {{Release.Command}} "$@"; }
         {{script}}
         """);
 
-    /// <summary>Makes the keys and the public file.</summary>
+    /// <summary>Creates the operator's keys and its public description file.</summary>
     public Task<string> InitAsync() =>
         RunAsync($"walrus operator init --keys keys --name {Name} --url {NodeUrl} --capacity 10GB --out {Name}.json --json");
 
@@ -70,7 +72,7 @@ internal sealed class OperatorHost(TestHost host, TestHost client) : IDisposable
     /// <summary>Starts a server program on the operator's data folder, and waits until it is ready.</summary>
     public Task StartAsync(string[] program, string[] options)
     {
-        // The call count and the temporary folder are as in HostCluster.
+        // See HostCluster for why the call count threshold and the temporary folder are set.
         Dictionary<string, string> environment = new() { ["DOTNET_TC_CallCountThreshold"] = "7d0", ["TMPDIR"] = host.Folder };
         string[] listener = ["--bind", "0.0.0.0", "--gateway-port", $"{HostCluster.GatewayPort}"];
         string[] command = [.. program, "--data", "data", .. listener, .. options];
@@ -96,7 +98,7 @@ internal sealed class OperatorHost(TestHost host, TestHost client) : IDisposable
     public async Task<ConsensusBody> GetConsensusAsync() =>
         ApiJson.Read<ConsensusBody>(JsonElement.Parse(await _gateway.GetStringAsync(new Uri("/v1/ledger/consensus", UriKind.Relative))));
 
-    /// <summary>The fields of all events of one kind, oldest first.</summary>
+    /// <summary>Returns the fields of all events of the given kind, oldest first.</summary>
     public async Task<JsonElement[]> GetEventsAsync(string kind)
     {
         List<JsonElement> found = [];

@@ -4,7 +4,7 @@ using static Walrus.Cluster.Tests.Upgrades.ReleasedServer;
 
 namespace Walrus.Cluster.Tests.Upgrades;
 
-/// <summary>Four operators of an earlier release upgrade one at a time under load, and vote for the rules that they lack.</summary>
+/// <summary>Four operators upgrade from an earlier release one at a time under load, and then vote to enable the new rules.</summary>
 [Suite(Suite.Upgrades)]
 [Needs(Tool.Hosts)]
 public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifetime
@@ -72,7 +72,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
         await ReadWithOldClientAsync(Operators[0], await StoreWithOldClientAsync(Operators[0], "new"), "new");
     }
 
-    /// <summary>The commands that adopt the rules which a network of this release lacks.</summary>
+    /// <summary>Returns the commands that enable the rules that are missing from a network founded with the given release.</summary>
     private static string[] ListVotesFor(string release) => release switch
     {
         Release10 => [Propose, Adopt],
@@ -108,7 +108,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
 
     private async Task VoteAsync(bool opensNetwork)
     {
-        // A proposal closes with its epoch.
+        // A proposal expires at the end of its epoch, so wait for a new epoch to begin.
         var epoch = (await Operators[0].Ledger.GetInfoAsync()).Epoch;
         await _network.UntilAsync("an epoch has begun", async () => (await Operators[0].Ledger.GetInfoAsync()).Epoch != epoch);
         if (opensNetwork)
@@ -129,7 +129,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
     private Task UntilFeesAsync() =>
         _network.UntilAsync("fees are charged", async () => (await Operators[0].Ledger.GetInfoAsync()).Fees is not null);
 
-    /// <summary>The old command signs the store itself, with the gateway's key.</summary>
+    /// <summary>Stores a file with the old command-line tool, which signs the transactions itself with the gateway's key.</summary>
     private async Task<string> StoreWithOldClientAsync(OperatorHost at, string file)
     {
         string stored = await at.RunAsync($"""

@@ -3,7 +3,7 @@ using Walrus.Cluster.Tests.Operators;
 
 namespace Walrus.Cluster.Tests.Upgrades;
 
-/// <summary>Nodes of an earlier release and of this one hand shards to each other.</summary>
+/// <summary>Tests shard transfers between nodes of an earlier release and nodes of the current release.</summary>
 [Suite(Suite.Upgrades)]
 [Needs(Tool.Hosts)]
 public sealed class MixedShardMoveCampaign(ITestOutputHelper output)

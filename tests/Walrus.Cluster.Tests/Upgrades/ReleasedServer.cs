@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace Walrus.Cluster.Tests.Upgrades;
 
-/// <summary>The server of an earlier release, built from the repository's own history and kept under <c>artifacts/releases</c>.</summary>
+/// <summary>Builds the server of an earlier release from the Git history, and caches it under <c>artifacts/releases</c>.</summary>
 internal static class ReleasedServer
 {
     /// <summary>The commits of releases 1.0.0, 1.1.0 and 1.2.0.</summary>
@@ -11,7 +11,7 @@ internal static class ReleasedServer
 
     private static readonly ConcurrentDictionary<string, Lazy<Task<string>>> Builds = new();
 
-    /// <summary>The program of a commit. Building it takes a minute the first time.</summary>
+    /// <summary>Builds the server at the given commit and returns its path. The first build takes about a minute.</summary>
     public static Task<string> BuildAsync(string commit) => Builds.GetOrAdd(commit, _ => new(() => BuildOnceAsync(commit))).Value;
 
     private static async Task<string> BuildOnceAsync(string commit)
@@ -30,7 +30,7 @@ internal static class ReleasedServer
         return program;
     }
 
-    /// <summary>The <c>walrus</c> command of a commit.</summary>
+    /// <summary>Builds the <c>walrus</c> command at the given commit and returns its path.</summary>
     public static async Task<string> BuildCommandAsync(string commit)
     {
         await BuildAsync(commit);

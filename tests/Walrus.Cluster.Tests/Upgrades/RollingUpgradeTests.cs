@@ -5,8 +5,8 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Cluster.Tests.Upgrades;
 
-/// <summary>Replaces a cluster's processes with this release one by one, while clients store and read and epochs end.</summary>
-/// <remarks>These run one at a time: two clusters under load overload two processors, and gateways then refuse requests.</remarks>
+/// <summary>Upgrades a cluster's processes one at a time, while clients store and read blobs and epochs change.</summary>
+/// <remarks>These tests run serially, because two busy clusters overload two processors and gateways then reject requests.</remarks>
 [Suite(Suite.Upgrades)]
 [CollectionDefinition(nameof(RollingUpgradeTests), DisableParallelization = true), Collection(nameof(RollingUpgradeTests))]
 [Needs(Tool.Postgres, Tool.Redis, Tool.Shell)]
@@ -21,7 +21,8 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
     [InlineData(ReleasedServer.Release12, Membership.Redis, true)]
     public async Task One_process_at_a_time(string release, Membership membership, bool gatewaysFirst)
     {
-        // An old and a new gateway then compete for nonces, and two new ones share them under an old orderer.
+        // With a shared account, an old and a new gateway compete for nonces. Later, two new gateways share the nonces while the orderer
+        // still runs the old release.
         await using ServerCluster cluster = await StartAsync(release, membership, sharesAccount: gatewaysFirst);
         RollingRestart restart = new(cluster, output);
         await (gatewaysFirst ? restart.ReplaceGatewaysAsync() : restart.ReplaceNodesAsync());
@@ -46,13 +47,13 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
         LedgerInfo network = await new LedgerClient(cluster.Gateway(0)).GetInfoAsync(TestContext.Current.CancellationToken);
         Assert.All(network.Members, static member => Assert.Equal(("https", 33), (member.Url.Scheme, member.NetworkKey.Length)));
 
-        // Silos with and without mutual TLS cannot talk to each other.
+        // A silo with mutual TLS cannot communicate with a silo without it, so all silos must restart together.
         cluster.Environment["Walrus__ClusterSecret"] = SecretCluster.NewSecret();
         await restart.RestartAllAtOnceAsync();
         await VerifyLedgerAsync(cluster.Gateway(0).BaseAddress!);
     }
 
-    /// <summary>Starts a cluster of an earlier release, whose processes run this one after a restart.</summary>
+    /// <summary>Starts a cluster on an earlier release. Each process runs the current release after it is restarted.</summary>
     private async Task<ServerCluster> StartAsync(string release, Membership membership, bool sharesAccount)
     {
         string old = await ReleasedServer.BuildAsync(release);
@@ -62,7 +63,10 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
         return cluster;
     }
 
-    /// <summary>This release executes every block again, also those that the earlier one ordered, and comes to the same hashes.</summary>
+    /// <summary>
+    /// Checks that the current release computes the same hashes when it replays every block, including the blocks that the earlier release
+    /// ordered.
+    /// </summary>
     private static async Task VerifyLedgerAsync(Uri gateway)
     {
         ToolRun run = await ToolRun.OfAsync(

@@ -10,11 +10,11 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>What the gateway has paid for and not used serves the next store that asks for it (HTTP API 5.1).</summary>
+/// <summary>An upload can request to reuse resources that the gateway has already paid for (HTTP API 5.1).</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class ReusedResourcesTests(GatewayFixture fixture)
 {
-    // No other test stores a blob of this size: the reservations of this one fit none of theirs.
+    // No other test stores a blob of this size, so other tests cannot reuse the reservations that these tests create.
     private const int Size = 77_777;
 
     private static readonly ulong Encoded = (ulong)new RedStuffParameters(10).EncodedLength(Size);
@@ -76,7 +76,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
         Assert.Equal(balance, account.Balance);
     }
 
-    /// <summary>The client that stored it first still counts on its object.</summary>
+    /// <summary>The client that stored the blob first still relies on its blob object.</summary>
     [Theory]
     [InlineData("share=true")]
     [InlineData("send_object_to=0x1234")]
@@ -129,7 +129,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
             Created(await publisher.StoreAsync(GatewayFixture.Bytes(55, Size), epochs: 4, reuse: true)).Operation);
     }
 
-    /// <summary>Has the publisher register and pay for bytes that no node takes.</summary>
+    /// <summary>Registers and pays for a blob, but makes every node reject the upload.</summary>
     private async Task<byte[]> RegisterOnlyAsync(int seed, uint epochs)
     {
         byte[] bytes = GatewayFixture.Bytes(seed, Size);
@@ -151,7 +151,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
     private void AssertLasts(ObjectId id, uint epochs) => Assert.True(fixture.Network.Ledger.Read(machine =>
         machine.FindBlobObject(id) is { CertifiedEpoch: not null } found && found.End == machine.Epoch.Plus(epochs)));
 
-    /// <summary>What the epochs alone cost: writing is paid for once.</summary>
+    /// <summary>Returns the storage price for the epochs. It excludes the write fee, which is paid only once.</summary>
     private static ulong PriceOf(uint epochs) => (ulong)RedStuffParameters.StorageUnits((long)Encoded) * epochs * 100;
 
     private static Gateway.Publishing.PublishOutcome.NewlyCreated Created(Gateway.Publishing.PublishOutcome outcome) =>

@@ -22,7 +22,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>A publisher over a network, into whose every step a test can look.</summary>
+/// <summary>A publisher on a test network, with hooks that let a test intercept each step of an upload.</summary>
 internal sealed class TestPublisher : ILedgerOrderer
 {
     private readonly WalrusNetwork _network;
@@ -64,7 +64,7 @@ internal sealed class TestPublisher : ILedgerOrderer
             NullLogger<Publisher>.Instance);
     }
 
-    /// <summary>The routes of this publisher.</summary>
+    /// <summary>Creates the HTTP endpoints for this publisher.</summary>
     public PublisherEndpoints Endpoints(UploadIntake intake, ILogger logger)
     {
         StoreGuard guard = new(logger);
@@ -74,17 +74,17 @@ internal sealed class TestPublisher : ILedgerOrderer
             new UploadBatches(Publisher, TimeSpan.Zero, TimeProvider.System));
     }
 
-    /// <summary>Has the account that pays send a command.</summary>
+    /// <summary>Submits a command from the paying account.</summary>
     public Task<TransactionEffects> SubmitAsync(Command command) => SubmitAsync(new TransactionBuilder().Add(command));
 
-    /// <summary>Has the account that pays send a transaction.</summary>
+    /// <summary>Submits a transaction from the paying account.</summary>
     public Task<TransactionEffects> SubmitAsync(TransactionBuilder commands) =>
         _network.Services(0).GetRequiredService<AccountSubmitters>().For(Account)
             .SubmitAsync(commands, TestContext.Current.CancellationToken);
 
     public Publisher Publisher { get; }
 
-    /// <summary>The account that pays.</summary>
+    /// <summary>The account that pays for uploads.</summary>
     public Ed25519Account Account { get; }
 
     /// <summary>Runs before the first certificate reaches the ledger.</summary>
@@ -93,13 +93,19 @@ internal sealed class TestPublisher : ILedgerOrderer
     /// <summary>Runs before a registration reaches the ledger.</summary>
     public Func<Task>? BeforeRegistration { get; init; }
 
-    /// <summary>Says whether to refuse a payment, as the ledger does while another one for the blob waits for its block.</summary>
+    /// <summary>
+    /// Decides whether to reject a payment as stale. The ledger does so while another payment for the same blob is waiting to be included
+    /// in a block.
+    /// </summary>
     public Func<PaymentFence, bool>? IsStale { get; init; }
 
-    /// <summary>Publishers that differ in this reach different grains, as if the grain had been lost or activated twice.</summary>
+    /// <summary>
+    /// A part of the grain key. Publishers with different values use different grains, which simulates a grain that was lost or activated
+    /// twice.
+    /// </summary>
     public string Activation { get; init; } = "";
 
-    /// <summary>Registrations that were sent to the ledger.</summary>
+    /// <summary>The number of registrations that were sent to the ledger.</summary>
     public int Registrations => _registrations;
 
     async Task<SubmissionReply> ILedgerOrderer.SubmitAsync(LedgerSubmission submission)

@@ -23,7 +23,7 @@ public sealed class ChallengeMemberTests : IAsyncLifetime
 
     private ChallengeSchedule Schedule => _network.Ledger.Read(static machine => machine.ChallengeSchedule)!;
 
-    /// <summary>The first round has begun, and its nonces are not due yet.</summary>
+    /// <summary>Advances the clock until the first round has begun but its nonces are not yet due.</summary>
     public async ValueTask InitializeAsync()
     {
         _network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(730) });
@@ -35,7 +35,8 @@ public sealed class ChallengeMemberTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     /// <summary>
-    /// A node sees the first error if it reads the clock just before that is moved to the round. The second makes the reading throw.
+    /// The first clock error occurs if a node reads the clock just before it is advanced to the round. The second error is so large that
+    /// reading the clock throws.
     /// </summary>
     [Theory]
     [InlineData(-100, true)]
@@ -77,7 +78,7 @@ public sealed class ChallengeMemberTests : IAsyncLifetime
         });
         Assert.False(await patient);
 
-        // The same step does not hold up the clock again.
+        // The same hung step does not block the clock a second time.
         Assert.True(member.SettleAsync().IsCompletedSuccessfully);
     }
 

@@ -15,7 +15,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Ledger;
 
-/// <summary>Nodes keep the ledger's record of their release and their presence true.</summary>
+/// <summary>Nodes keep their release and their availability up to date on the ledger.</summary>
 public sealed class NodeStatementTests
 {
     private static readonly WalrusNetworkOptions Options = new() { Nodes = 4, Shards = 12, WithoutNewRules = true };
@@ -112,7 +112,7 @@ public sealed class NodeStatementTests
     private static int CountProfileChanges(WalrusNetwork network) =>
         network.Ledger.Read(static machine => machine.Events(0, int.MaxValue).Count(static item => item.Body is NodeProfileChanged));
 
-    /// <summary>Makes the statements of the first node, with one dependency replaced.</summary>
+    /// <summary>Starts the statement service for the first node, with one dependency replaced.</summary>
     private static async Task<NodeStatements> StartAsync(WalrusNetwork network, object replaced)
     {
         IServiceProvider services = network.Services(0);
@@ -122,7 +122,7 @@ public sealed class NodeStatementTests
         return statements;
     }
 
-    /// <summary>Lets something else happen before the first submission.</summary>
+    /// <summary>An orderer that runs a callback before it forwards the first submission.</summary>
     private sealed class Overtaken(ILedgerOrderer orderer, Func<Task> overtake) : ILedgerOrderer
     {
         private readonly Lazy<Task> _overtaken = new(overtake);
@@ -138,7 +138,7 @@ public sealed class NodeStatementTests
         public Task<long> AdvanceClockAsync(TimeSpan by) => orderer.AdvanceClockAsync(by);
     }
 
-    /// <summary>Silos that name no release until they are upgraded.</summary>
+    /// <summary>Simulates silos that do not report a release until they are upgraded.</summary>
     private sealed class OldSilos(ISiloMetadataCache upgraded) : ISiloMetadataCache
     {
         private int _questions;

@@ -13,7 +13,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Networks;
 
-/// <summary>Looks at what single nodes of a network hold and answer.</summary>
+/// <summary>Helpers that inspect the stored data and the responses of individual nodes.</summary>
 internal static class NodeWatch
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -27,7 +27,7 @@ internal static class NodeWatch
         return stored;
     }
 
-    /// <summary>Stores blobs of these lengths. A store needs only a quorum, so a slow or faulty member may lack them.</summary>
+    /// <summary>Stores blobs of these lengths. An upload needs only a quorum, so a slow or faulty member may not have them.</summary>
     public static async Task<IReadOnlyList<StoredBlob>> StoreAtQuorumAsync(WalrusNetwork network, params int[] lengths)
     {
         List<StoredBlob> stored = [];
@@ -36,7 +36,7 @@ internal static class NodeWatch
         return stored;
     }
 
-    /// <summary>What a node's process knows of a blob and has to do about it.</summary>
+    /// <summary>Describes the state of a blob on a node, and the size of the node's repair backlog.</summary>
     public static string Describe(WalrusTestNode node, BlobId blob)
     {
         LocalNode local = node.Services.GetRequiredService<LocalNodes>().Get($"node-{node.Index}");
@@ -46,13 +46,13 @@ internal static class NodeWatch
             + $"{node.Store.ListSlivers(blob).Count} slivers, {backlog} to heal.");
     }
 
-    /// <summary>Waits until the node holds what it owes of a blob.</summary>
+    /// <summary>Waits until the node has the blob's metadata and the slivers for all its shards.</summary>
     public static Task EventuallyHoldsAsync(WalrusNetwork network, int index, BlobId blob) => Until(
         $"node {index} holds what it owes of blob {blob}",
         () => network.Nodes[index].Store.ContainsMetadata(blob)
             && Member(network, index).Shards.All(shard => network.Nodes[index].Store.HoldsPair(blob, shard)));
 
-    /// <summary>Waits until every member holds its part of a blob.</summary>
+    /// <summary>Waits until every committee member has its slivers of the blob.</summary>
     public static async Task EventuallyAllHoldAsync(WalrusNetwork network, BlobId blob)
     {
         foreach (WalrusTestNode node in network.Nodes.Where(node => Committee(network).Members.Any(member => member.Name == node.Name)))
@@ -60,15 +60,15 @@ internal static class NodeWatch
     }
 
     /// <summary>
-    /// Waits until every member has entered the current epoch, received its shards and become active. A start of the network and an
-    /// advance of the clock wait only for a quorum.
+    /// Waits until every member has entered the current epoch, received its shards and become active. Starting the network and advancing
+    /// the clock wait only for a quorum.
     /// </summary>
     public static Task EventuallyAllAttestAsync(WalrusNetwork network) => Until(
         "every member has attested",
         () => network.Ledger.Read(static machine =>
             machine.CurrentCommittee.Members.All(member => machine.FindNode(member.Node)!.LastSyncDone >= machine.Epoch)));
 
-    /// <summary>What the node answers verifies, sliver by sliver.</summary>
+    /// <summary>Asserts that the node serves valid metadata and valid slivers for all its shards.</summary>
     public static async Task AssertServesAsync(WalrusNetwork network, int index, BlobId blob)
     {
         StorageNodeClient node = Clients(network).For(Member(network, index).Url);
@@ -85,12 +85,12 @@ internal static class NodeWatch
         }
     }
 
-    /// <summary>A sliver, from the node that owes it.</summary>
+    /// <summary>Fetches a sliver from the node that is responsible for its shard.</summary>
     public static Task<PooledBytes> GetAsync(WalrusNetwork network, SliverKey key) => Clients(network)
         .For(Committee(network).HolderOf(key.Shard).Url)
         .GetSliverAsync(key.Blob, Committee(network).Parameters.PairOf(key.Shard, key.Blob), key.Axis, Test);
 
-    /// <summary>The nodes that had the node's shards in the epoch before.</summary>
+    /// <summary>Returns the nodes that held this node's shards in the previous epoch.</summary>
     public static IEnumerable<int> SourcesOf(WalrusNetwork network, int index) => Member(network, index).Shards
         .Select(shard => Committee(network).Previous!.HolderOf(shard).Name)
         .Select(name => network.Nodes.Single(node => node.Name == name).Index)

@@ -9,7 +9,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Releases;
 
-/// <summary>The expected hashes are those that release 1.0.0 computes for the same steps. They never change.</summary>
+/// <summary>The expected hashes were computed by release 1.0.0 for the same steps, and must never change.</summary>
 public sealed class FirstReleaseTests
 {
     [Fact]

@@ -11,7 +11,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Releases;
 
-/// <summary>A block of a later release is played by one whose header differs from what this release computes.</summary>
+/// <summary>These tests simulate a block from a later release with a header that differs from the one this release computes.</summary>
 public sealed class LaterReleaseTests
 {
     private const Feature Later = (Feature)900;

@@ -9,7 +9,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>The steps of docs/run/disks.md, on a production server under load. Each disk is a small tmpfs.</summary>
+/// <summary>Runs the procedures in docs/run/disks.md on a production server under load. Each disk is a small tmpfs.</summary>
 [Suite(Suite.Upgrades), Needs(Tool.Root)]
 public sealed class DiskCampaign : IAsyncDisposable
 {
@@ -74,7 +74,7 @@ public sealed class DiskCampaign : IAsyncDisposable
 
     private async Task EraseAsync(string disk)
     {
-        // Renamed first, because the server keeps writing.
+        // Rename the folder before deleting it, because the server is still writing to it.
         Directory.Move(Path.Combine(disk, "slivers"), Path.Combine(disk, "erased"));
         Directory.Delete(Path.Combine(disk, "erased"), recursive: true);
         await ExpectAsync("the erased disk shows", status =>
@@ -131,14 +131,14 @@ public sealed class DiskCampaign : IAsyncDisposable
         await ExpectWholeAndStopAsync("all is well");
     }
 
-    /// <summary>The network keeps the rules of 1.1, which counts as a problem.</summary>
+    /// <summary>Checks that the server is healthy. The network still uses the 1.1 rules, so that one problem is expected.</summary>
     private static bool IsIntact(NetworkStatusBody status) =>
         status.IsSettled() && status.DiskTolerance == Intact && status.Processes[0].Problems is [] or [{ Name: "rules_outdated" }];
 
     private static bool IsDegradedBy(NetworkStatusBody status, string problem) =>
         status is { Status: NetworkStatusBody.Degraded, DiskTolerance.Writes: 0 } && status.Has(problem);
 
-    /// <summary>Waits for a state, and checks that stores go on in it and that every acknowledged blob can be read.</summary>
+    /// <summary>Waits for a status, and then checks that uploads still succeed and that every acknowledged blob can be read.</summary>
     private async Task<NetworkStatusBody> ExpectAsync(string reason, Func<NetworkStatusBody, bool> holds)
     {
         NetworkStatusBody status = await _gateway.WaitForAsync(reason, holds);
@@ -148,7 +148,7 @@ public sealed class DiskCampaign : IAsyncDisposable
         return status;
     }
 
-    /// <summary>Kills the server as soon as its status is well, and checks on the disks that this was true.</summary>
+    /// <summary>Kills the server as soon as it reports a healthy status, and verifies that the disks really hold every sliver.</summary>
     private async Task<NetworkStatusBody> ExpectWholeAndStopAsync(string reason)
     {
         BlobId[] blobs = _load.Acknowledged;
@@ -167,7 +167,9 @@ public sealed class DiskCampaign : IAsyncDisposable
         return [.. store.ListBlobs(null, int.MaxValue).SelectMany(blob => store.ListSlivers(blob))];
     }
 
-    /// <summary>Since the start, over all nodes. Uploads that a stop cut short add a few.</summary>
+    /// <summary>
+    /// Returns the number of repairs on all nodes since the server started. Uploads that were interrupted by a shutdown add a few repairs.
+    /// </summary>
     private async Task<double> CountHealedAsync() => (await Scrape.TakeAsync(_gateway)).Values
         .Where(static series => series.Key.StartsWith("walrus_node_healed_total", StringComparison.Ordinal))
         .Sum(static series => double.Parse(series.Value, CultureInfo.InvariantCulture));

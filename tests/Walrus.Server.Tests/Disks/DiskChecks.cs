@@ -3,7 +3,7 @@ using Walrus.Client.Json;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>What an operator sees of a server's disks.</summary>
+/// <summary>Helpers that read the disk status that a server reports to its operator.</summary>
 internal static class DiskChecks
 {
     public static DiskBody Disk(this NetworkStatusBody status, string folder) =>

@@ -4,7 +4,7 @@ using Walrus.Hosting.Disks;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>A layout lists the disks, each with the letters of its nodes. "-" is a new disk.</summary>
+/// <summary>A layout string has one word per disk, with one letter for each node on that disk. "-" is a new disk.</summary>
 public sealed class DiskPlanTests
 {
     private static readonly Dictionary<string, int> Shards = new() { ["a"] = 3, ["b"] = 3, ["c"] = 2, ["d"] = 2 };

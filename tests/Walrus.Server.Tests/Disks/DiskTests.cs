@@ -8,7 +8,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>A development server whose disks are folders of one file system.</summary>
+/// <summary>Tests a development server whose disks are folders on the same file system.</summary>
 [LinuxOnly]
 public sealed class DiskTests : IAsyncDisposable
 {
@@ -96,7 +96,7 @@ public sealed class DiskTests : IAsyncDisposable
         await Until("the duplicates are gone", HoldsEverythingOnce);
         Assert.DoesNotContain("disk_", await Gateway.GetTextAsync("/health"), StringComparison.Ordinal);
 
-        // An idle node stops counting as a reader at once, and not at the next block.
+        // An idle node stops counting toward read tolerance immediately, without waiting for the next block.
         Directory.Move(At("b"), At("away"));
         NetworkStatusBody failed = await Gateway.WaitForAsync("another disk has failed", static status => status.Has("disk_failed"));
         NetworkStatusBody next = await Gateway.WaitForAsync("it responds", static _ => true);

@@ -45,7 +45,7 @@ public sealed class EmptiedIndexTests : IAsyncDisposable
 
     private IEnumerable<ISliverStore> ListStores() => _site.Services.GetRequiredService<LocalNodes>().All.Select(static node => node.Store);
 
-    /// <summary>Only a closed segment can be removed, and a real one closes at 256 MiB.</summary>
+    /// <summary>Forces the segment to close, because only closed segments can be removed and they normally close at 256 MiB.</summary>
     private async Task CloseSegmentAndEmptyIndexAsync(SimulatedDisk disk)
     {
         string folder = Path.GetDirectoryName(FindFirstSegment(disk))!;

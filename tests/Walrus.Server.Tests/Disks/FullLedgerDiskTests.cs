@@ -5,7 +5,7 @@ using StateFolder = Walrus.Hosting.Process.StateFolder;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>The ledger's store on a tmpfs that has about 100 MB free: enough for flushes, but not for merging its files.</summary>
+/// <summary>Tests the ledger's store on a tmpfs with about 100 MB free, which is enough for flushes but not for compaction.</summary>
 [Needs(Tool.Root)]
 public sealed class FullLedgerDiskTests : IAsyncLifetime
 {
@@ -49,7 +49,7 @@ public sealed class FullLedgerDiskTests : IAsyncLifetime
         state.Flush(wait: true);
     }
 
-    /// <summary>Returns the number of small saves that succeed after the merging has begun to fail.</summary>
+    /// <summary>Returns the number of small saves that succeed after compaction has started to fail.</summary>
     private async Task<int> FillAsync()
     {
         using StateFolder state = new(Folder, isExpected: false);

@@ -13,7 +13,7 @@ public sealed class ReplacedDiskTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        // The mount points are on a file system of their own, as the host's is for a container.
+        // The mount points are on a separate file system, like the host's file system when the server runs in a container.
         string[] paths = ["host/a", "host/b", "host/c", "host/d"];
         SimulatedDisk host = _server.Hardware.Add("host");
         foreach (string path in paths)
@@ -38,7 +38,7 @@ public sealed class ReplacedDiskTests : IAsyncLifetime
         await _server.WaitUntilHealthyAsync();
         await _server.StopAsync();
 
-        // The healed disks are all that is needed now.
+        // The two repaired disks are now enough to read every blob.
         Replace(_disks[0]);
         Replace(_disks[3]);
         await _server.RestartAsync(_disks);
@@ -132,7 +132,7 @@ public sealed class ReplacedDiskTests : IAsyncLifetime
     [Fact]
     public async Task Unplugging_disks_before_they_are_emptied_is_refused()
     {
-        // The new disks have no room, so nothing moves.
+        // The new disks have no free space, so no slivers are moved.
         SimulatedDisk[] full = _server.AddDisks("e", "f", "g", "h");
         Array.ForEach(full, static disk => disk.Fill(leaving: 1 << 20));
         await _server.RestartAsync(full);

@@ -10,16 +10,16 @@ internal enum DiskCalls
     None = 0,
     Reads = 1,
 
-    /// <summary>Everything that changes the disk, including syncs.</summary>
+    /// <summary>All calls that modify the disk, including syncs.</summary>
     Writes = 2,
     Opens = 4,
 
-    /// <summary>Listing a folder, and measuring the space. The probe lists, opens and reads.</summary>
+    /// <summary>Calls that list a folder or measure the free space. The disk probe uses listings, opens and reads.</summary>
     Listing = 8,
     All = Reads | Writes | Opens | Listing,
 }
 
-/// <summary>One of the <see cref="SimulatedDisks"/>. Its faults may change while a server uses it.</summary>
+/// <summary>A single disk of <see cref="SimulatedDisks"/>. A test can inject faults while a server is using the disk.</summary>
 internal sealed class SimulatedDisk
 {
     private const int InputOutputError = 5;
@@ -29,8 +29,8 @@ internal sealed class SimulatedDisk
     private volatile object? _connection;
     private long _foreignBytes;
 
-    /// <param name="shelf">Where its files are while it is unplugged.</param>
-    /// <param name="size">Its size in bytes. Only segments and <see cref="Fill"/> take space.</param>
+    /// <param name="shelf">The folder that holds the disk's files while it is unplugged.</param>
+    /// <param name="size">The disk's size in bytes. Only segments and <see cref="Fill"/> count as used space.</param>
     public SimulatedDisk(string shelf, long size)
     {
         (_shelf, Size) = (shelf, size);
@@ -41,10 +41,10 @@ internal sealed class SimulatedDisk
 
     public long Size { get; }
 
-    /// <summary>Where it is mounted, or was mounted last.</summary>
+    /// <summary>The current or most recent mount point.</summary>
     public string Folder { get; private set; } = "";
 
-    /// <summary>Where its files are now.</summary>
+    /// <summary>The folder that currently holds the disk's files.</summary>
     public string Contents => IsPluggedIn ? Folder : _shelf;
 
     public bool IsPluggedIn => _connection is not null;
@@ -54,23 +54,28 @@ internal sealed class SimulatedDisk
 
     public bool IsReadOnly { get; set; }
 
-    /// <summary>Changes whenever the disk is plugged in or unplugged.</summary>
+    /// <summary>A token that changes whenever the disk is plugged in or unplugged.</summary>
     public object? Connection => _connection;
 
     private string CoveredFolder => $"{_shelf}.covered";
 
-    /// <summary>Blocks the threads that make these calls until <see cref="Resume"/>. A frozen file system blocks only writes.</summary>
+    /// <summary>Blocks these calls until <see cref="Resume"/> is called. To simulate a frozen file system, block only writes.</summary>
     public void Hang(DiskCalls calls = DiskCalls.All) => _hang = new Hanging(calls, _hang?.End ?? new TaskCompletionSource());
 
     public void Resume() => Interlocked.Exchange(ref _hang, null)?.End.SetResult();
 
-    /// <summary>Another program takes all but so many of the free bytes. Deleting slivers still makes room.</summary>
+    /// <summary>
+    /// Simulates another program that uses all the free space except for the given number of bytes. Deleting slivers still frees space.
+    /// </summary>
     public void Fill(long leaving = 0) => Interlocked.Add(ref _foreignBytes, MeasureFree() - leaving);
 
-    /// <summary>Removes what <see cref="Fill"/> added.</summary>
+    /// <summary>Frees the space that <see cref="Fill"/> used.</summary>
     public void Unfill() => Interlocked.Exchange(ref _foreignBytes, 0);
 
-    /// <summary>Its folder disappears, or shows what it covered. Files that were open fail from now on, even after it returns.</summary>
+    /// <summary>
+    /// Unmounts the disk, which removes its folder or restores the folder that the mount hid. Files that were open keep failing even after
+    /// the disk is plugged in again.
+    /// </summary>
     public void Unplug()
     {
         _connection = null;
@@ -80,7 +85,10 @@ internal sealed class SimulatedDisk
             Directory.Move(CoveredFolder, Folder);
     }
 
-    /// <summary>Mounts it at its last path or at another. It covers a folder that is there, which must not be another disk.</summary>
+    /// <summary>
+    /// Mounts the disk at the given path or at its previous path. The mount hides any existing folder there, which must not be another
+    /// disk.
+    /// </summary>
     public void PlugIn(string? folder = null)
     {
         Folder = folder ?? Folder;
@@ -91,7 +99,7 @@ internal sealed class SimulatedDisk
         _connection = new object();
     }
 
-    /// <summary>Replaces its files with those of another disk, including the label.</summary>
+    /// <summary>Replaces this disk's files with a copy of another disk's files, including the label.</summary>
     public void CopyFrom(SimulatedDisk source)
     {
         Directory.Delete(Contents, recursive: true);
@@ -112,7 +120,7 @@ internal sealed class SimulatedDisk
         return Math.Max(0, Size - used - Interlocked.Read(ref _foreignBytes));
     }
 
-    /// <summary>Waits while such calls hang. Returns whether the call succeeds.</summary>
+    /// <summary>Blocks while this kind of call is set to hang, and then returns whether the call should succeed.</summary>
     public bool Allows(DiskCalls call)
     {
         if (_hang is { } hang && hang.Calls.HasFlag(call))
@@ -120,7 +128,7 @@ internal sealed class SimulatedDisk
         return IsPluggedIn && !Failing.HasFlag(call);
     }
 
-    /// <summary>Waits while such calls hang, and throws if they fail.</summary>
+    /// <summary>Blocks while this kind of call is set to hang, and then throws if the call should fail.</summary>
     public void Require(DiskCalls call)
     {
         if (!Allows(call))
@@ -138,7 +146,7 @@ internal sealed class SimulatedDisk
         }
         catch (FileNotFoundException)
         {
-            // The server has just deleted it.
+            // The server has just deleted the file.
             return 0;
         }
     }

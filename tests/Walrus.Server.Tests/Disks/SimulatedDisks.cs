@@ -5,20 +5,21 @@ using Walrus.Storage.Devices;
 namespace Walrus.Server.Tests.Disks;
 
 /// <summary>
-/// Hardware for a <see cref="HostedServer"/> whose disks can fail. Each disk is a real folder that counts as a file system of its own.
-/// All other paths are on the machine's real disks. Call <see cref="ResumeAll"/> before the server stops, which waits for its disks.
+/// Simulates disks that can fail for a <see cref="HostedServer"/>. Each disk is a real folder that is reported as a separate file system.
+/// All other paths use the machine's real disks. Call <see cref="ResumeAll"/> before stopping the server, because shutdown waits for
+/// pending disk calls.
 /// </summary>
-/// <param name="root">The folder that holds the mount points, and the disks that are unplugged.</param>
+/// <param name="root">The folder that holds the mount points and the unplugged disks.</param>
 internal sealed class SimulatedDisks(string root) : IDiskHardware
 {
     private readonly ConcurrentQueue<SimulatedDisk> _disks = new();
 
     public IReadOnlyCollection<SimulatedDisk> All => _disks;
 
-    /// <summary>Applies from the next start. A test of a hang shortens it.</summary>
+    /// <summary>The time after which a disk counts as hung. A change takes effect at the next server start.</summary>
     public TimeSpan HangTimeout { get; set; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>The option <c>--disks</c> with the folders of these disks.</summary>
+    /// <summary>Returns the <c>--disks</c> option for the given disks.</summary>
     public static string[] Option(params IEnumerable<SimulatedDisk> disks) =>
         ["--disks", string.Join(',', disks.Select(static disk => disk.Folder))];
 
@@ -50,8 +51,8 @@ internal sealed class SimulatedDisks(string root) : IDiskHardware
     }
 
     /// <summary>
-    /// Models a file system that has shut down, which refuses even cached reads. The real probe does not notice a medium that fails
-    /// under a working file system.
+    /// Simulates a file system that has shut down and fails even cached reads. The real probe does not detect a failing device while its
+    /// file system still works.
     /// </summary>
     public void Probe(string store)
     {

@@ -5,7 +5,9 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>A server with four nodes and ten shards on <see cref="SimulatedDisks"/>, and the blobs that it has acknowledged.</summary>
+/// <summary>
+/// Runs a server with four nodes and ten shards on <see cref="SimulatedDisks"/>, and tracks the blobs that it has acknowledged.
+/// </summary>
 internal sealed class SimulatedServer : IAsyncDisposable
 {
     private readonly DataFolder _root = new();

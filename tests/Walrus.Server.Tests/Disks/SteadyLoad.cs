@@ -6,7 +6,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>Stores new blobs and reads old ones all the time. Requests may fail only while the server restarts.</summary>
+/// <summary>Continuously stores new blobs and reads earlier ones. Requests may fail only while the server restarts.</summary>
 internal sealed class SteadyLoad : IAsyncDisposable
 {
     public const int BlobBytes = 100_000;
@@ -16,7 +16,7 @@ internal sealed class SteadyLoad : IAsyncDisposable
     private readonly WalrusTestClient _client;
     private readonly Task _running;
 
-    // Odd while the server is down.
+    // Incremented at every start and stop, so the value is odd while the server is down.
     private int _phase = 1;
 
     public SteadyLoad(HttpClient gateway)

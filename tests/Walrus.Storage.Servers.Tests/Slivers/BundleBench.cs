@@ -7,7 +7,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Storage.Servers.Tests.Slivers;
 
-/// <summary>One node's container, and the index folders of the hosts on which it runs.</summary>
+/// <summary>A test fixture with one node's Azure container and an index folder for each host that the node runs on.</summary>
 internal sealed class BundleBench(BlobContainerClient container, string connection) : IAsyncDisposable
 {
     public const string Prefix = "node-1/", Home = "home";
@@ -15,7 +15,7 @@ internal sealed class BundleBench(BlobContainerClient container, string connecti
     private readonly DataFolder _hosts = new();
     private readonly List<AzureBundleStore> _stores = [];
 
-    /// <summary>The test's own way to the container, past <see cref="Traffic"/>.</summary>
+    /// <summary>A client for direct access to the container, which bypasses <see cref="Traffic"/>.</summary>
     public BlobContainerClient Container => container;
 
     public AzureTraffic Traffic { get; } = new();
@@ -36,7 +36,7 @@ internal sealed class BundleBench(BlobContainerClient container, string connecti
         return _stores[^1];
     }
 
-    /// <summary>Each kind of request is first throttled, and then loses its response.</summary>
+    /// <summary>Makes each distinct request fail twice before it succeeds, first by throttling and then with a lost response.</summary>
     public void MakeUnreliable()
     {
         ConcurrentDictionary<AzureRequest, int> attempts = new();
@@ -48,18 +48,21 @@ internal sealed class BundleBench(BlobContainerClient container, string connecti
         };
     }
 
-    /// <summary>Gives another host the files that a kill would leave now. It repeats the copy if a compaction interferes.</summary>
+    /// <summary>
+    /// Copies the index to another host, in the state that killing the process would leave it. The copy is retried if a compaction changes
+    /// the files.
+    /// </summary>
     public void CopyIndexTo(string host)
     {
         while (!TryCopyIndex(Directory.CreateDirectory(IndexOf(host)).FullName))
             Directory.Delete(IndexOf(host), recursive: true);
     }
 
-    /// <summary>Everything except the identity.</summary>
+    /// <summary>Lists all blobs in the container except the store's identity blob.</summary>
     public async Task<List<BlobItem>> ListAsync() =>
         await container.GetBlobsAsync().Where(static blob => blob.Name != Prefix + "store").ToListAsync();
 
-    /// <summary>Finishes the store's background work, and requires that Azure then has exactly the bytes that the store counts.</summary>
+    /// <summary>Runs maintenance to completion, and asserts that the size of the data in Azure matches the store's statistics.</summary>
     public async Task CleanAsync(AzureBundleStore store)
     {
         await store.MaintainAsync(Ledger, CancellationToken.None);
@@ -93,7 +96,7 @@ internal sealed class BundleBench(BlobContainerClient container, string connecti
     }
 }
 
-/// <summary>A ledger on which no blob is live until the test says so.</summary>
+/// <summary>A stub ledger on which only the blobs that the test adds are live.</summary>
 internal sealed class StubLedger : IOwedEntries
 {
     public HashSet<BlobId> LiveBlobs { get; } = [];

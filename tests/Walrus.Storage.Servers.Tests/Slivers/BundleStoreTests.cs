@@ -295,7 +295,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
         Assert.Equal(keys.Select(Bytes.For), await store.ReadTogetherAsync(keys));
     }
 
-    /// <summary>Runs something just before the next such request for a bundle.</summary>
+    /// <summary>Runs a callback just before the next bundle request that uses the given HTTP method.</summary>
     private void InterruptNext(HttpMethod method, Func<Task> work)
     {
         int seen = 0;

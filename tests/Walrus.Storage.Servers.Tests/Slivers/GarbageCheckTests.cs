@@ -6,7 +6,9 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Slivers;
 
-/// <summary>A wrong index frees no live byte. Each test begins with one bundle of a blob that is live on the ledger.</summary>
+/// <summary>
+/// An incorrect index must never cause live data to be deleted. Each test begins with one bundle of a blob that is live on the ledger.
+/// </summary>
 [Needs(Tool.Azurite)]
 public sealed class GarbageCheckTests(AzuriteServer server) : IAsyncLifetime
 {
@@ -119,7 +121,7 @@ public sealed class GarbageCheckTests(AzuriteServer server) : IAsyncLifetime
         Assert.Equal(0, _store.GetStatistics().IndexRebuilds);
     }
 
-    /// <summary>Requires that after all maintenance the store has exactly these slivers, and Azure has no other bytes.</summary>
+    /// <summary>Runs maintenance, and asserts that the store has exactly these slivers and that Azure holds no other data.</summary>
     private async Task AssertKeepsAsync(SliverKey[] keys)
     {
         // A recovered bundle is rewritten in a later step, and its original is deleted in the step after that.

@@ -6,7 +6,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>Stores of earlier versions open as they are, and free their space like new ones.</summary>
+/// <summary>Stores that were written by earlier versions open without migration, and reclaim space like new stores.</summary>
 public sealed class OldStoreTests : IDisposable
 {
     private readonly TemporaryFolder _folder = TemporaryFolder.InMemory();
@@ -31,7 +31,7 @@ public sealed class OldStoreTests : IDisposable
     public async Task An_old_store_needs_no_new_index_and_can_be_rewritten(string version, string name)
     {
         string node = Path.Combine(await UnpackAsync(version, name), "data", "slivers", "node-0");
-        // So small that what the old version wrote is closed by the first record that follows.
+        // The segment size is so small that the first new record closes the segment that the old version wrote.
         var options = new EmbeddedStoreOptions { SegmentBytes = 1000 };
         Dictionary<SliverKey, byte[]> kept = [];
         await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(node, options, Cancel))

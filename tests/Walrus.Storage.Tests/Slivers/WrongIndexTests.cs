@@ -7,7 +7,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>When the index and the log disagree, the index is rebuilt, and no live byte is freed.</summary>
+/// <summary>When the index and the log disagree, the index is rebuilt and no live data is erased.</summary>
 public sealed class WrongIndexTests : IDisposable
 {
     private const int Slivers = 4;
@@ -273,7 +273,9 @@ public sealed class WrongIndexTests : IDisposable
         }
     }
 
-    /// <summary>Adds garbage to the index. The function gets the rows of blob 0, and chooses a range in the first segment.</summary>
+    /// <summary>
+    /// Marks a range as garbage in the index. The callback receives the rows of blob 0 and returns a range in the first segment.
+    /// </summary>
     private void NominateAsGarbage(LogPoint deletion, Func<List<IndexRow>, LogRange> choose) => IndexEdits.Edit(_index.Path, index =>
     {
         SliverCatalog catalog = new(index);

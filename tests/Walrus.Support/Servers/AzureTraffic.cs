@@ -22,14 +22,14 @@ internal sealed record AzureRequest(HttpMethod Method, string Path)
     public bool Names(string part) => Path.Contains(part, StringComparison.Ordinal);
 }
 
-/// <summary>Sits between Azure's client and Azurite. It records every attempt, and can make it fail.</summary>
+/// <summary>An HTTP handler between the Azure client and Azurite that records every request attempt and can inject faults.</summary>
 internal sealed class AzureTraffic() : DelegatingHandler(new SocketsHttpHandler { UseProxy = false })
 {
     private readonly ConcurrentQueue<AzureRequest> _requests = new();
 
     public Func<AzureRequest, AzureFault> Fault { get; set; } = static _ => AzureFault.None;
 
-    /// <summary>A request waits for this before it is sent.</summary>
+    /// <summary>A callback that is awaited before each request is sent.</summary>
     public Func<AzureRequest, Task> Before { get; set; } = static _ => Task.CompletedTask;
 
     public void Attach(ClientOptions options) => options.Transport = new HttpClientTransport(this);
@@ -54,7 +54,7 @@ internal sealed class AzureTraffic() : DelegatingHandler(new SocketsHttpHandler 
         if (fault == AzureFault.LostRequest)
             throw new HttpRequestException("The request was lost.");
 
-        // A cancelled request could take effect after the test has moved on.
+        // Ignore cancellation, because a cancelled request could still take effect later in the test.
         HttpResponseMessage response = await base.SendAsync(request, CancellationToken.None);
         if (fault == AzureFault.None)
             return response;
