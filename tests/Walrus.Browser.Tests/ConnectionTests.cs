@@ -21,7 +21,7 @@ public sealed class ConnectionTests(Browser browser, Network network)
         """;
 
     [Fact]
-    public async Task Nothing_green_stays_without_a_server_and_the_page_continues_with_it()
+    public async Task A_disconnected_page_shows_no_green_status_and_reconnects_when_the_server_returns()
     {
         await using IAsyncDisposable repair = network.RepairAfterwards();
         List<Window> windows = [];

@@ -10,7 +10,7 @@ public sealed class OverviewTests(Browser browser, Network network)
     private static readonly LocatorAssertionsToHaveTextOptions Soon = new() { Timeout = 30_000 };
 
     [Fact]
-    public async Task It_follows_nodes_that_stop_and_epochs_that_change()
+    public async Task The_overview_updates_when_nodes_stop_and_epochs_change()
     {
         await using IAsyncDisposable repair = network.RepairAfterwards();
         await using Window window = await browser.OpenAsync(network.Dashboard);
@@ -61,7 +61,7 @@ public sealed class OverviewTests(Browser browser, Network network)
     }
 
     [Fact]
-    public async Task The_gateway_sends_browsers_here_and_programs_nowhere()
+    public async Task The_gateway_root_redirects_browsers_to_the_dashboard_and_returns_404_to_other_clients()
     {
         using HttpClient client = new(new HttpClientHandler { AllowAutoRedirect = false }) { BaseAddress = network.Gateway.BaseAddress };
         Assert.Equal(HttpStatusCode.NotFound, (await client.GetAsync(new Uri("/", UriKind.Relative))).StatusCode);

@@ -10,7 +10,7 @@ public sealed class KeyRingTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void A_key_that_was_made_is_found_again()
+    public void A_created_key_is_loaded_by_a_new_key_ring()
     {
         Address account = new KeyRing(_folder, seed: null).Account("gateway").Address;
         Assert.Equal(account, new KeyRing(_folder, seed: null).Account("gateway").Address);
@@ -46,7 +46,7 @@ public sealed class KeyRingTests : IDisposable
     }
 
     [Fact]
-    public void A_missing_key_of_a_member_is_named_and_not_made()
+    public void A_missing_member_key_is_reported_with_its_path_and_not_created()
     {
         KeyRing keys = new(_folder, seed: null);
         string account = Assert.Throws<KeyMissingException>(() => keys.ExistingAccount("gateway", static _ => true)).Message;
@@ -57,7 +57,7 @@ public sealed class KeyRingTests : IDisposable
     }
 
     [Fact]
-    public void A_seed_makes_the_keys_of_its_own_network_only()
+    public void A_seed_derives_keys_only_for_its_own_network()
     {
         Address known = new KeyRing(folder: null, seed: 7).Account("gateway").Address;
         Assert.Equal(known, new KeyRing(_folder, seed: 7).ExistingAccount("gateway", address => address == known).Address);
@@ -69,7 +69,7 @@ public sealed class KeyRingTests : IDisposable
     [InlineData("")]
     [InlineData("AAAA")]
     [InlineData("no base64 at all!")]
-    public void A_damaged_file_is_named_and_left_as_it_is(string text)
+    public void A_damaged_key_file_is_reported_and_left_unchanged(string text)
     {
         string account = Path.Combine(_folder, "gateway.account.key"), protocol = Path.Combine(_folder, "node-0.protocol.key");
         File.WriteAllText(account, text);

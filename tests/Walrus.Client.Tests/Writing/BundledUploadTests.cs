@@ -35,14 +35,14 @@ public sealed class BundledUploadTests : IAsyncLifetime
     [Theory]
     [InlineData(1000)]
     [InlineData(3_000_000)]
-    public async Task A_share_of_up_to_4_MiB_takes_one_request(int length)
+    public async Task Up_to_4_MiB_of_slivers_per_node_are_sent_in_one_request(int length)
     {
         Assert.Equal([0, 1, 2, 3], Holders(await UploadAsync(Uploader(), length: length)));
         Assert.All(_network.Ways, static way => Assert.Equal(1, way.Requests));
     }
 
     [Fact]
-    public async Task A_large_blob_takes_several_bundles_or_single_slivers()
+    public async Task A_large_blob_is_sent_as_several_bundles_or_as_single_slivers()
     {
         _network.Break(NodeFault.NoBundles, 3);
         Assert.Equal([0, 1, 2, 3], Holders(await UploadAsync(Uploader(), length: 4_100_000)));
@@ -53,7 +53,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
     [Theory]
     [InlineData((int)NodeFault.NoBundles)]
     [InlineData((int)NodeFault.ResetBundles)]
-    public async Task A_node_without_bundles_gets_single_slivers_until_it_is_upgraded(int fault)
+    public async Task A_node_without_bundle_support_gets_single_slivers_until_it_is_upgraded(int fault)
     {
         _network.Break((NodeFault)fault, 1);
         Assert.Equal(1 + SliversPerNode, await CountRequestsAsync());
@@ -78,7 +78,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
     [InlineData((int)NodeFault.Truncate)]
     [InlineData((int)NodeFault.Endless)]
     [InlineData((int)NodeFault.Lie)]
-    public async Task A_failing_node_costs_no_time_and_its_memory_comes_back(int fault)
+    public async Task A_failing_node_does_not_delay_the_upload_or_leak_memory(int fault)
     {
         _network.Break((NodeFault)fault, 2);
         UploadResult result = await UploadAsync(Uploader(InBackground));
@@ -88,7 +88,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nodes_that_are_behind_the_ledger_are_given_time()
+    public async Task The_upload_waits_for_nodes_that_lag_behind_the_ledger()
     {
         _network.Nodes[0].StayUnregistered(attempts: 2);
         _network.Nodes[1].ConfirmationsBehind = 1;
@@ -97,7 +97,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_slow_node_is_served_after_the_caller_has_left()
+    public async Task The_upload_to_a_slow_node_continues_after_the_call_returns()
     {
         _network.Break(NodeFault.Hang, 2);
         UploadResult result = await UploadAsync(Uploader(InBackground));
@@ -108,7 +108,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_background_takes_at_most_a_quarter_of_the_memory()
+    public async Task Background_uploads_use_at_most_a_quarter_of_the_memory()
     {
         _memory = new MemoryBudget(400_000, _network.Time);
         _network.Break(NodeFault.Hang, 2);
@@ -119,7 +119,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_background_gives_way_to_an_upload_that_needs_its_memory()
+    public async Task Background_uploads_release_their_memory_when_a_new_upload_needs_it()
     {
         _memory = new MemoryBudget(400_000, _network.Time);
         _network.Break(NodeFault.Hang, 2);
@@ -131,7 +131,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task In_one_process_a_spare_node_waits_for_the_first_answer_and_replaces_a_stuck_one()
+    public async Task An_in_process_spare_node_is_called_after_the_first_response_and_replaces_a_hung_node()
     {
         RefusingNode[] nodes = [new(), new(), new(), new()];
         _network.InProcess = nodes;
@@ -150,7 +150,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_direct_store_that_hangs_is_repeated_over_HTTP()
+    public async Task An_in_process_store_that_hangs_is_retried_over_HTTP()
     {
         _network.InProcess = [new RefusingNode(), new RefusingNode(), new RefusingNode(), new RefusingNode()];
         UploadResult result = await _network.PumpAsync(UploadAsync(Uploader()));
@@ -158,7 +158,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_bytes_that_wait_in_a_hung_node_are_bounded()
+    public async Task The_data_queued_for_a_hung_node_is_bounded()
     {
         RefusingNode[] nodes = [new(), new(), new(), new()];
         _network.InProcess = nodes;

@@ -19,7 +19,7 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
     [InlineData(ReleasedServer.Release11, Membership.Redis, true)]
     [InlineData(ReleasedServer.Release12, Membership.Postgres, false)]
     [InlineData(ReleasedServer.Release12, Membership.Redis, true)]
-    public async Task One_process_at_a_time(string release, Membership membership, bool gatewaysFirst)
+    public async Task A_cluster_keeps_working_during_a_rolling_upgrade(string release, Membership membership, bool gatewaysFirst)
     {
         // With a shared account, an old and a new gateway compete for nonces. Later, two new gateways share the nonces while the orderer
         // still runs the old release.
@@ -34,7 +34,7 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
     [Theory]
     [InlineData(ReleasedServer.Release11)]
     [InlineData(ReleasedServer.Release12)]
-    public async Task And_then_to_TLS(string release)
+    public async Task An_upgraded_cluster_can_switch_to_TLS(string release)
     {
         await using ServerCluster cluster = await StartAsync(release, Membership.Postgres, sharesAccount: false);
         RollingRestart restart = new(cluster, output);

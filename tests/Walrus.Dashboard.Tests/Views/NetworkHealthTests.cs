@@ -15,7 +15,7 @@ public sealed class NetworkHealthTests
     [InlineData(4, Level.Warning, "4 of 10 nodes are down. Only reads work.")]
     [InlineData(6, Level.Warning, "6 of 10 nodes are down. Only reads work.")]
     [InlineData(7, Level.Alarm, "7 of 10 nodes are down. Reads and writes fail.")]
-    public void It_says_what_the_quorum_rules_allow(int away, Level level, string sentence)
+    public void The_summary_says_whether_reads_and_writes_have_a_quorum(int away, Level level, string sentence)
     {
         NetworkHealth health = NetworkHealth.Of(Ledger.Take([.. Enumerable.Range(0, away)]));
         Assert.Equal((level, sentence), (health.Level, health.Sentence));
@@ -23,7 +23,7 @@ public sealed class NetworkHealthTests
     }
 
     [Fact]
-    public void A_node_that_answers_but_does_not_vote_counts_as_failed()
+    public void A_node_that_responds_but_does_not_vote_counts_as_failed()
     {
         NetworkMoment moment = Ledger.Take(0, 1, 2);
         ObjectId wiped = moment.Nodes!.First(static node => node.Value.Answers).Key;
@@ -33,7 +33,7 @@ public sealed class NetworkHealthTests
     }
 
     [Fact]
-    public void Data_is_not_called_safe_without_a_proof_or_on_an_old_ledger()
+    public void Data_is_not_reported_safe_after_a_missed_challenge_or_with_an_outdated_ledger()
     {
         Assert.Equal("Storage is not proven", NetworkHealth.Of(Ledger.Take() with { MissedChallenge = "It was not held." }).Headline);
         NetworkHealth behind = NetworkHealth.Of(Ledger.Take() with { Outdated = "It is catching up." });
@@ -44,7 +44,7 @@ public sealed class NetworkHealthTests
     [InlineData(3, "Your data is safe")]
     [InlineData(4, "Redundancy is low")]
     [InlineData(7, "Some data may be lost")]
-    public void Only_shards_that_hold_their_data_count(int wiped, string headline)
+    public void Incomplete_shards_do_not_count_toward_redundancy(int wiped, string headline)
     {
         NetworkMoment moment = Ledger.Take();
         NodeSign empty = new(Answers: true) { IncompleteShards = 10 };
@@ -59,14 +59,14 @@ public sealed class NetworkHealthTests
     [InlineData("account", "warning", false, "Funds are running out")]
     [InlineData("process", "unknown", true, "The outlook is incomplete")]
     [InlineData("disk", "critical", false, "Space is running out")]
-    public void The_headline_follows_the_outlook(string kind, string level, bool losesData, string headline)
+    public void The_headline_reflects_warnings_in_the_outlook(string kind, string level, bool losesData, string headline)
     {
         NetworkMoment moment = Ledger.Take() with { Outlook = [new(kind, "name", "Title", level, "", LosesData: losesData)] };
         Assert.Equal(headline, NetworkHealth.Of(moment).Headline);
     }
 
     [Fact]
-    public void Data_is_not_called_safe_without_an_outlook_or_while_nothing_renews_it()
+    public void Data_is_not_reported_safe_without_an_outlook_or_while_renewal_is_off()
     {
         Assert.Equal(Level.Unknown, NetworkHealth.Of(Ledger.Take() with { Outlook = null }).Level);
         Assert.Equal("Your data is at risk", NetworkHealth.Of(Ledger.Take() with { Problems = ["s3_off"] }).Headline);
@@ -75,14 +75,14 @@ public sealed class NetworkHealthTests
     [Theory]
     [InlineData(0, "Your data is intact, but a disk failure can lose it")]
     [InlineData(1, "Your data is safe")]
-    public void Data_is_called_safe_only_if_reads_survive_a_disk_failure(int disks, string headline)
+    public void Data_is_reported_safe_only_if_reads_survive_a_disk_failure(int disks, string headline)
     {
         NetworkHealth health = NetworkHealth.Of(Ledger.Take() with { DiskTolerance = new(Writes: 0, Reads: disks) });
         Assert.Equal((Level.Good, headline), (health.Level, health.Headline));
     }
 
     [Fact]
-    public void A_single_disk_is_not_called_safe_while_writes_fail() =>
+    public void Unavailable_writes_take_precedence_over_the_single_disk_headline() =>
         Assert.Equal("Writes are unavailable", NetworkHealth.Of(Ledger.Take(0, 1, 2, 3) with { DiskTolerance = new(-1, 0) }).Headline);
 
     [Theory]
@@ -96,7 +96,7 @@ public sealed class NetworkHealthTests
     }
 
     [Fact]
-    public void Nothing_is_claimed_before_the_nodes_were_asked()
+    public void Health_is_unknown_until_the_nodes_have_been_queried()
     {
         NetworkHealth health = NetworkHealth.Of(Ledger.Take() with { Nodes = null });
         Assert.Equal((Level.Unknown, "Checking the nodes"), (health.Level, health.Headline));

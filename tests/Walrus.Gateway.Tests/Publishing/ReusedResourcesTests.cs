@@ -31,7 +31,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_registration_that_is_too_short_is_certified_and_then_extended()
+    public async Task A_registration_that_expires_too_early_is_certified_and_then_extended()
     {
         byte[] bytes = await RegisterOnlyAsync(seed: 56, epochs: 2);
         TestPublisher publisher = new(fixture.Network);
@@ -45,7 +45,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_certified_blob_that_is_too_short_is_extended_without_an_upload()
+    public async Task A_certified_blob_that_expires_too_early_is_extended_without_an_upload()
     {
         byte[] bytes = GatewayFixture.Bytes(57, Size);
         JsonElement first = await PutAsync("epochs=3", bytes), blob = first.GetProperty("newlyCreated").GetProperty("blobObject");
@@ -64,7 +64,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_certified_blob_that_lasts_is_named_and_costs_nothing()
+    public async Task A_certified_blob_with_enough_epochs_is_returned_at_no_cost()
     {
         byte[] bytes = GatewayFixture.Bytes(58, Size);
         JsonElement blob = (await PutAsync("epochs=5", bytes)).GetProperty("newlyCreated").GetProperty("blobObject");
@@ -82,7 +82,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
     [InlineData("send_object_to=0x1234")]
     [InlineData("force=true")]
     [InlineData("permanent=true")]
-    public async Task A_certified_blob_of_another_client_is_not_given_away(string query)
+    public async Task Another_clients_certified_blob_is_not_reused_with_incompatible_options(string query)
     {
         byte[] bytes = GatewayFixture.Bytes(59, 5_000);
         string? first = IdOf(await PutAsync("epochs=5", bytes));
@@ -93,7 +93,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_reused_blob_takes_the_key_of_its_second_client_and_keeps_it()
+    public async Task A_reused_blob_is_bound_to_the_second_clients_idempotency_key()
     {
         byte[] bytes = GatewayFixture.Bytes(60, 5_000);
         ObjectId first = Created(await new TestPublisher(fixture.Network).StoreAsync(bytes, epochs: 5)).Blob.Id;
@@ -111,7 +111,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Space_of_the_right_size_and_end_is_taken_again_once()
+    public async Task Freed_storage_with_a_matching_size_and_end_epoch_is_reused_once()
     {
         TestPublisher publisher = new(fixture.Network);
         LedgerBlob first = Created(await publisher.StoreAsync(GatewayFixture.Bytes(52, Size), epochs: 4)).Blob;

@@ -55,7 +55,7 @@ public sealed class ChallengeMemberTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_wait_for_a_step_that_hangs_ends_after_a_minute_or_when_it_is_cancelled()
+    public async Task Waiting_for_a_hung_step_ends_after_a_minute_or_on_cancellation()
     {
         FakeTimeProvider time = new();
         NetworkClock clock = new(time, frozenAt: ToDate(Schedule.RevealMs(0)));

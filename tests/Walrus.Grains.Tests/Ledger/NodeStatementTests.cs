@@ -23,7 +23,7 @@ public sealed class NodeStatementTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Nodes_state_their_release_once_and_keep_the_rest_of_the_profile()
+    public async Task Nodes_announce_their_release_once_and_preserve_the_rest_of_their_profile()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Silos = 2, StatesReleases = true });
         await Until("all nodes have stated", () => network.Ledger.Read(static machine => machine.LaggingMembers().Count == 0));
@@ -40,7 +40,7 @@ public sealed class NodeStatementTests
     }
 
     [Fact]
-    public async Task An_older_development_network_adopts_the_new_rules_by_itself()
+    public async Task An_older_development_network_adopts_the_new_rules_automatically()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { StatesReleases = true });
         await Until("all nodes have stated", () => network.Ledger.Read(static machine => machine.LaggingMembers().Count == 0));
@@ -49,7 +49,7 @@ public sealed class NodeStatementTests
     }
 
     [Fact]
-    public async Task A_statement_does_not_undo_a_change_that_overtakes_it()
+    public async Task Announcing_a_release_does_not_overwrite_a_concurrent_profile_change()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options);
         WalrusTestNode node = network.Nodes[0];
@@ -64,7 +64,7 @@ public sealed class NodeStatementTests
     }
 
     [Fact]
-    public async Task A_node_waits_until_every_process_of_its_cluster_runs_the_release()
+    public async Task A_node_announces_a_release_only_after_its_whole_cluster_runs_it()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Silos = 2 });
         OldSilos metadata = new(network.Services(0).GetRequiredService<ISiloMetadataCache>());
@@ -79,7 +79,7 @@ public sealed class NodeStatementTests
     }
 
     [Fact]
-    public async Task A_node_that_was_dropped_returns_by_itself_once_it_runs_again()
+    public async Task A_dropped_node_rejoins_the_committee_automatically_after_a_restart()
     {
         await using WalrusNetwork network =
             await WalrusNetwork.StartAsync(Options with { WithoutNewRules = false, OpenNetwork = true, StatesReleases = true });
@@ -97,7 +97,7 @@ public sealed class NodeStatementTests
     }
 
     [Fact]
-    public async Task Nodes_of_a_new_network_state_a_release_that_its_rules_do_not_imply()
+    public async Task Nodes_of_a_new_network_announce_a_release_that_is_newer_than_its_rules()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { WithoutNewRules = false, StatesReleases = true });
         await Until("all count as current", () => network.Ledger.Read(static machine => machine.LaggingMembers(Release.Current) is []));

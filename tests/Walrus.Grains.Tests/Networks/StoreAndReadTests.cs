@@ -13,7 +13,7 @@ public sealed class StoreAndReadTests(NetworkFixture fixture) : IClassFixture<Ne
     [InlineData(1)]
     [InlineData(1024)]
     [InlineData(300_000)]
-    public async Task What_is_stored_reads_back(int length)
+    public async Task A_stored_blob_can_be_read_back(int length)
     {
         byte[] bytes = Content.Of(length, length);
         StoredBlob stored = await _network.Client.StoreAsync(bytes, epochs: 2);
@@ -21,7 +21,7 @@ public sealed class StoreAndReadTests(NetworkFixture fixture) : IClassFixture<Ne
     }
 
     [Fact]
-    public async Task A_permanent_copy_is_stored_once()
+    public async Task Storing_a_permanent_blob_twice_creates_one_object()
     {
         byte[] bytes = Content.Of(101, 5_000);
         StoredBlob first = await _network.Client.StoreAsync(bytes, epochs: 5, permanent: true);
@@ -33,7 +33,7 @@ public sealed class StoreAndReadTests(NetworkFixture fixture) : IClassFixture<Ne
     }
 
     [Fact]
-    public async Task A_deletable_copy_is_another_object_each_time()
+    public async Task Storing_a_deletable_blob_twice_creates_two_objects()
     {
         byte[] bytes = Content.Of(102, 5_000);
         StoredBlob first = await _network.Client.StoreAsync(bytes);
@@ -43,7 +43,7 @@ public sealed class StoreAndReadTests(NetworkFixture fixture) : IClassFixture<Ne
     }
 
     [Fact]
-    public async Task Many_at_once_all_read_back()
+    public async Task Concurrently_stored_blobs_can_all_be_read_back()
     {
         byte[][] contents = [.. Enumerable.Range(0, 8).Select(i => Content.Of(200 + i, 2_000 + 777 * i))];
         StoredBlob[] stored = await Task.WhenAll(contents.Select(bytes => _network.Client.StoreAsync(bytes)));
@@ -67,7 +67,7 @@ public sealed class StoreAndReadTests(NetworkFixture fixture) : IClassFixture<Ne
     }
 
     [Fact]
-    public async Task Every_node_holds_its_pairs_of_a_stored_blob()
+    public async Task Every_node_holds_its_sliver_pairs_of_a_stored_blob()
     {
         StoredBlob stored = await _network.Client.StoreAsync(Content.Of(103, 40_000));
         await NodeWatch.EventuallyAllHoldAsync(_network, stored.BlobId);

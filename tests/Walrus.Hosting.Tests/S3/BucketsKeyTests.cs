@@ -9,7 +9,7 @@ public sealed class BucketsKeyTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void Looking_for_the_key_never_creates_it()
+    public void FindBuckets_does_not_create_a_missing_key()
     {
         KeyRing keys = new(_folder, seed: 1);
         Assert.Null(keys.FindBuckets());

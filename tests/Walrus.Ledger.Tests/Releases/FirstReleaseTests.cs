@@ -13,7 +13,7 @@ namespace Walrus.Ledger.Tests.Releases;
 public sealed class FirstReleaseTests
 {
     [Fact]
-    public void While_one_member_lags_blocks_state_and_snapshot_are_those_of_the_first_release()
+    public void Blocks_state_and_snapshot_match_release_1_0_while_one_member_has_not_upgraded()
     {
         TestLedger ledger = new(shards: 100);
         for (int node = 0; node < 3; node++)
@@ -37,7 +37,7 @@ public sealed class FirstReleaseTests
     }
 
     [Fact]
-    public void The_first_release_accepts_a_marked_genesis_and_finds_the_same_first_block()
+    public void A_genesis_with_a_feature_marker_has_the_same_first_block_as_in_release_1_0()
     {
         Genesis plain = Make.Genesis(shards: 100);
         GenesisAccount mark = new(new Address(new Bytes32([.. "walrus-cloud/genesis-feature/1"u8, 3, 0])), Balance: 0);

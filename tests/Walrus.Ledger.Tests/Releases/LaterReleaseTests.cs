@@ -21,7 +21,7 @@ public sealed class LaterReleaseTests
     private LedgerMachine Machine => _ledger.Machine;
 
     [Fact]
-    public void A_proposal_that_the_members_later_release_accepts_asks_for_that_release()
+    public void A_proposal_that_only_a_later_release_accepts_requires_an_upgrade()
     {
         _ledger.State("7.3", 0, 1, 2);
         _ledger.State("7.2", 3);
@@ -33,7 +33,7 @@ public sealed class LaterReleaseTests
     }
 
     [Fact]
-    public void The_last_statement_may_be_in_the_same_block()
+    public void An_upgrade_is_required_when_the_last_member_announces_its_release_in_the_same_block()
     {
         _ledger.State("7.2", 0, 1, 2);
         Block block = Differing(_ledger.Sign(_ledger.NodeAccounts[3], _ledger.Statement(_ledger.NodeId(3), "7.2")), Proposal());
@@ -41,7 +41,7 @@ public sealed class LaterReleaseTests
     }
 
     [Fact]
-    public void Any_other_difference_is_still_the_fault_of_the_block()
+    public void A_block_that_differs_for_another_reason_is_reported_as_divergence()
     {
         _ledger.State("7.2", 0, 1, 2);
         Assert.Throws<LedgerDivergedException>(() => Machine.Apply(Differing(Proposal())));
@@ -52,7 +52,7 @@ public sealed class LaterReleaseTests
     }
 
     [Fact]
-    public void A_proposal_that_both_releases_abort_stops_nothing()
+    public void A_proposal_that_both_releases_abort_does_not_require_an_upgrade()
     {
         _ledger.State("7.2", 0, 1, 2, 3);
         Assert.Equal(Reason.EUnknownFeature, _ledger.Outcome(Proposal()).Effects!.Status.AbortReason);
@@ -60,7 +60,7 @@ public sealed class LaterReleaseTests
     }
 
     [Fact]
-    public void A_genesis_with_a_later_feature_gives_its_first_committee_and_no_further_block()
+    public void A_genesis_with_an_unknown_feature_loads_but_requires_an_upgrade_to_execute_blocks()
     {
         LedgerMachine machine = Make.Machine(Make.Genesis().With(Later));
         Assert.Equal(4, machine.CurrentCommittee.Members.Count);
@@ -70,7 +70,7 @@ public sealed class LaterReleaseTests
     }
 
     [Fact]
-    public void A_state_with_a_later_parameter_takes_no_block()
+    public void A_state_with_an_unknown_parameter_requires_an_upgrade_to_apply_blocks()
     {
         Block next = Machine.Prepare([], 1).Produced.Block;
         Machine.State.Markets.Governance.Value = Machine.State.Markets.Governance.Value.With((GovernedParameter)900, 1);

@@ -22,7 +22,7 @@ public sealed class ReleaseAgreementTests
     private IEnumerable<string> Lagging => Machine.LaggingMembers().Select(static node => node.Name).Order();
 
     [Fact]
-    public void The_program_states_its_own_version()
+    public void The_current_release_matches_the_assembly_version()
     {
         Version version = typeof(Release).Assembly.GetName().Version!;
         Assert.Equal($"{version.Major}.{version.Minor}", Release.Current.ToString());
@@ -40,11 +40,11 @@ public sealed class ReleaseAgreementTests
     [InlineData("1.99999", "1.0")]
     [InlineData("1.", "1.0")]
     [InlineData(null, "1.0")]
-    public void Anything_but_two_numbers_is_no_statement(string? text, string release) =>
+    public void A_missing_or_malformed_release_is_parsed_as_1_0(string? text, string release) =>
         Assert.Equal(release, Release.Parse(text).ToString());
 
     [Fact]
-    public void The_feature_is_unknown_until_the_last_member_has_stated_the_release()
+    public void A_feature_is_rejected_until_every_member_has_announced_the_release()
     {
         _ledger.State("1.1", 0, 1);
         _ledger.State("1.10", 2);
@@ -62,7 +62,7 @@ public sealed class ReleaseAgreementTests
     }
 
     [Fact]
-    public void Only_the_numbers_of_the_first_release_pass_while_a_member_lags()
+    public void Only_features_and_parameters_of_release_1_0_are_accepted_until_all_members_upgrade()
     {
         IEnumerable<int> numbers = Enumerable.Range(0, 1000);
         Assert.Equal(
@@ -77,7 +77,7 @@ public sealed class ReleaseAgreementTests
     }
 
     [Fact]
-    public void A_node_that_is_about_to_be_chosen_counts_and_a_mere_candidate_does_not()
+    public void A_candidate_must_upgrade_only_if_it_has_enough_stake_to_join_the_committee()
     {
         _ledger.State("1.1", 0, 1, 2, 3);
         _ledger.Join(key: 50, Wal);
@@ -91,7 +91,7 @@ public sealed class ReleaseAgreementTests
     }
 
     [Fact]
-    public void A_member_of_the_next_committee_counts_although_its_stake_is_leaving()
+    public void A_member_of_the_next_committee_must_upgrade_even_if_its_stake_is_being_withdrawn()
     {
         _ledger.State("1.1", 0, 1, 2, 3);
         StakedWal stake = _ledger.Stake(_ledger.Developer, _ledger.RegisterNode(_ledger.Developer, key: 50), LargeStake);
@@ -105,7 +105,7 @@ public sealed class ReleaseAgreementTests
     }
 
     [Fact]
-    public void Neither_a_newcomer_nor_a_withdrawn_statement_stops_a_proposal_that_was_accepted()
+    public void An_accepted_proposal_is_not_blocked_by_a_new_node_or_a_withdrawn_release_statement()
     {
         _ledger.State("1.1", 0, 1, 2, 3);
         ObjectId proposal = _ledger.Propose(0, Opening);
@@ -122,7 +122,7 @@ public sealed class ReleaseAgreementTests
     }
 
     [Fact]
-    public void A_marked_genesis_has_the_feature_from_the_first_block_without_any_statement()
+    public void A_feature_marked_in_the_genesis_is_active_from_the_first_block()
     {
         TestLedger open = Found();
         Assert.Equal(new Epoch(1), open.Machine.ActiveFeatures[Feature.OpenNetwork]);
@@ -132,7 +132,7 @@ public sealed class ReleaseAgreementTests
     }
 
     [Fact]
-    public void WAL_that_is_sent_to_a_mark_switches_nothing_on()
+    public void Sending_WAL_to_a_feature_marker_address_does_not_activate_the_feature()
     {
         Address mark = Found().Machine.Genesis.Accounts.Single(static account => account.Balance == 0).Address;
         _ledger.Ok(_ledger.Developer, new TransferWal(mark, 1));

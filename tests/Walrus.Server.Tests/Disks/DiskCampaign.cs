@@ -35,7 +35,7 @@ public sealed class DiskCampaign : IAsyncDisposable
     private string Data => Path.Combine(_root.Path, "data");
 
     [Fact]
-    public async Task A_server_of_1_1_moves_onto_four_disks_and_outlives_their_troubles()
+    public async Task A_server_from_release_1_1_migrates_to_four_disks_and_survives_disk_failures()
     {
         await StartAsync(await ReleasedServer.BuildAsync(Release11));
         await _load.WaitForStoresAsync(60);

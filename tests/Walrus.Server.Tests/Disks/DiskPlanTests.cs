@@ -33,7 +33,7 @@ public sealed class DiskPlanTests
     [InlineData("a a a b c d", 1, 2)]
     [InlineData("abcd a b c d", 0, 0)]
     [InlineData("a", 1, 2)]
-    public void The_tolerance_counts_disks(string layout, int writes, int reads)
+    public void Failure_tolerance_depends_on_how_nodes_share_disks(string layout, int writes, int reads)
     {
         NodeStatusBody[] nodes =
             [.. Shards.Select(static node => new NodeStatusBody(default, node.Key, "", NodeStatusBody.Up, node.Value, 0, 0UL, 0, 0))];

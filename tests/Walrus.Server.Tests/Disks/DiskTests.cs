@@ -30,7 +30,7 @@ public sealed class DiskTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Slivers_follow_the_list_of_disks_without_healing()
+    public async Task Changing_the_disk_list_moves_slivers_without_repairs()
     {
         await RestartAsync();
         await StoreAsync(5);
@@ -70,7 +70,7 @@ public sealed class DiskTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_node_heals_an_absent_disk_onto_its_other_one_and_drops_the_duplicates_when_it_returns()
+    public async Task A_missing_disk_is_rebuilt_on_another_disk_and_duplicates_are_dropped_when_it_returns()
     {
         string[] disks = Create("a", "b", "c", "d", "e");
         await RestartAsync(disks);
@@ -105,7 +105,7 @@ public sealed class DiskTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_disk_off_the_list_stays_missing_until_its_blobs_are_moved_or_healed()
+    public async Task An_unlisted_disk_is_reported_missing_until_its_blobs_are_moved_or_repaired()
     {
         await RestartAsync(Create("only"));
         await StoreAsync(2);
@@ -127,7 +127,7 @@ public sealed class DiskTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Without_the_option_a_node_whose_disk_has_failed_does_not_count_for_reads()
+    public async Task Without_the_disks_option_a_node_with_a_failed_disk_does_not_count_for_reads()
     {
         await RestartAsync();
         await StoreAsync(1);
@@ -145,7 +145,7 @@ public sealed class DiskTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_capacity_vote_follows_the_disks_unless_the_operator_says_otherwise()
+    public async Task The_capacity_vote_matches_the_disk_size_unless_the_operator_overrides_it()
     {
         const ulong own = 5UL << 30, given = 3UL << 30;
         await RestartAsync();
@@ -163,7 +163,7 @@ public sealed class DiskTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Mistakes_are_refused_and_a_lost_data_folder_is_restored()
+    public async Task Invalid_disk_options_are_rejected_and_a_lost_data_folder_can_be_restored()
     {
         await AssertRefusedAsync("Mount its own disk", [.. Create("a"), "--dev", "false"]);
         Assert.Empty(Directory.GetFileSystemEntries(At("a")));

@@ -17,7 +17,7 @@ public sealed class EmptiedIndexTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
     [Fact]
-    public async Task An_hour_of_maintenance_with_emptied_indexes_frees_no_live_byte()
+    public async Task An_hour_of_maintenance_with_emptied_indexes_deletes_no_live_data()
     {
         using Workload users = new(_site, seed: 1);
         await _site.RestartAsync();

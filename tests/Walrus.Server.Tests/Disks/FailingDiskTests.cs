@@ -35,7 +35,7 @@ public sealed class FailingDiskTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_disk_whose_file_system_has_shut_down_is_no_redundancy_although_nobody_reads()
+    public async Task A_file_system_that_has_shut_down_is_detected_without_client_reads()
     {
         SimulatedDisk[] disks = await StartAsync();
         disks[0].Failing = DiskCalls.Reads;
@@ -46,7 +46,7 @@ public sealed class FailingDiskTests : IAsyncDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_hung_disk_is_shown_holds_up_nothing_else_and_recovers(bool servesReads)
+    public async Task A_hung_disk_is_reported_does_not_block_other_disks_and_recovers(bool servesReads)
     {
         _server.Hardware.HangTimeout = TimeSpan.FromSeconds(2);
         SimulatedDisk[] disks = await StartAsync();
@@ -81,7 +81,7 @@ public sealed class FailingDiskTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Replacing_a_full_disk_that_nodes_share_restores_writes()
+    public async Task Replacing_a_full_disk_shared_by_several_nodes_restores_writes()
     {
         SimulatedDisk[] disks = _server.AddDisks("a", "b");
         await _server.RestartAsync(disks);

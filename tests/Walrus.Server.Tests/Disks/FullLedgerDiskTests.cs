@@ -30,7 +30,7 @@ public sealed class FullLedgerDiskTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_store_reports_the_disk_and_then_fails_without_hanging_or_being_discarded()
+    public async Task On_a_full_disk_the_store_warns_and_then_fails_without_hanging_or_needing_a_rebuild()
     {
         int saves = await Task.Run(FillAsync).WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
         Assert.InRange(saves, 100, 1000);

@@ -26,7 +26,7 @@ public sealed class ReplacedDiskTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
     [Fact]
-    public async Task Replacing_more_disks_than_reads_survive_is_refused_and_changes_nothing()
+    public async Task Replacing_more_disks_than_reads_tolerate_is_rejected_and_changes_nothing()
     {
         SimulatedDisk[] blank = Array.ConvertAll(_disks[..3], Replace);
         Assert.Contains(Flag, await _server.RefusalAsync(_disks), StringComparison.Ordinal);
@@ -46,7 +46,7 @@ public sealed class ReplacedDiskTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Replacements_that_have_not_healed_do_not_count_for_the_next_one()
+    public async Task Replacing_another_disk_is_rejected_until_earlier_replacements_are_repaired()
     {
         Replace(_disks[0]).Fill();
         Replace(_disks[1]).Fill();
@@ -58,7 +58,7 @@ public sealed class ReplacedDiskTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task With_the_flag_lost_blobs_are_reported_although_nobody_reads()
+    public async Task After_a_forced_replacement_lost_blobs_are_reported_without_client_reads()
     {
         SimulatedDisk[] blank = Array.ConvertAll(_disks, Replace);
         await _server.RestartAsync(_disks, Flag);
@@ -79,7 +79,7 @@ public sealed class ReplacedDiskTests : IAsyncLifetime
     [Theory]
     [InlineData(3)]
     [InlineData(4)]
-    public async Task Epochs_go_on_after_a_start_with_the_flag_has_lost_blobs(int replaced)
+    public async Task Epochs_still_advance_after_a_forced_replacement_has_lost_blobs(int replaced)
     {
         Array.ForEach(_disks[..replaced], disk => Replace(disk));
         await _server.RestartAsync(_disks, Flag);
@@ -91,7 +91,7 @@ public sealed class ReplacedDiskTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Older_copies_of_more_disks_than_reads_survive_are_refused()
+    public async Task Restoring_old_copies_of_more_disks_than_reads_tolerate_is_rejected()
     {
         SimulatedDisk[] snapshots = _server.AddDisks("old-a", "old-b", "old-c");
         for (int i = 0; i < snapshots.Length; i++)
@@ -115,7 +115,7 @@ public sealed class ReplacedDiskTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_disk_that_has_missed_uploads_does_not_count_for_a_replacement()
+    public async Task Replacing_two_disks_is_rejected_while_a_third_is_missing_uploads()
     {
         _disks[0].Fill(leaving: 1 << 20);
         await _server.RestartAsync(_disks);
@@ -154,7 +154,7 @@ public sealed class ReplacedDiskTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_outdated_copy_of_a_working_disk_is_refused_and_the_advice_moves_all_blobs()
+    public async Task An_outdated_copy_of_a_working_disk_is_rejected_and_the_suggested_fix_moves_all_blobs()
     {
         SimulatedDisk copy = _server.Hardware.Add("copy");
         copy.CopyFrom(_disks[0]);
@@ -172,7 +172,7 @@ public sealed class ReplacedDiskTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_current_copy_takes_the_place_of_its_original()
+    public async Task An_up_to_date_copy_of_a_disk_replaces_the_original()
     {
         SimulatedDisk copy = _server.Hardware.Add("copy");
         copy.CopyFrom(_disks[0]);

@@ -29,7 +29,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     public ValueTask DisposeAsync() => _bench.DisposeAsync();
 
     [Fact]
-    public async Task A_renewal_costs_no_request_and_a_kill_neither_loses_it_nor_makes_the_node_check_its_blobs()
+    public async Task A_renewal_sends_no_request_and_survives_a_kill_without_a_blob_check()
     {
         Assert.Empty(await _bench.Traffic.RecordAsync(async () =>
         {
@@ -82,7 +82,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_container_that_was_restored_to_an_earlier_time_is_noticed(bool isEarlierGeneration)
+    public async Task A_container_restored_to_an_earlier_time_is_detected(bool isEarlierGeneration)
     {
         BlobClient identity = _bench.Container.GetBlobClient(BundleBench.Prefix + "store");
         BinaryData stamp = (await identity.DownloadContentAsync()).Value.Content;
@@ -110,7 +110,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_index_that_fails_in_use_never_says_not_found_and_is_rebuilt()
+    public async Task An_index_that_fails_while_in_use_throws_instead_of_reporting_not_found_and_is_rebuilt()
     {
         Directory.Move(_bench.IndexOf(BundleBench.Home), _bench.IndexOf(BundleBench.Home) + "-gone");
         await _store.DeleteSliverAsync(First[0]);
@@ -126,7 +126,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_index_that_its_disk_refuses_is_kept_in_memory_and_reported()
+    public async Task An_index_that_cannot_be_written_to_disk_is_kept_in_memory_with_a_warning()
     {
         await _store.DisposeAsync();
         Directory.Delete(_bench.IndexOf(BundleBench.Home), recursive: true);
@@ -137,7 +137,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_empty_account_is_refused_and_an_incomplete_copy_is_noticed()
+    public async Task An_empty_storage_account_is_rejected_and_an_incomplete_copy_is_detected()
     {
         await _store.PutTogetherAsync(Second, Bytes.For);
         await _store.DisposeAsync();
@@ -174,7 +174,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_outage_drops_nothing_and_an_upload_without_a_response_leaves_nothing_behind()
+    public async Task An_outage_loses_no_data_and_an_unacknowledged_upload_is_cleaned_up()
     {
         _bench.Traffic.Fault = static _ => AzureFault.LostResponse;
         await Assert.ThrowsAsync<StoreUnreachableException>(() => _store.ReadTogetherAsync(First));
@@ -190,7 +190,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_bundle_that_was_cut_or_removed_is_damage()
+    public async Task A_truncated_or_missing_bundle_is_treated_as_corruption()
     {
         byte[] bytes = (await _bundle.DownloadContentAsync()).Value.Content.ToArray();
         await _bundle.UploadAsync(BinaryData.FromBytes(bytes[..^1]), overwrite: true);
@@ -204,7 +204,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Dropped_shards_cost_one_rewrite_in_the_background_and_a_running_read_follows_it()
+    public async Task Deleting_shards_causes_one_background_rewrite_and_a_concurrent_read_succeeds()
     {
         AzureRequest[] dropping = await _bench.Traffic.RecordAsync(async () =>
         {
@@ -221,7 +221,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_deleted_during_a_rewrite_stays_deleted()
+    public async Task A_sliver_deleted_during_a_rewrite_stays_deleted()
     {
         await _store.DeleteSliverAsync(First[0]);
         InterruptNext(HttpMethod.Put, async () => await _store.DeleteSliverAsync(First[1]));
@@ -230,7 +230,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Damage_that_only_a_rewrite_finds_makes_the_node_check_its_blobs()
+    public async Task Corruption_found_during_a_rewrite_makes_the_node_check_its_blobs()
     {
         await _store.DeleteSliverAsync(First[0]);
         await _store.RotAsync(rate: 1, seed: 1);
@@ -255,7 +255,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_bundle_that_cannot_be_deleted_is_reported_and_holds_up_no_other()
+    public async Task A_bundle_that_cannot_be_deleted_is_reported_and_does_not_block_other_deletions()
     {
         SliverKey[] many = Bytes.Keys(2, 2 * BundleFormat.MaxParts + 1);
         Assert.Equal(3, (await _bench.Traffic.RecordAsync(async () => await _store.PutTogetherAsync(many, Bytes.For))).Length);
@@ -268,7 +268,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Entries_of_the_old_format_are_verified_and_deleted_and_the_old_store_refuses_the_new_format()
+    public async Task Old_format_entries_can_be_verified_and_deleted_and_the_old_store_rejects_the_new_format()
     {
         await using BundleBench bench = await BundleBench.CreateAsync(server);
         AzureSliverStore old = await AzureSliverStore.OpenAsync(bench.Container, BundleBench.Prefix);

@@ -39,7 +39,7 @@ public sealed class GarbageCheckTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Wrong_checksums_in_the_index_cost_no_entry()
+    public async Task Wrong_checksums_in_the_index_do_not_cause_data_loss()
     {
         await ChangeIndexAsync(static index =>
         {
@@ -52,7 +52,7 @@ public sealed class GarbageCheckTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_bundle_is_kept_if_its_supposed_copy_does_not_exist()
+    public async Task A_bundle_is_kept_if_the_copy_listed_in_the_index_does_not_exist()
     {
         await ChangeIndexAsync(static index =>
         {
@@ -66,7 +66,7 @@ public sealed class GarbageCheckTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_failed_read_is_not_damage_and_repeated_ones_delete_nothing()
+    public async Task One_failed_read_is_retried_and_repeated_failures_delete_nothing()
     {
         int reads = 0;
         _bench.Traffic.Fault = _ => Interlocked.Increment(ref reads) == 1 ? AzureFault.NotFound : AzureFault.None;

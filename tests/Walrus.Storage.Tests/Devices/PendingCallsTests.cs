@@ -6,7 +6,7 @@ namespace Walrus.Storage.Tests.Devices;
 public sealed class PendingCallsTests
 {
     [Fact]
-    public void A_queue_that_moves_is_no_hang_but_later_calls_do_not_hide_one()
+    public void The_longest_wait_resets_when_the_oldest_call_completes_but_not_when_a_later_call_does()
     {
         TimeSpan age = TimeSpan.FromMilliseconds(20);
         PendingCalls calls = new();

@@ -113,7 +113,7 @@ public sealed class EmbeddedStoreRewriteTests
     }
 
     [Fact]
-    public async Task A_power_cut_at_any_moment_of_the_rewriting_loses_nothing_and_brings_nothing_back()
+    public async Task A_power_failure_during_a_rewrite_neither_loses_data_nor_restores_deleted_data()
     {
         var device = new RecordingDevice();
         int first;

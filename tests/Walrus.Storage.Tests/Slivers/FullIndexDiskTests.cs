@@ -41,7 +41,7 @@ public sealed class FullIndexDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task A_start_on_a_full_disk_keeps_the_index_for_the_next_start()
+    public async Task Starting_on_a_full_disk_preserves_the_index_for_the_next_start()
     {
         await FillStoreAsync(blobs: 18);
         FillDisk();

@@ -28,7 +28,7 @@ public sealed class OldStoreTests : IDisposable
     [InlineData("v5", "killed")]
     [InlineData("v6", "stopped")]
     [InlineData("v6", "killed")]
-    public async Task An_old_store_needs_no_new_index_and_can_be_rewritten(string version, string name)
+    public async Task An_old_store_opens_without_an_index_rebuild_and_can_be_rewritten(string version, string name)
     {
         string node = Path.Combine(await UnpackAsync(version, name), "data", "slivers", "node-0");
         // The segment size is so small that the first new record closes the segment that the old version wrote.
@@ -56,7 +56,7 @@ public sealed class OldStoreTests : IDisposable
     [Theory]
     [InlineData("v1", "killed")]
     [InlineData("v2", "stopped")]
-    public async Task Bundles_lie_beside_old_records_in_a_segment_that_old_programs_refuse(string version, string name)
+    public async Task Bundles_added_to_an_old_store_go_into_a_new_segment_with_a_newer_format_version(string version, string name)
     {
         string node = Path.Combine(await UnpackAsync(version, name), "data", "slivers", "node-0");
         SliverKey[] keys;

@@ -121,7 +121,7 @@ public sealed class ReadFailureTests : IDisposable
     }
 
     [Fact]
-    public async Task A_tail_that_cannot_be_read_is_not_cut()
+    public async Task An_unreadable_log_tail_is_not_truncated()
     {
         MemoryDevice killed;
         await using (EmbeddedSliverStore filled = await EmbeddedSliverStore.OpenAsync(_disk, null, null, Cancel))
@@ -140,7 +140,7 @@ public sealed class ReadFailureTests : IDisposable
     }
 
     [Fact]
-    public async Task An_erasure_that_an_error_has_prevented_is_repeated()
+    public async Task A_failed_erasure_is_retried()
     {
         await using EmbeddedSliverStore store = await FillAsync();
         await store.DeleteBlobAsync(Bytes.Blob(0), Cancel);

@@ -23,7 +23,7 @@ public sealed class WrongIndexTests : IDisposable
     public void Dispose() => _index.Dispose();
 
     [Fact]
-    public async Task An_emptied_index_frees_nothing_and_is_rebuilt()
+    public async Task An_emptied_index_is_rebuilt_without_erasing_data()
     {
         await FillAsync(_disk, 0..20, SmallSegments);
         IndexEdits.Empty(_index.Path);
@@ -76,7 +76,7 @@ public sealed class WrongIndexTests : IDisposable
     }
 
     [Fact]
-    public async Task Reading_through_a_wrong_row_deletes_nothing()
+    public async Task Reading_with_an_incorrect_index_row_deletes_nothing()
     {
         await FillAsync(_disk, 0..2);
         IndexEdits.Edit(_index.Path, static index =>
@@ -94,7 +94,7 @@ public sealed class WrongIndexTests : IDisposable
     }
 
     [Fact]
-    public async Task A_deletion_does_not_confirm_records_that_were_stored_after_it()
+    public async Task A_deletion_does_not_erase_records_that_were_stored_after_it()
     {
         LogPoint deletion;
         await using (EmbeddedSliverStore filled = await OpenAsync(_disk))
