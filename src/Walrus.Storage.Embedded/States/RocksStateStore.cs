@@ -52,6 +52,7 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
     private readonly string _folder;
     private readonly nint _database, _readOptions, _writeOptions;
     private readonly HashSet<nint> _snapshots = [];
+    private readonly ManualResetEventSlim _closing = new();
     private readonly Lock _failuresLock = new();
     private (ulong Count, long SeenAt) _failures;
     private int _calls;
@@ -148,7 +149,9 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
     {
         if (Interlocked.Exchange(ref _isClosed, 1) == 1)
             return;
+        _closing.Set();
         SpinWait.SpinUntil(() => Volatile.Read(ref _calls) == 0);
+        _closing.Dispose();
         lock (_snapshots)
         {
             foreach (nint snapshot in _snapshots)
@@ -197,9 +200,11 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         long started = Stopwatch.GetTimestamp();
         ulong tolerated = CountBackgroundFailures() + FailuresPerStall;
         bool isHopeless = false;
-        while (!isHopeless && Stopwatch.GetElapsedTime(started) < MaxStall && Volatile.Read(ref _isClosed) == 0)
+        while (!isHopeless && Stopwatch.GetElapsedTime(started) < MaxStall)
         {
-            Thread.Sleep(RetryPause);
+            // RocksDB's C interface does not signal the end of a stall, so the write is repeated.
+            if (_closing.Wait(RetryPause))
+                throw new StateStoreException($"The ledger's store in {_folder} is closed.");
             // This is checked before the attempt, so that a flush that has just finished does not look like a full level 0.
             isHopeless = CountBackgroundFailures() >= tolerated && !IsWaitingForFlush();
             if (TryWrite(changes))
