@@ -57,6 +57,7 @@ public sealed class FullLedgerDiskTests : IAsyncLifetime
         for (int file = 0; file < LargeFiles; file++)
             Save(state, [.. Enumerable.Range(0, ValuesPerFile).Select(i => new StateChange([(byte)i, (byte)file], value))]);
         await Until("the store reports its disk", () => state.FindLackOfSpace() is not null);
+        await Until("the failed merge has given its space back", () => new DriveInfo(Disk).AvailableFreeSpace > 90 << 20);
 
         int saves = 0;
         StateStoreException failure = Assert.Throws<StateStoreException>(() =>
@@ -64,6 +65,7 @@ public sealed class FullLedgerDiskTests : IAsyncLifetime
             for (; saves <= 1000; saves++)
                 Save(state, [new StateChange([0], []), new StateChange([byte.MaxValue], [])]);
         });
+        Assert.Contains("cannot merge its files", failure.Message, StringComparison.Ordinal);
         Assert.False(failure.NeedsRebuild, failure.Message);
         state.Fail(failure);
         return saves;
