@@ -88,7 +88,8 @@ internal sealed class Validator(ValidatorParts parts, SigningRecord? record, lon
         else if (context.Height <= _runner.Context.Height)
             throw new InvalidOperationException($"Height {context.Height} has started before.");
 
-        // A block with this timestamp was proposed after the node started, so the node cannot have voted at any later height.
+        // A node that lost its signing record may vote again once a decided block is dated well after the node's startup. That block was
+        // proposed after the restart, so the node cannot have voted at a later height before the restart.
         if (_record is null && context.PreviousTimestampMs - context.ClockOffsetMs > startedAtMs + parts.Timing.LostRecordToleranceMs)
             _record = new SigningRecord(context.Height);
         (_previous, _runner) = (_runner, new HeightRunner(parts, context, _record, _outputs));

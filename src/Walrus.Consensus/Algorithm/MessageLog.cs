@@ -3,7 +3,8 @@ using System.Runtime.InteropServices;
 namespace Walrus.Consensus;
 
 /// <summary>
-/// The paper's message log for one height. It keeps only a few rounds, and the algorithm treats the messages of other rounds as lost.
+/// Stores the consensus messages of one height, like the message log in the Tendermint paper. Only a few rounds are kept, and the algorithm
+/// treats the messages of other rounds as lost.
 /// </summary>
 internal sealed class MessageLog(ValidatorSet validators)
 {
@@ -40,7 +41,8 @@ internal sealed class MessageLog(ValidatorSet validators)
     public bool IsTooOld(int round) => round < Math.Max(0, _current - PastRounds);
 
     /// <summary>
-    /// Returns whether a single member's message for this round is kept. A later round requires a certificate or a vote set.
+    /// Returns whether the log accepts individual votes and proposals for this round. A round that is more than one round ahead is accepted
+    /// only through a certificate or a vote set.
     /// </summary>
     public bool Keeps(int round) => !IsTooOld(round) && round <= _current + 1;
 
@@ -51,7 +53,7 @@ internal sealed class MessageLog(ValidatorSet validators)
     }
 }
 
-/// <summary>A signed proposal, together with the result of the paper's valid(v) and whether the proposal arrived on time.</summary>
+/// <summary>A signed proposal, together with whether its block is valid and whether it arrived on time.</summary>
 internal sealed record LoggedProposal(Proposal Proposal, bool IsValid, bool IsTimely);
 
 /// <summary>The messages of one round.</summary>
@@ -59,7 +61,9 @@ internal sealed class RoundLog(int number, ValidatorSet validators)
 {
     public int Number => number;
 
-    /// <summary>The first proposal and, if the proposer signed several, also the proposal that has a certificate.</summary>
+    /// <summary>
+    /// The round's first proposal. If the proposer signed several proposals, the list also holds the proposal that has a certificate.
+    /// </summary>
     public List<LoggedProposal> Proposals { get; } = [];
 
     public LoggedProposal? FirstProposal => Proposals.Count > 0 ? Proposals[0] : null;
@@ -97,7 +101,7 @@ internal sealed class Tally(ValidatorSet validators)
 {
     private int _weight;
 
-    /// <summary>Verified votes, by voter.</summary>
+    /// <summary>The verified votes, indexed by the voter's position in the committee.</summary>
     public Vote?[] Votes { get; } = new Vote?[validators.Count];
 
     /// <summary>Unverified votes, kept in case <see cref="VoteCollector"/> needs them. The algorithm does not see these votes.</summary>

@@ -17,7 +17,7 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
 
     public Queue<Effect> Effects { get; } = new();
 
-    /// <summary>Implements line 10 of the paper. After a restart, continues from the persisted round and step.</summary>
+    /// <summary>Starts the algorithm (line 10 of the paper). After a restart, it continues from the persisted round and step.</summary>
     public void Start()
     {
         if (_step == Step.Propose)
@@ -25,7 +25,8 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
     }
 
     /// <summary>
-    /// Applies rules until none is enabled. The paper allows any order, and this order avoids unnecessary votes and timers.
+    /// Applies the algorithm's rules until no rule's condition is met. The paper allows any order, and the order used here avoids
+    /// unnecessary votes and timers.
     /// </summary>
     public void ApplyRules()
     {
@@ -37,7 +38,7 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         }
     }
 
-    /// <summary>Implements the timeout handlers in lines 57 to 67 of the paper.</summary>
+    /// <summary>Handles an expired timeout by voting nil or by starting the next round (lines 57 to 67 of the paper).</summary>
     public void OnTimeout(Step step, int round)
     {
         if (round != _round || _decided)
@@ -48,7 +49,7 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
             Cast(step == Step.Propose ? Step.Prevote : Step.Precommit, null);
     }
 
-    /// <summary>Implements lines 11 to 13 of the paper.</summary>
+    /// <summary>Enters the propose step of the given round (lines 11 to 13 of the paper).</summary>
     private void StartRound(int round)
     {
         (_round, _step) = (round, Step.Propose);
@@ -58,7 +59,8 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
     }
 
     /// <summary>
-    /// Implements lines 14 to 21 of the paper. The proposer also starts the timer, because here getValue() takes time and can fail.
+    /// Proposes a block if this node is the proposer, and starts the propose timer (lines 14 to 21 of the paper). Unlike in the paper, the
+    /// proposer also starts the timer, because building a block takes time and can fail.
     /// </summary>
     private void AwaitProposal()
     {
@@ -68,7 +70,8 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
     }
 
     /// <summary>
-    /// Implements lines 22 to 27 of the paper. With proposer-based timestamps, a new block must also have arrived on time.
+    /// Prevotes for a newly proposed block if it is valid and does not conflict with the lock, and otherwise prevotes nil (lines 22 to 27
+    /// of the paper). Because the proposer chooses the timestamp, the block must also have arrived on time.
     /// </summary>
     private bool PrevoteOnNewProposal()
     {
@@ -80,7 +83,8 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
     }
 
     /// <summary>
-    /// Implements lines 28 to 33 of the paper. The 2f + 1 prevotes of the valid round were received and verified with the proposal.
+    /// Prevotes on a block that is proposed again after an earlier round (lines 28 to 33 of the paper). The 2f + 1 prevotes from that
+    /// earlier round arrived with the proposal and have already been verified.
     /// </summary>
     private bool PrevoteOnRepeatedProposal()
     {
@@ -91,7 +95,7 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         return true;
     }
 
-    /// <summary>Implements lines 34 and 35 of the paper.</summary>
+    /// <summary>Starts the prevote timer once a quorum has prevoted for any values (lines 34 and 35 of the paper).</summary>
     private bool StartPrevoteTimer()
     {
         if (_step != Step.Prevote || _prevoteTimerStarted || log.Find(_round) is not { Prevotes.HasQuorum: true })
@@ -101,7 +105,10 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         return true;
     }
 
-    /// <summary>Implements lines 36 to 43 of the paper. The valid round shows whether the rule has already run in this round.</summary>
+    /// <summary>
+    /// Records a block with a quorum of prevotes as the valid block (lines 36 to 43 of the paper). If the node has not precommitted yet, it
+    /// also locks and precommits the block. The rule runs at most once per round.
+    /// </summary>
     private bool LockOnPrevotes()
     {
         if (_step == Step.Propose || _valid?.Round == _round || log.Find(_round)?.FindCertified(Step.Prevote) is not { } certified)
@@ -116,7 +123,7 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         return true;
     }
 
-    /// <summary>Implements lines 44 to 46 of the paper.</summary>
+    /// <summary>Precommits nil once a quorum has prevoted nil (lines 44 to 46 of the paper).</summary>
     private bool PrecommitOnNilPrevotes()
     {
         if (_step != Step.Prevote || log.Find(_round) is not { Prevotes.Certificate.Value: null })
@@ -125,7 +132,7 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         return true;
     }
 
-    /// <summary>Implements lines 47 and 48 of the paper.</summary>
+    /// <summary>Starts the precommit timer once a quorum has precommitted any values (lines 47 and 48 of the paper).</summary>
     private bool StartPrecommitTimer()
     {
         if (_precommitTimerStarted || log.Find(_round) is not { Precommits.HasQuorum: true })
@@ -136,7 +143,8 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
     }
 
     /// <summary>
-    /// Implements lines 49 to 51 of the paper. Lines 52 to 54 are covered by creating a new instance for the next height.
+    /// Decides a valid block that has a quorum of precommits in any round (lines 49 to 51 of the paper). The reset in lines 52 to 54 is not
+    /// needed, because each height gets a new instance.
     /// </summary>
     private bool Decide()
     {
@@ -152,7 +160,7 @@ internal sealed class Tendermint(MessageLog log, Func<int, bool> isProposer, Rou
         return false;
     }
 
-    /// <summary>Implements lines 55 and 56 of the paper.</summary>
+    /// <summary>Skips to a later round in which at least one honest member has voted (lines 55 and 56 of the paper).</summary>
     private bool SkipRound()
     {
         foreach (RoundLog round in log.Rounds)

@@ -7,8 +7,9 @@ namespace Walrus.Consensus;
 internal readonly record struct Absence(int Member, long UntilMs);
 
 /// <summary>
-/// Implements the paper's proposer(h, round) for one height (consensus 5). The result depends only on the blocks that were decided in this
-/// epoch, so all nodes agree on it. A host can either store the four properties in a snapshot or replay the epoch's envelopes.
+/// Chooses the proposer of each round at one height (consensus 5). The choice depends only on the blocks that were decided in this epoch,
+/// so all nodes agree on it. To restore a rotation, a host can either save its four properties in a snapshot or replay the epoch's block
+/// envelopes.
 /// </summary>
 internal sealed class ProposerRotation
 {
@@ -32,7 +33,8 @@ internal sealed class ProposerRotation
         while (listed[turns[Turn]])
             Turn = (Turn + 1) % turns.Length;
 
-        // Absent members are moved to the end rather than removed, because liveness must not depend on which members are skipped.
+        // Members that failed to propose are moved to the end of the order rather than removed from it. The ledger must be able to make
+        // progress no matter which members are skipped.
         List<int> order = new(validators.Count);
         for (int i = 0; i < turns.Length; i++)
         {
@@ -88,7 +90,10 @@ internal sealed class ProposerRotation
 
     private int WeightOf(Absence absence) => Validators.Members[absence.Member].Weight;
 
-    /// <summary>Assigns one turn per shard. A stride close to the golden ratio spreads each member's turns evenly.</summary>
+    /// <summary>
+    /// Builds the sequence of proposer turns, in which each member gets one turn per shard. Stepping through the shards with a stride near
+    /// the golden ratio spreads each member's turns evenly.
+    /// </summary>
     private static int[] DealTurns(ValidatorSet validators)
     {
         int[] owners = [.. validators.Members.SelectMany(static (member, position) => Enumerable.Repeat(position, member.Weight))];

@@ -39,10 +39,10 @@ internal sealed class ValidatorSet
 
     public int TotalWeight { get; }
 
-    /// <summary>The paper's 2f + 1: the smallest weight above two thirds.</summary>
+    /// <summary>The smallest weight that is more than two thirds of the total (2f + 1 in the Tendermint paper).</summary>
     public int Quorum { get; }
 
-    /// <summary>The paper's f: the largest weight below a third.</summary>
+    /// <summary>The largest weight that is less than a third of the total (f in the Tendermint paper).</summary>
     public int MaxFaulty { get; }
 
     /// <summary>Returns the node's position, or -1 if the node is not a member.</summary>

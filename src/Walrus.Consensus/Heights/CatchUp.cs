@@ -5,7 +5,7 @@ internal sealed class CatchUp(NodeId self, List<Output> outputs)
 {
     public const int BatchSize = 16, MaxStrangers = 256;
 
-    // Both collections are cleared on every tick.
+    // These two collections record the decisions and proposals sent to each peer. They are cleared on every timer tick.
     private readonly Dictionary<NodeId, ulong> _sentUpTo = [];
     private readonly HashSet<NodeId> _sentProposal = [];
     private NodeId? _peerAhead;
@@ -52,7 +52,8 @@ internal sealed class CatchUp(NodeId self, List<Output> outputs)
     }
 
     /// <summary>
-    /// Responds to a peer's request. Between two ticks, a peer receives each decision at most once, and at most one proposal.
+    /// Responds to a peer's request for decisions or a proposal. Between two timer ticks, a peer is sent each decision at most once, and no
+    /// more than one proposal.
     /// </summary>
     public void Answer(NodeId peer, Request request, HeightRunner runner)
     {

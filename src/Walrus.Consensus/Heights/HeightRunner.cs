@@ -68,7 +68,8 @@ internal sealed class HeightRunner
 
         if (!_intake.Add(from, message, State.Round, clockMs))
             return;
-        // A faulty member could wake every node except the proposer, which would make the proposer appear to have failed.
+        // Notify the proposer that the height has started. Otherwise, a faulty member could start the round on every node except the
+        // proposer, and the proposer would appear to have failed.
         if (IsIdle && message is Vote && ProposerOf(State.Round) != _parts.Self)
             _outputs.Add(new Output.Send(ProposerOf(State.Round), new Request(Context.Height, State.Round)));
         Start();
@@ -95,7 +96,10 @@ internal sealed class HeightRunner
             Propose(request.Round, new Candidate(envelope, request.TimestampMs, built.Body), null);
     }
 
-    /// <summary>Applies the rules and their effects until no rule is enabled. The node's own votes can enable further rules.</summary>
+    /// <summary>
+    /// Applies the consensus rules and performs their effects until no rule applies. This repeats because the node's own votes can trigger
+    /// further rules.
+    /// </summary>
     public void Run(long clockMs)
     {
         while (!IsIdle && Decision is null)
@@ -147,7 +151,8 @@ internal sealed class HeightRunner
     public Proposal? FindProposal(int round) => _log.Find(round)?.Proposals.FindLast(static entry => entry.IsValid)?.Proposal;
 
     /// <summary>
-    /// Sends the commit certificate to the next proposer. Otherwise, a faulty proposer could make its successor fail by withholding it.
+    /// Sends the commit certificate to the next height's proposer. Otherwise, a faulty proposer could make the next proposer fail by
+    /// withholding the certificate.
     /// </summary>
     public void HandOver(NodeId nextProposer)
     {
@@ -201,7 +206,8 @@ internal sealed class HeightRunner
         (_own, _signed) = (vote.Step == Step.Prevote ? _own with { Prevote = vote } : _own with { Precommit = vote }, true);
         _votes.AddVerified(vote);
 
-        // A nil vote or a fallback means that the round is not going well. Waiting for its proposer again would only waste time.
+        // Votes normally go only to the proposer. Broadcast the vote if it is nil or if this round has already needed a resend, because
+        // waiting for the proposer again would only waste time.
         if (vote.Value is null || vote.Round == _fallbackRound)
             _outputs.Add(new Output.Broadcast(vote));
         else if (!IsProposer(vote.Round))
@@ -210,7 +216,8 @@ internal sealed class HeightRunner
     }
 
     /// <summary>
-    /// Returns the messages that enabled line 55 of the paper for this round or, failing that, line 47 for the previous round.
+    /// Returns the certificate or votes that justify entering a round. These are votes from that round with a weight of at least f + 1
+    /// (line 55 of the paper), or else a quorum of precommits from the previous round (line 47).
     /// </summary>
     private Message ProofOf(int round)
     {
@@ -221,7 +228,8 @@ internal sealed class HeightRunner
     }
 
     /// <summary>
-    /// Restores the record's messages to the log after a restart. A node that has already signed at this height is not idle.
+    /// Restores the messages in the signing record to the log after a restart. If the node has already signed a message at this height, the
+    /// algorithm is started immediately.
     /// </summary>
     private void RestoreLog()
     {

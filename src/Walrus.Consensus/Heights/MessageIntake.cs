@@ -8,7 +8,10 @@ internal sealed class MessageIntake(
 {
     private ValidatorSet Validators => context.Validators;
 
-    /// <summary>Returns true if the message was accepted, which shows that a member has started this height.</summary>
+    /// <summary>
+    /// Validates a message and adds it to the log. Returns true if the message was accepted, which shows that a member has started this
+    /// height.
+    /// </summary>
     public bool Add(NodeId from, Message message, int currentRound, long clockMs) => message switch
     {
         Proposal proposal => AddProposal(from, proposal, clockMs),
@@ -19,7 +22,8 @@ internal sealed class MessageIntake(
     };
 
     /// <summary>
-    /// Implements lines 49 and 50 of the paper for a block that another node decided. The certificate proves that the block was proposed.
+    /// Verifies the block and commit certificate of a decision from another node (lines 49 and 50 of the Tendermint paper). No proposal is
+    /// needed, because the certificate proves that the block was proposed.
     /// </summary>
     public bool Verify(NodeId from, Decision decision)
     {
@@ -62,7 +66,8 @@ internal sealed class MessageIntake(
             return false;
         }
 
-        // The signature does not cover the body, so an invalid body counts against the proposal only if it came from the proposer.
+        // The signature does not cover the block's body, so a relaying node could have changed it. An invalid proposal is therefore added
+        // to the log only if it came directly from the proposer.
         bool isValid = IsValid(block);
         List<LoggedProposal> proposals = log[proposal.Round].Proposals;
         if (!isValid)
@@ -107,7 +112,7 @@ internal sealed class MessageIntake(
         bool wellFormed = set.Votes.All(vote => vote.Round == set.Round && signer.IsWellFormed(vote))
             && Validators.WeightOf([.. set.Votes.Select(static vote => vote.Voter)]) > Validators.MaxFaulty;
 
-        // Accept all of the votes or none, so that a single genuine vote cannot create the log of a far-future round.
+        // Accept either all of the votes or none. Otherwise, a single genuine vote could make the node store a round far in the future.
         if (!wellFormed || !set.Votes.All(vote => votes.Has(vote) || signer.Verify(vote)))
             return Reject(from, "The vote set is invalid.");
         foreach (Vote vote in set.Votes)

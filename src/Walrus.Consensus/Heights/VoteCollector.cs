@@ -12,7 +12,8 @@ internal sealed class VoteCollector(MessageLog log, ValidatorSet validators, Mes
     public Queue<QuorumCertificate> Certificates { get; } = new();
 
     /// <summary>
-    /// Adds a vote that was received directly from its voter, so an invalid signature can block only that member's own slot.
+    /// Adds a vote without checking its signature yet. The vote must come directly from its voter, so that an invalid signature can
+    /// displace only that member's own vote.
     /// </summary>
     public void AddUnverified(Vote vote)
     {
@@ -107,8 +108,8 @@ internal sealed class VoteCollector(MessageLog log, ValidatorSet validators, Mes
     }
 
     /// <summary>
-    /// Reports a double vote once per member and height. That is sufficient proof, and limits how much a faulty member can make the host
-    /// store.
+    /// Reports a double vote, at most once per member and height. One report is sufficient proof, and the limit stops a faulty member from
+    /// making the host store many reports.
     /// </summary>
     private void Report(Vote first, Vote second)
     {

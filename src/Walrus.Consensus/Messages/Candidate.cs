@@ -3,13 +3,13 @@ using System.Security.Cryptography;
 
 namespace Walrus.Consensus;
 
-/// <summary>A proposed or decided block. Its body is opaque to everything except the host.</summary>
+/// <summary>A proposed or decided block. Only the host interprets the block's body.</summary>
 /// <param name="Envelope">The part that votes refer to.</param>
 /// <param name="TimestampMs">The ledger time in the block's header.</param>
 /// <param name="Body">The encoded block.</param>
 internal sealed record Candidate(Envelope Envelope, long TimestampMs, ReadOnlyMemory<byte> Body)
 {
-    /// <summary>The paper's id(v).</summary>
+    /// <summary>The hash that identifies the block in votes (id(v) in the Tendermint paper).</summary>
     public Digest Id => Envelope.Hash;
 }
 

@@ -13,14 +13,17 @@ internal enum Step : byte
 /// <summary>A message between nodes (consensus 4).</summary>
 internal abstract record Message(ulong Height, int Round);
 
-/// <summary>The paper's PROPOSAL message. A re-proposed block includes the <paramref name="Prevotes"/> of its valid round.</summary>
+/// <summary>
+/// Proposes a block for a round. If the block was proposed before, <paramref name="Prevotes"/> holds the quorum of prevotes that it
+/// received in an earlier round.
+/// </summary>
 internal sealed record Proposal(ulong Height, int Round, Candidate Block, QuorumCertificate? Prevotes, byte[] Signature)
     : Message(Height, Round)
 {
     public int ValidRound => Prevotes?.Round ?? -1;
 }
 
-/// <summary>The paper's PREVOTE or PRECOMMIT message. A null value represents nil, and the voter is a position in the committee.</summary>
+/// <summary>A prevote or a precommit. A null value is a nil vote, and the voter is identified by its position in the committee.</summary>
 internal sealed record Vote(ulong Height, int Round, Step Step, Digest? Value, int Voter, byte[] Signature) : Message(Height, Round);
 
 /// <summary>Matching votes from a quorum, with one aggregate signature. The signers are in ascending order.</summary>

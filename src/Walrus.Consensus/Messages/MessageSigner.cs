@@ -5,8 +5,8 @@ namespace Walrus.Consensus;
 /// <summary>Signs and verifies the messages of one height, and defines the bytes that are signed (consensus 3).</summary>
 internal sealed class MessageSigner(ISignatureScheme scheme, Digest network, ValidatorSet validators, ulong height)
 {
-    // A node's key also signs other messages. All of them begin with a type, a version and an application id, and this type is unique to
-    // consensus.
+    // A node's key also signs messages that are unrelated to consensus. Every signed message begins with a type, a version and an
+    // application id. Type 10 is reserved for consensus.
     private const byte IntentType = 10, IntentVersion = 0, ApplicationId = 3;
     private const int MaxLength = 89;
 
@@ -47,7 +47,7 @@ internal sealed class MessageSigner(ISignatureScheme scheme, Digest network, Val
         return scheme.Verify(validators, signers, bytes, certificate.Signature);
     }
 
-    /// <summary>Checks everything except the signature.</summary>
+    /// <summary>Returns whether a vote has a valid height, round, step and voter. The signature is not checked.</summary>
     public bool IsWellFormed(Vote vote) => IsVotingStep(vote, vote.Step) && vote.Voter >= 0 && vote.Voter < validators.Count;
 
     private bool IsVotingStep(Message message, Step step) =>

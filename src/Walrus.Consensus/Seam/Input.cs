@@ -4,18 +4,19 @@ namespace Walrus.Consensus;
 internal abstract record Input
 {
     /// <summary>
-    /// Starts a height. This is the first input after startup, and follows every <see cref="Output.Decide"/>. The host also sends it when
-    /// its journal receives a decision from another node of the same operator.
+    /// Starts a height. The host sends this input first after startup, and again after every <see cref="Output.Decide"/>. The host also
+    /// sends it when the journal receives a decision from another node of the same operator.
     /// </summary>
     public sealed record StartHeight(HeightContext Context) : Input;
 
-    /// <summary>A message arrived. The transport must have authenticated <paramref name="From"/>.</summary>
+    /// <summary>Delivers a message from another node. The transport must have authenticated <paramref name="From"/>.</summary>
     public sealed record Received(NodeId From, Message Message) : Input;
 
     public sealed record TimerFired(TimerId Timer) : Input;
 
     /// <summary>
-    /// A valid transaction is waiting, or an empty block is due. The host sends this input at every height that has work.
+    /// Reports that a block is needed, because a valid transaction is waiting or an empty block is due. The host sends this input at every
+    /// height where that is the case.
     /// </summary>
     public sealed record WorkPending : Input;
 
@@ -28,10 +29,10 @@ internal abstract record Input
 
 internal enum TimerKind
 {
-    /// <summary>One of the paper's three timeouts.</summary>
+    /// <summary>The timeout of the propose, prevote or precommit step.</summary>
     Timeout,
 
-    /// <summary>Expires when the proposer should have sent the certificate for this node's vote.</summary>
+    /// <summary>Expires when the proposer has taken too long to send the certificate that includes this node's vote.</summary>
     Fallback,
 
     /// <summary>The periodic check for progress.</summary>

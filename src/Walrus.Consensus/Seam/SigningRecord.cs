@@ -17,7 +17,7 @@ internal sealed record SigningRecord(
     Vote? Precommit = null,
     Message? RoundProof = null)
 {
-    /// <summary>The record of a key that has never voted.</summary>
+    /// <summary>The initial signing record, for a key that has never voted.</summary>
     public static SigningRecord New { get; } = new(0);
 
     public Vote? LastVote => Precommit ?? Prevote;

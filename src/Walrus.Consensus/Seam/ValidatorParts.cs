@@ -28,7 +28,8 @@ internal interface IBlockValidator
     bool IsValid(Candidate block);
 
     /// <summary>
-    /// Returns whether <see cref="IsValid"/> would return immediately. If not, a proposal produces an <see cref="Output.ExecuteBlock"/>.
+    /// Returns whether the block has already been executed, so that <see cref="IsValid"/> would return immediately. If not, the validator
+    /// asks the host to execute the block with an <see cref="Output.ExecuteBlock"/>.
     /// </summary>
     bool IsExecuted(Candidate block) => true;
 
@@ -55,8 +56,8 @@ internal sealed record HeightContext(ulong Height, ProposerRotation Rotation, lo
     /// <summary>Returns whether a new block's timestamp is close enough to this node's clock (consensus 6).</summary>
     public bool IsTimely(long timestampMs, long clockMs, long allowanceMs)
     {
-        // The previous block may be further ahead of this clock than is allowed for a new block. An honest proposer must then reuse its
-        // timestamp.
+        // The previous block's timestamp is accepted even if it is too far ahead of this node's clock. Ledger time never goes backwards, so
+        // an honest proposer may have to reuse that timestamp.
         long now = clockMs + ClockOffsetMs;
         return timestampMs <= Math.Max(PreviousTimestampMs, now + (2 * SkewMs)) && timestampMs >= now - (2 * SkewMs) - allowanceMs;
     }

@@ -48,7 +48,7 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
         {
             IdleBlock? idle = TakeIdle(capacity);
 
-            // Do not make room for a small block by freeing a large one that may be reused soon.
+            // Free idle blocks only to make room for a large block. A small request should not evict a large block that may be reused soon.
             if (idle is null && capacity >= HugePage)
                 TrimTo(maxBytes - _rentedBytes - capacity);
             byte* address = idle is { } block ? (byte*)block.Address : Allocate(capacity);
@@ -76,7 +76,10 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
         Free(block);
     }
 
-    /// <summary>A large request accepts a block that is up to 50 % larger, so that blobs of similar sizes share blocks.</summary>
+    /// <summary>
+    /// Removes and returns a suitable idle block, or returns null if there is none. For a large request, the block may be up to 50 % larger
+    /// than needed, so that blobs of similar sizes can share blocks.
+    /// </summary>
     private IdleBlock? TakeIdle(long capacity)
     {
         for (long largest = capacity < HugePage ? capacity : capacity + capacity / 2;
@@ -90,7 +93,8 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
         return null;
     }
 
-    // There are eight size classes per power of two, so that at most an eighth of a block is wasted and similar sizes share blocks.
+    // Rounds a length up to a size class. There are eight classes per power of two, so at most an eighth of a block is wasted, and requests
+    // of similar sizes can share blocks.
     private static long CapacityFor(long length)
     {
         length = Math.Max(length, 4096);
@@ -140,8 +144,8 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
     {
         bool isLarge = OperatingSystem.IsLinux() && capacity >= HugePage;
         byte* address = (byte*)NativeMemory.AlignedAlloc((nuint)capacity, (nuint)(isLarge ? HugePage : Alignment));
-        // This is only a hint. Without huge pages, the page faults for every 4 KiB of an upload's slivers can take longer than encoding and
-        // sending the slivers.
+        // Ask the kernel for huge pages, although it may ignore the request. With 4 KiB pages, the page faults for an upload's slivers can
+        // take longer than encoding and sending the slivers.
         if (isLarge)
             _ = Advise((nuint)address, (nuint)(capacity / HugePage * HugePage), AdviseHugePages);
         return address;
@@ -149,7 +153,7 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
 
     private static void Free(IdleBlock block)
     {
-        // The C allocator keeps freed blocks of up to 32 MiB resident, so their whole pages are released first.
+        // Return the block's pages to the operating system first, because the C allocator keeps freed blocks of up to 32 MiB resident.
         nuint page = (nuint)Environment.SystemPageSize, address = (nuint)block.Address;
         nuint start = (address + page - 1) / page * page, end = (address + (nuint)block.Capacity) / page * page;
         if (OperatingSystem.IsLinux() && end > start)

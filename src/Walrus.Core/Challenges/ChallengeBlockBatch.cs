@@ -94,7 +94,10 @@ internal sealed unsafe class ChallengeBlockBatch : IDisposable
         }
     }
 
-    /// <summary>Returns the address for a block in the message for the shard whose sliver intersects this sliver at that symbol.</summary>
+    /// <summary>
+    /// Returns the address at which to write the block of the given symbol. The address is in the message for the shard whose sliver
+    /// intersects this sliver at that symbol.
+    /// </summary>
     private byte* TargetOf(int symbol, in BlockLine line, PairMessages messages)
     {
         int pair = _axis == Axis.Primary ? _parameters.Shards - 1 - symbol : symbol;

@@ -17,7 +17,7 @@ public readonly record struct ChallengedCell(ChallengedBlob Blob, ShardIndex Row
         parameters.SliverOf(parameters.PairOf(Row, Blob.Id), Axis.Primary),
         parameters.SliverOf(parameters.PairOf(Column, Blob.Id), Axis.Secondary));
 
-    /// <summary>Returns the axis of the sliver through which <paramref name="shard"/> holds this cell.</summary>
+    /// <summary>Returns whether <paramref name="shard"/> holds this cell in its primary or in its secondary sliver.</summary>
     public Axis AxisOf(ShardIndex shard) => shard == Row ? Axis.Primary : Axis.Secondary;
 
     /// <summary>

@@ -76,8 +76,8 @@ internal sealed unsafe class PairMessages : IDisposable
         _states.Dispose();
     }
 
-    // A block stays buffered until more data follows, and the last block is padded with zeros. The extra cache line avoids power-of-two
-    // strides.
+    // Returns the buffer size for one message. It includes room for one hash block that has not been hashed yet, and for padding the last
+    // block with zeros. An extra cache line is added to avoid power-of-two strides.
     private static int StrideFor(int maxAtOnce) => (2 * BlockSize + maxAtOnce + BlockSize - 1) / BlockSize * BlockSize + 64;
 
     private SymbolBatch Waiting(int length) => new(_memory.Address, (long)_count * _stride, length, _count, _stride);

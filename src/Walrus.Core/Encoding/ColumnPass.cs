@@ -9,8 +9,8 @@ namespace Walrus.Core.Encoding;
 /// </summary>
 internal sealed class ColumnPass
 {
-    // With short symbols, one encoder run could cover hundreds of columns. Using fewer keeps their digests in the cache and leaves enough
-    // work units for every thread.
+    // These constants limit the number of columns per encoder run, which could otherwise be hundreds for short symbols. Smaller runs keep
+    // the digests in the CPU cache and leave enough work units for every thread.
     private const int MinUnits = 15;
     private const int MinRunColumns = 32;
 
@@ -61,7 +61,8 @@ internal sealed class ColumnPass
         WithWholeBlocks(new LinePacking(
             matrix.SymbolSize, Math.Max(Math.Min(columns, Math.Max(MinRunColumns, columns / MinUnits)), RowForest.BlockColumns)));
 
-    // Adjust the packing so that either a run covers whole blocks of the row trees, or a block is split into runs of about equal size.
+    // Adjusts the number of columns per run to fit the column blocks of RowForest. Either a run covers a whole number of blocks, or each
+    // block is split into runs of about equal size.
     private static LinePacking WithWholeBlocks(LinePacking packing)
     {
         const int Block = RowForest.BlockColumns;

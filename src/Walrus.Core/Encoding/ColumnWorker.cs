@@ -77,7 +77,7 @@ internal sealed unsafe class ColumnWorker : IUnitWorker, IDisposable
 
     private ReadOnlySpan<byte> Strip => new(_strip.Address, _expander.Shape.Sources * StripStride);
 
-    // The first pass wrote each column as a secondary sliver, so the column can be read in place without copying.
+    // Expands columns by reading them in place from the secondary slivers that the first pass wrote, which avoids a copy.
     private void ExpandSlivers(int first, int count)
     {
         for (int column = first; column < first + count; column++)

@@ -22,7 +22,8 @@ internal sealed class DecodedBlobCheck(VerifiedBlobMetadata metadata, IBlobSourc
             throw new InconsistentBlobException(metadata.BlobId);
     }
 
-    // An input row was verified with its own padding. The decoded row is padded with zeros, so it matches only if that padding is zero too.
+    // Returns whether the systematic input slivers contain only zeros past the end of the blob. The decoded blob is padded with zeros, so
+    // an input with other padding does not match it, even though that input passed verification.
     private bool IsPaddingZero(IReadOnlyList<Sliver> inputs)
     {
         foreach (Sliver sliver in inputs.Where(IsSystematicPrimary))

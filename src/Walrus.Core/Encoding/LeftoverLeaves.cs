@@ -6,12 +6,13 @@ using Walrus.Core.Merkle;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Hashes the symbols that are left over at the end of each segment of a line because they are too few to fill the hasher's lanes. The
-/// leftovers of all segments are copied together, slice by slice, and hashed as one batch. Each thread has its own instance.
+/// Hashes the last few symbols of each segment of a row or column, which are too few to fill the hasher's SIMD lanes. These leftover
+/// symbols are copied together from all segments, one slice at a time, and hashed as one batch. Each thread has its own instance.
 /// </summary>
 internal sealed unsafe class LeftoverLeaves : IDisposable
 {
-    // This is two groups of the widest lanes. Hashing a group takes the same time whether it contains one message or is full.
+    // The number of symbols in a full batch, which fills the widest SIMD vector twice. A partly filled vector takes as long to hash as a
+    // full vector.
     private const int Series = 16;
 
     private readonly CodeShape _shape;
@@ -63,7 +64,7 @@ internal sealed unsafe class LeftoverLeaves : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _memory.Dispose();
 
-    // The source symbols form one segment, and each chunk of recovery symbols forms another.
+    // Counts the leftover symbols in all segments. The source symbols form one segment, and each chunk of recovery symbols forms another.
     private static int CountOf(CodeShape shape)
     {
         int count = shape.Sources % Series;

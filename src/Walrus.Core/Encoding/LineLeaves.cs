@@ -11,7 +11,8 @@ namespace Walrus.Core.Encoding;
 /// </summary>
 internal sealed unsafe class LineLeaves : IDisposable
 {
-    // This many trees fill the widest lanes. More would evict their digests from the cache.
+    // The number of Merkle trees that are hashed together. This fills the widest SIMD vectors, and more trees would push their digests out
+    // of the CPU cache.
     private const int TreesAtOnce = 16;
 
     private readonly CodeShape _shape;
@@ -83,7 +84,8 @@ internal sealed unsafe class LineLeaves : IDisposable
     private Span<byte> Digests(int line, int first, int count) =>
         new(_memory.Address + _digestsOffset + (nint)line * LineSize + first * Bytes32.Length, count * Bytes32.Length);
 
-    // Full batches of symbols are hashed in place. The leftovers of all segments are hashed after the last segment.
+    // Hashes one slice of a segment's symbols. Full batches are hashed in place, and the leftover symbols of all segments are hashed
+    // together after the last segment.
     private void AddSlice(int line, int slice, SymbolSegment segment, Span<byte> states, LeftoverLeaves leftovers)
     {
         int size = _packing.SizeOf(slice), offset = _packing.OffsetOf(slice);
@@ -105,8 +107,8 @@ internal sealed unsafe class LineLeaves : IDisposable
             leftovers.Absorb(states, size, offset);
     }
 
-    // The source symbols form one segment, and each chunk of recovery symbols forms another. The states of each segment, and of the
-    // leftovers, are aligned to a cache line.
+    // Returns the offset of a segment's partial hash states, which is aligned to a cache line like the states of the leftover symbols. The
+    // source symbols form one segment, and each chunk of recovery symbols forms another.
     private static int StatesOffset(CodeShape shape, int firstSymbol)
     {
         if (firstSymbol == 0)

@@ -43,7 +43,8 @@ internal static class ParallelWork
         }
     }
 
-    // The lambdas are in separate methods so that their closures are not allocated on the single-threaded path.
+    // Processes the queue on several threads, each with its own worker. This method and the next are separate from Run, so that their
+    // closures are not allocated on the single-threaded path.
     private static void HireForThreads<TWorker>(UnitQueue queue, int threads, EncodingOptions options, Func<TWorker> hire)
         where TWorker : IUnitWorker, IDisposable => RunOnThreads(threads, options, () =>
         {

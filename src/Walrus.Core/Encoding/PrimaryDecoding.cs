@@ -8,7 +8,8 @@ namespace Walrus.Core.Encoding;
 /// <summary>Decodes a blob from primary slivers. Available rows are copied, and missing rows are recovered column by column.</summary>
 internal sealed class PrimaryDecoding : IUnitWorker, IDisposable
 {
-    // The decoding transform spans up to four chunks. Using smaller positions than for encoding keeps it in the L2 cache.
+    // Decoding processes half as many bytes per symbol at a time as encoding. Its transform spans up to four chunks, and would otherwise
+    // not fit in the L2 cache.
     private const int TargetBytes = LinePacking.TargetBytes / 2;
 
     private readonly BlobMatrixTarget _matrix;

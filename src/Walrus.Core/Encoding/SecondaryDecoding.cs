@@ -40,10 +40,14 @@ internal sealed class SecondaryDecoding : IUnitWorker, IDisposable
     }
 
     /// <summary>
-    /// Decodes one sliver for each symbol in a crossing, and writes the slivers consecutively to <paramref name="target"/>.
+    /// Recovers lost slivers from the symbols that they share with slivers of the other axis, and writes them consecutively to
+    /// <paramref name="target"/>.
     /// </summary>
     /// <param name="parameters">The network's parameters.</param>
-    /// <param name="crossings">The symbols from exactly the required number of slivers of the other axis, sorted by index.</param>
+    /// <param name="crossings">
+    /// One entry per sliver of the other axis, which holds one symbol for each lost sliver. There must be exactly as many entries as
+    /// decoding requires, sorted by index.
+    /// </param>
     /// <param name="target">Receives the data of the slivers.</param>
     /// <param name="options">The parallelism, progress and cancellation options.</param>
     public static void Run(RedStuffParameters parameters, Sliver[] crossings, IBlobTarget target, EncodingOptions options)

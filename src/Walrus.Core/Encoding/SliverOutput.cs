@@ -6,7 +6,8 @@ namespace Walrus.Core.Encoding;
 /// <summary>Forwards the requested slivers of a blob to the sink. Slivers are addressed by their index on their axis.</summary>
 internal sealed class SliverOutput
 {
-    // Below this size, the second-level cache would keep much of the data for the next reader of the slivers.
+    // The minimum total sliver size for which writes bypass the CPU caches. Smaller output mostly stays in the L2 cache, which speeds up
+    // the code that reads the slivers next.
     private const long MinStreamed = 4 << 20;
 
     private readonly RedStuffParameters _parameters;
@@ -15,7 +16,7 @@ internal sealed class SliverOutput
     private readonly bool[]? _wantedPairs;
     private readonly bool _isStreamed;
 
-    // If there is a sink but no selection, all pairs are written.
+    // A null wantedPairs selects all sliver pairs, unless the sink is also null.
     private SliverOutput(BlobMatrix matrix, ISliverSink? sink, bool[]? wantedPairs)
     {
         _parameters = matrix.Parameters;

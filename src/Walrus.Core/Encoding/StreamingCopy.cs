@@ -10,7 +10,7 @@ internal static unsafe class StreamingCopy
 {
     private const int Line = 64;
 
-    // Below this length, the partial cache lines at both ends, which are copied normally, outweigh the whole lines between them.
+    // Shorter data is copied normally. It consists mostly of the partial cache lines at both ends, which cannot use non-temporal stores.
     private const int MinLength = 4 * Line;
 
     /// <summary>Copies all bytes. They are guaranteed to be visible to other threads only after <see cref="Complete"/>.</summary>
@@ -36,7 +36,8 @@ internal static unsafe class StreamingCopy
     }
 
     /// <summary>
-    /// Must be called after copying and before signalling other threads, because non-temporal stores are not ordered with later writes.
+    /// Makes the copied bytes visible to other threads. Call this before signalling another thread, because non-temporal stores are not
+    /// ordered with later writes.
     /// </summary>
     public static void Complete() => Interlocked.MemoryBarrier();
 

@@ -76,7 +76,8 @@ internal sealed unsafe class CodeDecoder : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _memory.Dispose();
 
-    // The buffer holds one sum for each block with missing sources, then the block being absorbed, and then a single position.
+    // Returns the address of the sum for a block with missing source symbols. The buffer holds these sums first, then the block that is
+    // being read, and then room for a single position.
     private byte* Sum(int index) => _memory.Address + (nint)index * _pattern.BlockSize * Layout.Stride;
 
     private byte* Block => Sum(_pattern.Missing.Length);
@@ -109,7 +110,8 @@ internal sealed unsafe class CodeDecoder : IDisposable
             _engine.AddScaled(Block, sum, Layout, _pattern.BlockSize, _pattern.TableOfDifference(difference));
     }
 
-    // The constants of the formal derivative in the basis of the transform are all 1.
+    // Adds the formal derivative of the current block to the sum. No multiplications are needed, because all constants of the derivative
+    // are 1 in the transform's basis.
     private void AddDerivative(byte* sum, bool isFirst)
     {
         if (isFirst)

@@ -83,7 +83,7 @@ internal static unsafe class EdgeButterflies<TVector, TLane>
         h = TLane.AddHigh(aHigh, bLow, bHigh, level0);
     }
 
-    // B starts as zero, so the butterfly reduces to B = A and A = A + t·A.
+    // Applies one inverse butterfly and adds both results to the sum. Input B is zero, so the butterfly reduces to B = A and A = A + t·A.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Spread1(byte* sum, nint step, nint high, TVector l, TVector h, byte* level0)
     {

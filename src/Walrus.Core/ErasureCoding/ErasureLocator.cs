@@ -61,7 +61,8 @@ internal sealed class ErasureLocator
         return sums;
     }
 
-    // 64 bits cannot overflow here: the bound is 2048 positions times 2048 sums of at most 2048 16-bit logarithms.
+    // Applies the Walsh-Hadamard transform in place. The 64-bit values cannot overflow, because each is at most a sum over 2048 positions
+    // of 2048 sums of up to 2048 16-bit logarithms.
     private static void Walsh(long[] values)
     {
         for (int distance = 1; distance < values.Length; distance *= 2)

@@ -82,7 +82,8 @@ internal sealed unsafe class ErasurePattern
     public int PlaceOf(int missing) => _placeOfMissing[missing];
 
     /// <summary>
-    /// Returns the table for a symbol's factor, which applies before the transforms for a received symbol and after them for a missing one.
+    /// Returns the multiplication table for a symbol's factor. A received symbol is multiplied before the transforms, and a missing symbol
+    /// is multiplied after them.
     /// </summary>
     public byte* TableOf(int codeIndex) => Table(_tableOfSymbol[codeIndex]);
 

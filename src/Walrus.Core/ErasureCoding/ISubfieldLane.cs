@@ -1,6 +1,8 @@
 namespace Walrus.Core.ErasureCoding;
 
-/// <summary>A tier that has a faster multiplication for factors in the subfield (<see cref="CantorField.SubfieldSize"/>).</summary>
+/// <summary>
+/// An instruction set implementation that can multiply faster by factors in the subfield (<see cref="CantorField.SubfieldSize"/>).
+/// </summary>
 internal unsafe interface ISubfieldLane<TVector> : ILane<TVector>
     where TVector : unmanaged
 {

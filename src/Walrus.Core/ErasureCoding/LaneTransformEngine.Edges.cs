@@ -19,7 +19,8 @@ internal sealed unsafe partial class LaneTransformEngine<TVector, TLane, TSubfie
 
     private static int Passes(int size) => (BitOperations.Log2((uint)size) + TLane.MaxLevels - 1) / TLane.MaxLevels;
 
-    // Counts the top levels at which the end falls in the first half of the positions, up to the limit for one pass.
+    // Returns how many top levels of the transform can be truncated in one pass. A level can be truncated if only the first half of its
+    // positions matters.
     private static int EdgeLevels(int size, int end)
     {
         int levels = 0;

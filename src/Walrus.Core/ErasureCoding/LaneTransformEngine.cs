@@ -5,7 +5,7 @@ using System.Runtime.InteropServices;
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// Implements the transforms for one tier, by splitting them into passes of a few levels whose values stay in registers.
+/// Implements the transforms for one instruction set, by splitting them into passes of a few levels whose values stay in registers.
 /// <typeparamref name="TSubfieldLane"/> uses the same tables, and handles the passes whose factors are all in the subfield. It may be the
 /// same type as <typeparamref name="TLane"/>.
 /// </summary>
@@ -102,17 +102,18 @@ internal sealed unsafe partial class LaneTransformEngine<TVector, TLane, TSubfie
 
     private byte* Table(int factor) => _tables + (nint)(factor >> 1) * TLane.TableSize;
 
-    // Take three levels per pass, unless that would leave a single level at the end, which would cost a whole pass.
+    // Returns the number of levels for the next pass. This is as many as fit in the registers, except that four levels are split into two
+    // and two rather than three and one.
     private static int NextPass(int levels) => levels == 4 && TLane.MaxLevels == 3 ? 2 : Math.Min(levels, TLane.MaxLevels);
 
-    // At its lowest level, a pass uses the factors between two consecutive multiples of a power of two. Higher levels use smaller factors,
-    // so it is enough to check the first factor.
+    // Returns whether all factors of a pass are in the subfield. Checking the first factor is enough, because the factors of the lowest
+    // level lie between two consecutive multiples of a power of two, and higher levels use smaller factors.
     private static bool AreOfSubfield(int distance, int start, int delta) => (start + delta) / distance < CantorField.SubfieldSize;
 
     private void EvaluateWhole(byte* source, byte* target, PlaneLayout layout, int size, int first, int end, int delta)
     {
-        // Compare the size itself, never its logarithm with 0. The JIT miscompiles that comparison on processors without LZCNT (decision
-        // 0011).
+        // Compare the size with 1 instead of comparing its logarithm with 0. The JIT miscompiles the logarithm comparison on processors
+        // without LZCNT (decision 0011).
         if (size == 1)
         {
             if (source != target)

@@ -6,7 +6,7 @@ namespace Walrus.Core.ErasureCoding;
 /// </summary>
 internal readonly record struct PlaneLayout
 {
-    /// <summary>The number of elements is rounded up to a multiple of this value, which is the widest vector of any tier.</summary>
+    /// <summary>The element count is rounded up to a multiple of this value, which is the width of the widest supported vector.</summary>
     public const int Alignment = 64;
 
     /// <summary>Creates a layout with room for at least <paramref name="values"/> field elements per position.</summary>

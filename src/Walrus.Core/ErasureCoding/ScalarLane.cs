@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Walrus.Core.ErasureCoding;
 
-/// <summary>Processes one field element at a time with nibble lookup tables. This tier works on any processor.</summary>
+/// <summary>Processes one field element at a time with nibble lookup tables. This implementation works on any processor.</summary>
 internal readonly unsafe struct ScalarLane : ILane<byte>
 {
     public static string Name => "scalar";

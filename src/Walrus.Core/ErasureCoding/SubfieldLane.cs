@@ -3,8 +3,9 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
-/// Adapts a tier for factors in the subfield (<see cref="CantorField.SubfieldSize"/>). The high byte of such a product does not depend on
-/// the low input byte, which saves one of the four maps. This applies to all factors of a transform except in its last levels.
+/// Wraps an instruction set implementation to multiply faster by factors in the subfield (<see cref="CantorField.SubfieldSize"/>). The high
+/// byte of such a product does not depend on the low input byte, which saves one of the four byte-to-byte maps. All factors of a transform
+/// are in the subfield, except in its last levels.
 /// </summary>
 internal readonly unsafe struct SubfieldLane<TVector, TLane> : ILane<TVector>
     where TVector : unmanaged

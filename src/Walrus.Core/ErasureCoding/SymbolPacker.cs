@@ -29,7 +29,7 @@ internal static unsafe class SymbolPacker
             PackOne(symbols, size, low, high);
     }
 
-    /// <summary>The reverse of <see cref="Pack"/>.</summary>
+    /// <summary>Converts field elements from the two planes back to symbols in wire format. This reverses <see cref="Pack"/>.</summary>
     public static void Unpack(byte* low, byte* high, byte* symbols, nint stride, int size, int count)
     {
         if (size == 2 && stride == 2)

@@ -9,13 +9,13 @@ namespace Walrus.Core.ErasureCoding;
 /// </summary>
 internal abstract unsafe class TransformEngine
 {
-    /// <summary>The tiers that this processor supports, from slowest to fastest.</summary>
+    /// <summary>The implementations that this processor supports, from slowest to fastest.</summary>
     public static readonly IReadOnlyList<TransformEngine> Available = FindAvailable();
 
-    /// <summary>The fastest tier, which is the last entry of <see cref="Available"/>.</summary>
+    /// <summary>The fastest implementation, which is the last entry of <see cref="Available"/>.</summary>
     public static readonly TransformEngine Best = Available[^1];
 
-    /// <summary>The display name of the tier.</summary>
+    /// <summary>The display name of the implementation.</summary>
     public abstract string Name { get; }
 
     /// <summary>The size in bytes of one multiplier's table.</summary>
@@ -65,7 +65,8 @@ internal abstract unsafe class TransformEngine
             tiers.Add(new LaneTransformEngine<Vector128<byte>, Shuffle128Lane, SubfieldLane<Vector128<byte>, Shuffle128Lane>>());
         if (Avx2.IsSupported)
             tiers.Add(new LaneTransformEngine<Vector256<byte>, Shuffle256Lane, SubfieldLane<Vector256<byte>, Shuffle256Lane>>());
-        // Every processor with GFNI also has AVX2. Without it, 256-bit vectors would be emulated with two halves.
+        // Every real processor with GFNI also has AVX2. It is checked anyway, because without AVX2 each 256-bit vector would be emulated
+        // with two halves.
         if (Gfni.V256.IsSupported && Avx2.IsSupported)
             tiers.Add(new LaneTransformEngine<Vector256<byte>, Affine256Lane, Affine256Lane>());
         if (Gfni.V512.IsSupported && Avx512F.IsSupported)

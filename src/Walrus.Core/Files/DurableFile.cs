@@ -78,8 +78,8 @@ public static partial class DurableFile
     }
 
     /// <summary>
-    /// Gives a finished file its final name, unless that name exists. On Unix, a move checks for the name and then renames, so two
-    /// processes could both succeed, and the second would replace the first one's file. Creating a hard link does both steps atomically.
+    /// Gives a finished file its final name, and throws if that name already exists. On Unix, this uses a hard link, which is atomic. A
+    /// move checks for the name and renames in two steps, so one process could overwrite a file that another process has just created.
     /// </summary>
     private static void Publish(string unfinished, string path)
     {

@@ -11,7 +11,7 @@ internal static class PortableFile
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const int SharingViolation = unchecked((int)0x80070020), LockViolation = unchecked((int)0x80070021);
 
-    // The pauses add up to two seconds.
+    // The pause between retries doubles up to this limit, so all pauses add up to two seconds.
     private const int MaxPauseMilliseconds = 1024;
 
     public static void Move(string from, string to, bool overwrite = false) => Run(() => File.Move(from, to, overwrite));
@@ -69,7 +69,8 @@ internal static class PortableFile
         }
     }
 
-    // Replacing an open file fails as "access denied".
+    // Returns whether a failure may be caused by another process having the file open. Windows reports an attempt to replace an open file
+    // as "access denied".
     private static bool MayBeInUse(Exception failure) =>
         failure is UnauthorizedAccessException or IOException { HResult: SharingViolation or LockViolation };
 

@@ -52,7 +52,8 @@ internal static unsafe class Compression<TWord, TLanes>
             CompressOne(state, message, counter, isLast);
         else if (TLanes.HasRegistersForPairs)
             PairCompression<TWord, TLanes>.InRegisters(state, message, counter, isLast);
-        // Two-byte leaves soon come from a lookup table, so compiling another method for them would only slow down startup.
+        // Two-byte leaves (three bytes with the prefix) do not use this fast path. Their digests soon come from a lookup table, so
+        // compiling another method for them would only slow down startup.
         else if (counter is > 3 and <= sizeof(ulong))
             PairCompression<TWord, TLanes>.OfOneWord(state, message, counter);
         else

@@ -66,7 +66,7 @@ internal static unsafe class InnerBlock<TWord, TLanes>
         return true;
     }
 
-    /// <summary>Shifts a byte in at the front of a child, and returns the byte shifted out at its end.</summary>
+    /// <summary>Shifts a child's 32 bytes by one position to insert a byte at the front. Returns the byte that drops off the end.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static TWord Prepend(TWord first, TWord* child)
     {

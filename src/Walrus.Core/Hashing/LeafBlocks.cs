@@ -41,8 +41,9 @@ internal static unsafe class LeafBlocks<TWord, TLanes>
     }
 
     /// <summary>
-    /// A fast path for full groups of leaves that fit in one word, such as the leaves of a 1 MB blob at 1000 shards. The first leaves of a
-    /// batch must go through <see cref="Absorb"/>, which clears the other message words for all later groups.
+    /// Tries a fast path for full groups of leaves that each fit in one word, such as the leaves of a 1 MB blob at 1000 shards. Returns
+    /// false for the first leaves of a batch. Those must go through <see cref="Absorb"/>, which clears the other message words for all
+    /// later groups.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryAbsorbWords(in Workspace<TWord> work, int groups, in SymbolBatch symbols, int first)

@@ -27,7 +27,10 @@ internal static unsafe class Mixing<TWord, TLanes>
         Second(ref a3, ref b3, ref c3, ref d3, Word(message, schedule[7]));
     }
 
-    /// <summary>The first half of G. Intermediate sums are kept in locals, whether the state words are in registers or in memory.</summary>
+    /// <summary>
+    /// Applies the first half of the mixing function G. Intermediate sums are kept in locals, whether the state words are in registers or
+    /// in memory.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void First(ref TWord a, ref TWord b, ref TWord c, ref TWord d, TWord word)
     {
@@ -40,7 +43,7 @@ internal static unsafe class Mixing<TWord, TLanes>
         b = TLanes.Rotate24(TLanes.Xor(b, sum));
     }
 
-    /// <summary>The second half of G.</summary>
+    /// <summary>Applies the second half of the mixing function G.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Second(ref TWord a, ref TWord b, ref TWord c, ref TWord d, TWord word)
     {

@@ -4,9 +4,9 @@ using static Walrus.Core.Hashing.Blake2bConstants;
 namespace Walrus.Core.Hashing;
 
 /// <summary>
-/// Implements G for processors that have too few registers for the working state. The words a, c and d stay in memory, and each is read
-/// once and written once per step. The state must be aligned, because vectors that straddle cache lines would reduce the speed by a
-/// quarter.
+/// Implements the BLAKE2b mixing function G for processors that have too few registers for the working state. The words a, c and d stay in
+/// memory, and each is read once and written once per step. The state must be aligned, because vectors that straddle cache lines would
+/// reduce the speed by a quarter.
 /// </summary>
 internal static unsafe class MixingInMemory<TWord, TLanes>
     where TWord : unmanaged
@@ -75,7 +75,7 @@ internal static unsafe class MixingInMemory<TWord, TLanes>
     }
 
     /// <summary>
-    /// A variant of <see cref="Mix"/> for a one-word message. Only the mixing functions that use that word read the message.
+    /// Applies <see cref="Mix"/> to a message that has only one word. The message is read only by the mixing functions that use that word.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void MixShort(TWord* v, int first, ref TWord b1, ref TWord b2, int shift, TWord* message, byte* schedule, int taker)

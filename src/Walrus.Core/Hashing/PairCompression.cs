@@ -11,7 +11,9 @@ internal static unsafe class PairCompression<TWord, TLanes>
     where TWord : unmanaged
     where TLanes : struct, ILanes<TWord>
 {
-    /// <summary>The variant for processors with 32 vector registers, which hold the entire working state of both groups.</summary>
+    /// <summary>
+    /// Compresses two groups on a processor with 32 vector registers, which hold the entire working state of both groups.
+    /// </summary>
     public static void InRegisters(TWord* state, TWord* message, ulong counter, bool isLast)
     {
         // The stackalloc forces the JIT to optimize this method immediately. See the remarks on Compression.
@@ -61,8 +63,8 @@ internal static unsafe class PairCompression<TWord, TLanes>
     }
 
     /// <summary>
-    /// The variant for processors with 16 vector registers. The b words are kept in registers and the other words in memory. The groups
-    /// alternate in whole steps, so that the processor can start one group's step while the other group's last results are pending.
+    /// Compresses two groups on a processor with 16 vector registers. The b words are kept in registers and the other words in memory. The
+    /// groups alternate in whole steps, so that the processor can start one group's step while the other group's last results are pending.
     /// </summary>
     [SkipLocalsInit]
     public static void InMemory(TWord* state, TWord* message, ulong counter, bool isLast)
@@ -95,8 +97,8 @@ internal static unsafe class PairCompression<TWord, TLanes>
     }
 
     /// <summary>
-    /// A variant of <see cref="InMemory"/> for complete messages of up to eight bytes. Most message words are zero, so their additions are
-    /// skipped.
+    /// Compresses two groups of complete messages of up to eight bytes. This works like <see cref="InMemory"/>, but skips the additions of
+    /// the message words that are zero.
     /// </summary>
     [SkipLocalsInit]
     public static void OfOneWord(TWord* state, TWord* message, ulong counter)

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Core.Hashing;
 
-/// <summary>The steps of hashing one message.</summary>
+/// <summary>Implements the steps of BLAKE2b for hashing a single message.</summary>
 internal static unsafe class SingleMessage
 {
     /// <summary>Sets the chaining value before the first block.</summary>

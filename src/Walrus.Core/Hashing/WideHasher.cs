@@ -150,7 +150,8 @@ internal sealed unsafe class WideHasher<TWord, TLanes>(string name) : LaneHasher
         Aim(work.Targets, groups, digests, Bytes32.Length, count, first);
 
     /// <summary>
-    /// Points the lanes at consecutive items, starting at <paramref name="first"/>. Lanes past the end point at the last item.
+    /// Sets each lane's pointer to the next item, starting at item <paramref name="first"/>. If there are more lanes than remaining items,
+    /// the extra lanes point to the last item.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Aim(byte** lanes, int groups, byte* series, nint stride, int count, int first)

@@ -86,8 +86,9 @@ public class IdTypeConverter<T> : TypeConverter where T : struct, IParsable<T>
 public sealed class NumberTypeConverter<T> : IdTypeConverter<T> where T : struct, IParsable<T>
 {
     /// <summary>
-    /// Always false, although <see cref="TypeConverter.ConvertToString(object)"/> works. Json.NET would otherwise switch to strings, and
-    /// could no longer read the <c>{"Value":5}</c> that it has stored, for example in Orleans' grain state.
+    /// Always returns false, although <see cref="TypeConverter.ConvertToString(object)"/> works. If this returned true, Json.NET would
+    /// serialize the value as a string. It could then no longer read values that it stored earlier as <c>{"Value":5}</c>, for example in
+    /// Orleans grain state.
     /// </summary>
     public override bool CanConvertTo(ITypeDescriptorContext? context, Type? destinationType) => false;
 }

@@ -10,7 +10,7 @@ public static unsafe class MerkleHasher
 {
     private const int DigestSize = Bytes32.Length;
 
-    // This many messages fill the lanes of every vector width.
+    // A batch whose size is a multiple of this number fills all SIMD lanes, whatever the vector width.
     private const int Series = 8;
 
     /// <summary>Hashes leaves. Digest i is B2b(0x00 || symbol i), where symbol i starts at byte i · <paramref name="stride"/>.</summary>
@@ -107,7 +107,8 @@ public static unsafe class MerkleHasher
         }
     }
 
-    // The strides are the distances between trees, measured in nodes. `across` has room for one node per tree.
+    // Hashes one level of every tree. The strides are the distances between trees, measured in nodes. `across` is scratch space for one
+    // node per tree.
     private static void HashLevel(Bytes32* children, int stride, int nodes, Bytes32* parents, int parentStride, Bytes32* across, int trees)
     {
         int along = trees < Series / 2 ? nodes / 2 : nodes / 2 / Series * Series;

@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>Checks a certificate's bitmap, weight, header and signature. The expensive check comes last.</summary>
+/// <summary>
+/// Checks a certificate's bitmap, weight, header and signature. The signature is checked last, because it is the most expensive.
+/// </summary>
 /// <param name="signatures">Checks the aggregate signature.</param>
 public sealed class CertificateVerifier(IAggregateVerifier signatures) : ICertificateVerifier
 {
@@ -32,7 +34,8 @@ public sealed class CertificateVerifier(IAggregateVerifier signatures) : ICertif
     public bool IsSignedBy(CertifyingCommittee committee, ushort member, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature) =>
         signatures.IsSignedBy(committee, [member], message, signature);
 
-    // Bytes after the body are tolerated: nodes do not sign such messages, but the ledger's rules allow them.
+    // Parses a certificate's message, and checks its type and epoch. Trailing bytes are accepted because the ledger's rules allow them,
+    // although nodes never sign such messages.
     private static ProtocolMessage ReadMessage(Certificate certificate, CertifyingCommittee committee, IntentType expected)
     {
         ProtocolMessage message;

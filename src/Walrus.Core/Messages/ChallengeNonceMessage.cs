@@ -4,8 +4,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// The message that a member signs when the reads have stopped in a storage challenge. A key has only one signature for a message, so the
-/// signature is a nonce that the signer cannot choose.
+/// The message that a member signs during a storage challenge, after reads have stopped. BLS signatures are deterministic, so the signature
+/// serves as a nonce that the signer cannot choose.
 /// </summary>
 /// <param name="Network">The id of the network.</param>
 /// <param name="Round">The zero-based round of the epoch's challenge.</param>

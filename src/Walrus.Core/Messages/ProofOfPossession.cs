@@ -5,8 +5,8 @@ using Walrus.Core.Signatures;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// Proves that the account that registers a key holds its secret key, by being signed with that key. Without this proof, an attacker could
-/// choose a key that cancels out other keys in an aggregate.
+/// A message that an account signs with a key to prove that it holds that key when registering it. Without this proof, an attacker could
+/// choose a public key that cancels out other keys in an aggregate.
 /// </summary>
 /// <param name="Account">The account that registers the node.</param>
 /// <param name="Key">The key.</param>

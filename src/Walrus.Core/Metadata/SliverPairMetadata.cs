@@ -25,7 +25,7 @@ public readonly record struct SliverPairMetadata(Bytes32 PrimaryRoot, Bytes32 Se
     /// <inheritdoc/>
     public static SliverPairMetadata Read(ref BcsReader reader) => new(ReadRoot(ref reader), ReadRoot(ref reader));
 
-    // An expanded sliver has at least four symbols, so its root is never the empty node.
+    // Reads a sliver's Merkle root. The empty node is rejected, because an expanded sliver always has at least four symbols.
     private static Bytes32 ReadRoot(ref BcsReader reader)
     {
         MerkleNode node = MerkleNode.Read(ref reader);

@@ -12,9 +12,9 @@ public static class ShardWeights
     /// <summary>Returns n - f, the smallest weight that is a quorum.</summary>
     public static int MinCorrect(int shards) => shards - MaxFaulty(shards);
 
-    /// <summary>Whether <paramref name="weight"/> suffices to certify: 3w ≥ 2n + 1.</summary>
+    /// <summary>Returns whether <paramref name="weight"/> is a quorum, which is more than two thirds of the shards (3w ≥ 2n + 1).</summary>
     public static bool IsQuorum(int weight, int shards) => 3L * weight >= 2L * shards + 1;
 
-    /// <summary>Whether <paramref name="weight"/> must include a correct node: 3w ≥ n + 1.</summary>
+    /// <summary>Returns whether any set of shards with this <paramref name="weight"/> includes a correct node (3w ≥ n + 1).</summary>
     public static bool HasOneCorrect(int weight, int shards) => 3L * weight >= shards + 1L;
 }

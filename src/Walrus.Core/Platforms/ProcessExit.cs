@@ -6,8 +6,9 @@ namespace Walrus.Core.Platforms;
 internal static partial class ProcessExit
 {
     /// <summary>
-    /// Exits without running any handler. On Unix, <see cref="Environment.Exit"/> destroys RocksDB's static objects while other threads use
-    /// them, and the process may then crash instead of returning its code. Windows stops those threads first.
+    /// Ends the process immediately. On Unix, no exit handlers run, because <see cref="Environment.Exit"/> would destroy RocksDB's static
+    /// objects while other threads use them, and the process could crash instead of returning its exit code. Windows stops the other
+    /// threads first, so a normal exit is safe there.
     /// </summary>
     public static void Now(int code)
     {

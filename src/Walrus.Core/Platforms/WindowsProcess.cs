@@ -6,8 +6,8 @@ namespace Walrus.Core.Platforms;
 internal static class WindowsProcess
 {
     /// <summary>
-    /// Windows has no signal that targets a single process. Instead, a server that is started with this environment variable stops when its
-    /// standard input closes, which also happens when its parent is killed.
+    /// The environment variable that makes a server stop when its standard input closes, which also happens when its parent is killed. This
+    /// is needed because Windows has no signal that targets a single process.
     /// </summary>
     public const string StopWithInputVariable = "WALRUS_STOP_WITH_INPUT";
 
@@ -22,7 +22,7 @@ internal static class WindowsProcess
     /// <summary>Makes the console write Unicode to a terminal and UTF-8 to files and pipes, whatever its code page is.</summary>
     public static void UseUnicodeOutput()
     {
-        // Unlike UTF-8, setting this encoding does not change the console's code page, which is shared with the shell.
+        // Use UTF-16 rather than UTF-8, because UTF-8 would change the console's code page, which is shared with the shell.
         Console.OutputEncoding = System.Text.Encoding.Unicode;
         if (Console.IsOutputRedirected)
             Console.SetOut(new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true });

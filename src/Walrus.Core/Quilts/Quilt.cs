@@ -44,7 +44,7 @@ public sealed class Quilt : IBlobSource
     {
         QuiltInput[] sorted = Sort(inputs);
         ColumnStream[] patches = [.. sorted.Select(input => new ColumnStream(QuiltPatchFormat.Prefix(input), input.Contents))];
-        // The end columns have a fixed width, so the size of the index can be computed before the patches are placed.
+        // Each index entry stores the patch's end column in a fixed-size field, so the index size is known before the patches are placed.
         int indexSize = QuiltIndexFormat.ToBytes([.. sorted.Select(input => new QuiltPatch(input.Identifier, input.Tags, default))]).Length;
         QuiltGeometry geometry =
             new(parameters, QuiltPacking.SymbolSize(parameters, indexSize, [.. patches.Select(patch => patch.Length)]));

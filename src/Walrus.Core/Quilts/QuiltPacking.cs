@@ -25,7 +25,8 @@ internal static class QuiltPacking
         return size + (size & 1);
     }
 
-    // Binary search works because content that fits at one symbol size also fits at every larger size.
+    // Finds the smallest symbol size at which the content fits. Binary search works because content that fits at one size also fits at
+    // every larger size.
     private static int Smallest(int least, Func<int, bool> fits)
     {
         int most = RedStuffParameters.MaxSymbolSize;

@@ -9,7 +9,7 @@ using Walrus.Core.Signatures.Pairings;
 
 namespace Walrus.Core.Signatures;
 
-/// <summary>Includes batch verification, which checks many signatures at once.</summary>
+/// <summary>This part of the class implements batch verification, which checks many signatures at once.</summary>
 public static partial class BlsVerifier
 {
     /// <summary>The number of random bytes that <see cref="VerifyBatch"/> requires for each signature.</summary>

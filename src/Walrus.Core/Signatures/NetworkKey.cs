@@ -110,7 +110,8 @@ public sealed class NetworkKey
         return SslStreamCertificateContext.Create(ForThisSystem(request.CreateSelfSigned(NotBefore, NotAfter)), null, offline: true);
     }
 
-    // TLS on Windows cannot use a key that exists only in memory.
+    // Returns a certificate that TLS can use on this operating system. On Windows, the certificate is exported and reloaded, because TLS
+    // there cannot use a key that exists only in memory.
     private static X509Certificate2 ForThisSystem(X509Certificate2 certificate)
     {
         if (!OperatingSystem.IsWindows())

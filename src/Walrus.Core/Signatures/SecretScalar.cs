@@ -84,7 +84,8 @@ internal readonly struct SecretScalar
             digits[i] = DivideByParameter(rest);
     }
 
-    // Divide one bit at a time, because the timing of a division instruction may depend on its operands.
+    // Divides by |x| in place and returns the remainder. This works one bit at a time, because the timing of a division instruction may
+    // depend on its operands.
     private static ulong DivideByParameter(Span<ulong> dividend)
     {
         const ulong Divisor = Point<Fp2, G2>.AbsoluteParameter;

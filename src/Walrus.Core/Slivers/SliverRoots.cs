@@ -11,8 +11,8 @@ namespace Walrus.Core.Slivers;
 /// </summary>
 internal sealed unsafe class SliverRoots : IUnitWorker, IDisposable
 {
-    // This many lines fill the vectors even with the shortest symbols. More would evict their digests from the cache and leave threads
-    // idle.
+    // The maximum number of slivers to expand together. This fills the SIMD vectors even with the shortest symbols. More slivers would push
+    // their digests out of the CPU cache and leave threads idle.
     private const int MaxLines = 32;
 
     private readonly ISliverLines _slivers;

@@ -49,7 +49,8 @@ public static class SliverVerifier
         {
             if (slivers[i].Axis != axis || faults[i] != SliverFault.None)
                 continue;
-            // A root depends on the data alone, and a small blob has long runs of slivers that are all padding.
+            // Consecutive slivers with identical data have the same root, so compute it only once. A small blob has many slivers that
+            // contain only padding.
             if (distinct.Count == 0 || !slivers[i].Data.Span.SequenceEqual(distinct[^1].Data.Span))
                 distinct.Add(slivers[i]);
             checks.Add((i, distinct.Count - 1));

@@ -48,7 +48,7 @@ internal readonly record struct Fact(FactKind Kind, int Round, Step Step, int Va
     }
 }
 
-/// <summary>Everything that a node has signed and decided, packed into four bits per value.</summary>
+/// <summary>The values that a node has signed and decided so far, packed into four bits each.</summary>
 internal readonly record struct History(uint Bits)
 {
     public const int Nothing = -1;

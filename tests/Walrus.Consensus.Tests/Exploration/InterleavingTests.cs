@@ -24,7 +24,8 @@ public sealed class InterleavingTests(ITestOutputHelper output)
     public void Without_locking_some_interleaving_causes_a_fork() => Assert.True(Explore(faulty: 2, forgetsLock: true).Forks);
 
     /// <summary>
-    /// Returns the facts that can be formed from the honest nodes' messages, assuming that the faulty node signs anything.
+    /// Returns a bit mask of the facts (messages and timeouts) that can occur, given the messages that the honest nodes have signed. The
+    /// faulty node is assumed to sign anything.
     /// </summary>
     private static ulong Available(History[] honest, int faulty)
     {

@@ -1,6 +1,8 @@
 namespace Walrus.Consensus.Tests;
 
-/// <summary>The states of one honest node, found by replaying facts on the real <see cref="Tendermint"/> and its real log.</summary>
+/// <summary>
+/// The state graph of one honest node. It is built by delivering messages and timeouts to the real <see cref="Tendermint"/> implementation.
+/// </summary>
 internal sealed class NodeGraph
 {
     private const int Unknown = 0, Disabled = -1;
@@ -32,7 +34,8 @@ internal sealed class NodeGraph
     public int Count => _ids.Count;
 
     /// <summary>
-    /// Returns every way in which a history can grow in one step, if the facts in the mask can arrive in any order or not at all.
+    /// Maps each reachable history of this node to the histories that can directly follow it. The facts in the bit mask may arrive in any
+    /// order, or not at all.
     /// </summary>
     public Dictionary<History, HashSet<History>> StepsWith(ulong available)
     {
@@ -102,7 +105,9 @@ internal sealed class NodeGraph
             Run();
         }
 
-        /// <summary>States with equal keys behave identically. A node that has decided does nothing more at this height.</summary>
+        /// <summary>
+        /// A key that is equal for states that behave identically. A node that has decided does nothing more at this height.
+        /// </summary>
         public StateKey Key
         {
             get
@@ -115,7 +120,9 @@ internal sealed class NodeGraph
             }
         }
 
-        /// <summary>Returns false if the fact cannot arrive now.</summary>
+        /// <summary>
+        /// Delivers a message or timeout to the node and runs the rules. Returns false if the fact cannot occur in this state.
+        /// </summary>
         public bool Deliver(Fact fact)
         {
             bool delivered = fact.Kind switch
@@ -137,7 +144,9 @@ internal sealed class NodeGraph
         private static QuorumCertificate CertificateOf(int round, Step step, int value) =>
             new(1, round, step, value == 0 ? null : Blocks[value].Id, [], []);
 
-        /// <summary>Packs the log of a round. For a past round, the rules read only the proposals and the precommits.</summary>
+        /// <summary>
+        /// Encodes a round's log as an integer. The prevotes of past rounds are omitted, because the rules do not read them.
+        /// </summary>
         private long Pack(int round, int current)
         {
             RoundLog log = _log[round];

@@ -1,6 +1,9 @@
 namespace Walrus.Consensus.Tests;
 
-/// <summary>The signed bytes must not change between releases. The envelope's hash was computed with Python's hashlib.</summary>
+/// <summary>
+/// Checks the exact bytes that are signed, which must not change between releases. The expected envelope hash was computed with Python's
+/// hashlib.
+/// </summary>
 public sealed class MessageSignerTests
 {
     private const string EnvelopeHash = "c66e2ee678a295f32ea5a788e96c8294d954a5061abd96dc2feeeb75db0fca68";

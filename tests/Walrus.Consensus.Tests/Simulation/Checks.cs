@@ -1,6 +1,6 @@
 namespace Walrus.Consensus.Tests;
 
-/// <summary>An event that must occur for some seeds. Otherwise, the simulation would not cover that case.</summary>
+/// <summary>An event that the simulation is meant to cover. Each event must occur in at least one run.</summary>
 internal enum Sighting
 {
     CrashBeforeSync,

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Walrus.Consensus.Tests;
 
 /// <summary>
-/// Cheap signatures that can be aggregated like BLS signatures. A signature is a hash of the key and the message, and an aggregate is a
-/// sum.
+/// A fast fake signature scheme that supports aggregation, like BLS. A signature is a hash of the key and the message, and an aggregate
+/// signature is the sum of the individual signatures.
 /// </summary>
 internal sealed class FakeSignatures(int key) : ISignatureScheme
 {

@@ -23,7 +23,7 @@ public enum Weakening
     Resend,
 }
 
-/// <summary>Accesses private fields, so that the product code does not need a switch that weakens it.</summary>
+/// <summary>Reaches into a validator's private fields, so that tests can break its rules without a switch in the product code.</summary>
 internal static class Sabotage
 {
     public static void LowerQuorum(ValidatorSet validators) => QuorumOf(validators)--;

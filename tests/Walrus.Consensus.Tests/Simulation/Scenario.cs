@@ -1,6 +1,6 @@
 namespace Walrus.Consensus.Tests;
 
-/// <summary>What happens to the faulty nodes after the other faults end.</summary>
+/// <summary>Specifies how the faulty nodes behave after the simulation stops injecting other faults.</summary>
 internal enum TwinsEnding
 {
     Silent,
@@ -9,8 +9,8 @@ internal enum TwinsEnding
 }
 
 /// <summary>
-/// The nodes and committees of one run. The first keys belong to twins (faulty nodes that run as two copies), the following keys to nodes
-/// that may lose their record, and the last key to an ordinary node.
+/// Describes the nodes and committees of one simulation run. The first keys belong to twins, which are faulty nodes that run as two copies.
+/// The next keys belong to nodes that may lose their signing record. The last key belongs to an ordinary node.
 /// </summary>
 internal sealed record Scenario(int Seed, int Keys)
 {
@@ -85,7 +85,7 @@ internal sealed record Scenario(int Seed, int Keys)
     }
 
     /// <summary>
-    /// Chooses random weights that leave some nodes out of the committee, and give the twins the largest tolerable weight.
+    /// Chooses random committee weights. Some nodes may get weight 0. The faulty nodes get the largest weight that consensus can tolerate.
     /// </summary>
     private int[] DrawWeights(Random random)
     {

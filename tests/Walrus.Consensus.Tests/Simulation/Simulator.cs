@@ -72,7 +72,10 @@ internal sealed class Simulator
         }
     }
 
-    /// <summary>May inject a fault at the worst moment, when one node has decided and no other node knows the decision yet.</summary>
+    /// <summary>
+    /// Sometimes disconnects the first node that decides a block, and may also crash the other nodes. This is the worst moment for a fault,
+    /// because no other node knows the decision yet.
+    /// </summary>
     public void BeforeDeciding(SimulatedNode node, Decision decision)
     {
         if (!_faulty || (int)decision.Height <= Checks.Decided || !Happens(15))
@@ -87,8 +90,8 @@ internal sealed class Simulator
     public long DrawBuildTime() => !Scenario.HasFaults ? 0 : Random.Next(_faulty && Happens(5) ? 4000 : 30);
 
     /// <summary>
-    /// Returns the delay until a node has work. Most heights have work immediately, some are idle for a while, and some nodes learn of the
-    /// work late.
+    /// Returns a random delay until a node learns that a block is needed. Most heights need a block immediately, but some are idle for a
+    /// while, and some nodes find out late.
     /// </summary>
     public long DrawWorkDelay(ulong height) =>
         !Scenario.HasFaults ? 0 : (FakeSignatures.Mix((ulong)Scenario.Seed, height) % 8 == 0 ? 3000 : 0) + Random.Next(500);
@@ -145,7 +148,7 @@ internal sealed class Simulator
     {
         foreach (SimulatedNode node in Nodes)
         {
-            // A node that corrupted its own vote cannot replace that vote, so it could not become honest later.
+            // A faulty node that must become honest later does not misbehave, because it could never replace a vote that it had corrupted.
             node.Misbehaves = node.IsTwin && Scenario.Ending != TwinsEnding.OneTurnsHonest && Happens(40);
             node.ClockErrorMs = node.IsTwin && Happens(40) ? Random.Next(-5000, 5000) : Random.Next(-2, 3) * Scenario.SkewMs / 2;
         }

@@ -4,20 +4,22 @@ internal enum Partition
 {
     None,
 
-    /// <summary>Two sides that cannot reach each other.</summary>
+    /// <summary>The nodes are split into two sides that cannot reach each other.</summary>
     Sides,
 
     /// <summary>Messages between the two sides are delivered in only one direction.</summary>
     OneWay,
 
-    /// <summary>The sides change for each step of each round. This produces the schedules in which locks are necessary.</summary>
+    /// <summary>
+    /// The nodes are split differently in each step of each round. This produces the message orders in which safety depends on locks.
+    /// </summary>
     PerStep,
 
-    /// <summary>Only twins are partitioned. Each of a twin's two copies can reach half of the nodes.</summary>
+    /// <summary>Only the faulty nodes, which run as two copies each, are partitioned. Each copy can reach half of the nodes.</summary>
     Twins,
 }
 
-/// <summary>The state of the network for a few seconds.</summary>
+/// <summary>The simulated network conditions (delay, loss, duplication and partition) that apply for a few seconds.</summary>
 internal sealed record Weather(int MinDelayMs, int MaxDelayMs, int LossPercent, int DuplicatePercent, Partition Partition, ulong Salt)
 {
     private static readonly Partition[] Partitions =
@@ -53,7 +55,8 @@ internal sealed record Weather(int MinDelayMs, int MaxDelayMs, int LossPercent, 
     }
 
     /// <summary>
-    /// Returns the side of a node. The two copies of a twin are always on opposite sides. The salt determines how balanced the sides are.
+    /// Returns which side of the partition a node is on. The two copies of a faulty node are always on opposite sides. The salt determines
+    /// how balanced the sides are.
     /// </summary>
     private static bool SideOf(SimulatedNode node, ulong salt) =>
         (FakeSignatures.Mix(salt, (ulong)node.Key + 1) % (2 + (salt % 3)) == 0) != node.IsSecondCopy;

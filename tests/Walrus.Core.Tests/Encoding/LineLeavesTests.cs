@@ -56,7 +56,7 @@ public sealed class LineLeavesTests
         Assert.Equal(lines.SelectMany(DigestsOf), leaves.Digests(lines.Length).ToArray());
     }
 
-    // Each segment has its own buffer and stride, like the real source symbols and chunks of recovery symbols.
+    // Adds one slice of a line, segment by segment. As in the real encoder, each segment has its own buffer and stride.
     private static void Add(LineLeaves leaves, CodeShape shape, int line, int slice, byte[] symbols, Span<byte> states)
     {
         leaves.Add(line, 1, slice, Segment(0, shape.Sources, SymbolSize + 7), states);

@@ -66,7 +66,7 @@ public sealed class SliverMemoryTests
         }
     }
 
-    // The blob does not fill its last symbol.
+    // Creates a random blob with the given symbol size. The blob is one byte too short to fill its last symbol.
     private static byte[] Blob(RedStuffParameters parameters, int symbolSize)
     {
         byte[] bytes = new byte[parameters.SourceSymbols * symbolSize - 1];

@@ -44,7 +44,7 @@ internal static unsafe class CodeRunner
         }
     }
 
-    /// <summary>Packs sources from arrays.</summary>
+    /// <summary>Provides source symbols that are stored in arrays.</summary>
     private readonly struct ArraySymbols(byte[][] symbols, int size, int lines, PlaneLayout layout) : ISourceSymbols
     {
         public int Size => size * lines;

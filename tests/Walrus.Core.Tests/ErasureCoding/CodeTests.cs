@@ -3,7 +3,7 @@ using Walrus.Core.ErasureCoding;
 
 namespace Walrus.Core.Tests.ErasureCoding;
 
-/// <summary>Compares the transforms with the closed form, for every tier that this processor supports.</summary>
+/// <summary>Compares the fast transforms with the closed-form definition of the code, for every supported instruction set.</summary>
 public sealed class CodeTests
 {
     public static TheoryData<string> Tiers => [.. TransformEngine.Available.Select(tier => tier.Name)];
@@ -24,7 +24,8 @@ public sealed class CodeTests
     [MemberData(nameof(Tiers))]
     public void Recovery_symbols_match_the_closed_form_for_every_symbol_size(string tier)
     {
-        // Use sizes around the block boundaries of the wire format, and line counts that fill the planes exactly, or are one under or over.
+        // The sizes cover the block boundaries of the wire format. The line counts fill the planes exactly, or are one line below or above
+        // that.
         for (int size = 2; size <= 130; size += 2)
         {
             foreach (int lines in new[] { 1, 2, 3, 64, 128 / size + 1 })

@@ -10,7 +10,7 @@ namespace Walrus.Core.Tests.Fuzzing;
 /// </summary>
 public sealed class FuzzTests
 {
-    // The worst case is a vector of symbols, which allocates three objects for every four bytes of input.
+    // The allocation limit per input byte. The worst case is a vector of symbols, which allocates three objects for every four input bytes.
     private const int BytesPerByte = 100;
     private const int Overhead = 16_384;
 

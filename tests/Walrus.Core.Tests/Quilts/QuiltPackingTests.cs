@@ -54,7 +54,7 @@ public sealed class QuiltPackingTests
 
     private static QuiltRefusal Refusal(Func<int> pack) => Assert.Throws<QuiltRefusedException>(() => pack()).Reason;
 
-    // This is a direct, unoptimized implementation of the specification.
+    // Returns whether the index and patches fit at a symbol size, using the formulas of the specification without optimization.
     private static bool Fits(RedStuffParameters parameters, int size, int indexSize, long[] sizes)
     {
         decimal column = parameters.PrimarySymbols * size;

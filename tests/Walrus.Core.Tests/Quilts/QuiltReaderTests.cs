@@ -121,7 +121,7 @@ public sealed class QuiltReaderTests
 
     private static QuiltColumns Columns(int start, int end) => new(new SliverIndex(start), new SliverIndex(end));
 
-    /// <summary>A file that is never read.</summary>
+    /// <summary>A fake file that reports a length but must never be read.</summary>
     private sealed class UnreadSource(long length) : IBlobSource
     {
         public long Length => length;

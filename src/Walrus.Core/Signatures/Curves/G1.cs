@@ -5,7 +5,7 @@ namespace Walrus.Core.Signatures.Curves;
 /// <summary>The curve y^2 = x^3 + 4 over the integers modulo p. G1 is its subgroup of order r.</summary>
 internal readonly struct G1 : ICurve<Fp>
 {
-    // A cube root of unity: (x, y) -> (β x, y) multiplies points of G1 by -x^2.
+    // β is a cube root of unity. The map (x, y) -> (β x, y) multiplies a point of G1 by minus the square of the curve parameter.
     private static readonly Fp Beta = Gamma.Powers[1].Norm().Square();
 
     public static Fp B { get; } = Fp.FromInteger(4);

@@ -1,6 +1,6 @@
 namespace Walrus.Core.Signatures.Curves;
 
-/// <summary>Includes scalar multiplication.</summary>
+/// <summary>This part of the type implements scalar multiplication.</summary>
 internal readonly partial struct Point<TField, TCurve>
 {
     /// <summary>

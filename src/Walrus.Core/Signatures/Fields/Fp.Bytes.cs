@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 
 namespace Walrus.Core.Signatures.Fields;
 
-/// <summary>Includes conversions to and from Montgomery form. Bytes are big-endian, as in the point encoding.</summary>
+/// <summary>This part of the type converts to and from Montgomery form. Bytes are big-endian, as in the point encoding.</summary>
 internal readonly partial struct Fp
 {
     /// <summary>The length of the encoding in bytes.</summary>
@@ -97,7 +97,7 @@ internal readonly partial struct Fp
         return Convert.ToHexStringLower(bytes);
     }
 
-    // Multiplying by the plain integer 1 converts out of Montgomery form.
+    // Converts the element out of Montgomery form, by multiplying it by the plain integer 1.
     private Fp ToWords() => this * new Fp(1, 0, 0, 0, 0, 0);
 
     private static Fp ReadWords(ReadOnlySpan<byte> bytes) => new(

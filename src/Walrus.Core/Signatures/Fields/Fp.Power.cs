@@ -3,7 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Core.Signatures.Fields;
 
 /// <summary>
-/// Includes exponentiation. The inverse, the square root and the inverse square root all use the same exponent, (p - 3) / 4.
+/// This part of the type implements exponentiation. The inverse, the square root and the inverse square root all use the same exponent, (p
+/// - 3) / 4.
 /// </summary>
 internal readonly partial struct Fp
 {

@@ -3,8 +3,9 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Core.Signatures.Fields;
 
 /// <summary>
-/// Represents numbers below 2^384 as seven 56-bit limbs, with the least significant first. A word can hold the sum of 256 limbs, so a sum
-/// of products propagates carries once at the end instead of after every term. The JIT needs a comparison and two moves for each carry.
+/// Represents numbers below 2^384 as seven 56-bit limbs, with the least significant first. A 64-bit word can hold the sum of 256 limbs, so
+/// carries are propagated once at the end of a sum instead of after every term. This matters because each carry compiles to a comparison
+/// and two moves.
 /// </summary>
 internal static unsafe class LimbForm
 {

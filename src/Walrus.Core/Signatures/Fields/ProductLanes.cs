@@ -26,7 +26,7 @@ internal static unsafe class ProductLanes
     // Control bytes for shuffles and blends of 32-bit half lanes. Even lanes hold real parts, and odd lanes hold imaginary parts.
     private const byte Swapped = 0b01_00_11_10, RealTwice = 0b01_00_01_00, ImaginaryTwice = 0b11_10_11_10, RealLanes = 0b0011_0011;
 
-    // This memory is never freed.
+    // The table of constants is in native memory that is never freed.
     private static readonly Lanes* Constants = CreateConstants();
 
     private static Lanes Mask => Vector256.Create((1UL << Bits) - 1);

@@ -76,7 +76,7 @@ internal static class SumLanes
         a.ExtractMostSignificantBits() | b.ExtractMostSignificantBits() << 4 | c.ExtractMostSignificantBits() << 8;
 
     /// <summary>
-    /// Selects each coefficient from <paramref name="x"/> if it is non-negative there, and from the other value otherwise.
+    /// Returns <paramref name="x"/>, with each negative coefficient replaced by the corresponding coefficient of <paramref name="other"/>.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Fp2 ChooseBySign(Words x, Words other)

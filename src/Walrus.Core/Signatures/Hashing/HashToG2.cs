@@ -94,17 +94,18 @@ internal static class SimplifiedSwu
     {
         Fp2 zuu = Z * u.Square();
         Fp2 sum = zuu.Square() + zuu;
-        // x1 = -B/A (1 + 1/sum), or B/(Z A) if the sum is zero.
+        // The first candidate for x is x1 = -B/A (1 + 1/sum), or B/(Z A) if the sum is zero.
         Fp2 numerator = B * (sum + Fp2.One);
         Fp2 denominator = A * (sum.IsZero ? Z : -sum);
 
-        // g(x1) = (n^3 + A n d^2 + B d^3) / d^3
+        // Evaluate the curve equation at x1 = n/d, which gives g(x1) = (n^3 + A n d^2 + B d^3) / d^3.
         Fp2 squared = denominator.Square();
         Fp2 cubed = squared * denominator;
         Fp2 value = (numerator.Square() + A * squared) * numerator + B * cubed;
         if (!SquareRoot.OfQuotient(value, cubed, out Fp2 y))
         {
-            // x2 = Z u^2 x1, where g(x2) = (Z u^2)^3 g(x1); y is a root of Z g(x1).
+            // g(x1) is not a square, so use the second candidate, x2 = Z u^2 x1, for which g(x2) = (Z u^2)^3 g(x1). At this point, y is a
+            // square root of Z g(x1).
             numerator *= zuu;
             y = y * zuu * u;
         }

@@ -35,7 +35,8 @@ internal static class RecentHashes
 
         public Bytes32 Digest => digest;
 
-        // Nodes often sign the same message concurrently. The lock makes later callers wait for the result instead of repeating the work.
+        // Returns the message's curve point, and computes it on the first call. Nodes often sign the same message concurrently, so later
+        // callers wait for the result instead of repeating the work.
         public AffinePoint<Fp2> PointOf(ReadOnlySpan<byte> message)
         {
             lock (_gate)

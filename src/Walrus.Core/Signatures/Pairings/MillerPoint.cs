@@ -22,7 +22,7 @@ internal struct MillerPoint(in AffinePoint<Fp> p, in AffinePoint<Fp2> q)
         Fp2 xx3 = _x.Square().Triple();
         Fp12 product = value.TimesLine(yy - zz, -(xx3 * _p.X), yz2 * _p.Y);
 
-        // (2 X Y (Y² - 9b Z²), (Y² + 9b Z²)² - 12 (3b Z²)², 8 Y³ Z)
+        // The coordinates of 2T are (2 X Y (Y² - 9b Z²), (Y² + 9b Z²)² - 12 (3b Z²)², 8 Y³ Z).
         Fp2 zz3 = zz.Triple();
         Fp2.MultiplyTwo(xy.Double(), yy - zz3, yy, yz2.Double().Double(), out _x, out _z);
         Fp2.SquareTwo(yy + zz3, zz.Double(), out Fp2 first, out Fp2 second);

@@ -66,7 +66,8 @@ public sealed class PointTests
             iter: 20);
     }
 
-    // Covers equal points, opposite points, infinity and scaled coordinates. Both curves have odd order, so there is no point of order two.
+    // Checks addition of equal points, opposite points, infinity and points with scaled coordinates. Points of order two need no check,
+    // because both curves have odd order.
     private static void AssertNoExceptions<TField, TCurve>(Point<TField, TCurve> p)
         where TField : struct, IField<TField>
         where TCurve : struct, ICurve<TField>
@@ -91,7 +92,7 @@ public sealed class PointTests
         return value;
     }
 
-    // This is the textbook addition formula, with its special cases.
+    // Adds two points with the textbook affine formula, including its special cases.
     private static Point<TField, TCurve> ChordAndTangent<TField, TCurve>(AffinePoint<TField> p, AffinePoint<TField> q)
         where TField : struct, IField<TField>
         where TCurve : struct, ICurve<TField>

@@ -51,8 +51,8 @@ public sealed class SubgroupTests
     public void Points_of_small_order_are_not_in_G1(int order)
     {
         Assert.Equal(BigInteger.Zero, CofactorOfG1 % order);
-        // This part of the group is not cyclic, so a multiple without these prime factors is enough to get a point whose order divides
-        // `order`.
+        // Get a point whose order divides `order` by multiplying by the group order without its factors of `order`. All of those factors
+        // must be removed, because this part of the group is not cyclic.
         Points.OnCurve.ForAll(
             p =>
             {
@@ -97,7 +97,7 @@ public sealed class SubgroupTests
         Assert.True(cleared.TimesOrder().IsInfinity);
     }, iter: 10);
 
-    // (x^8 - 4 x^7 + 5 x^6 - 4 x^4 + 6 x^3 - 4 x^2 - 4 x + 13) / 9
+    // Computes the cofactor of G2 from the curve parameter x, as (x^8 - 4 x^7 + 5 x^6 - 4 x^4 + 6 x^3 - 4 x^2 - 4 x + 13) / 9.
     private static BigInteger CofactorOfG2()
     {
         BigInteger value = 0;

@@ -6,7 +6,7 @@ namespace Walrus.Core.Tests.Signatures.Fields;
 
 public class ProductLanesTests
 {
-    // The generated integers are used directly as the Montgomery form, because its edge cases are what matters for the limbs.
+    // The generated integers are used as the Montgomery form without conversion, so that their edge cases appear in the limbs.
     private static readonly Gen<Fp2> Elements =
         Gen.Select(Numbers.BelowP, Numbers.BelowP, static (c0, c1) => new Fp2(WithWords(c0), WithWords(c1)));
 

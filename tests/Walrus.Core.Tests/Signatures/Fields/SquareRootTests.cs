@@ -8,7 +8,7 @@ public sealed class SquareRootTests
     // The constant Z that the map to the curve uses.
     private static readonly Fp2 Z = -new Fp2(Fp.FromInteger(2), Fp.One);
 
-    // Purely real and purely imaginary values are special cases in the formulas.
+    // Generates Fp2 elements. Some are purely real or purely imaginary, because the formulas treat those values as special cases.
     private static readonly Gen<Fp2> Any = Gen.Frequency(
         (4, Numbers.Fp2),
         (1, Numbers.Fp.Select(a => new Fp2(a, Fp.Zero))),

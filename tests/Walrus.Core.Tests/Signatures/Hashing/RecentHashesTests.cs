@@ -26,7 +26,7 @@ public sealed class RecentHashesTests
         Assert.True(other.IsSameAs(new Point<Fp2, G2>(RecentHashes.Of(second))));
     }
 
-    // The slot is the first byte of the digest.
+    // Finds a message that uses the same cache slot as the given message. The slot is the first byte of the SHA-256 digest.
     private static byte[] SharingSlot(byte[] message)
     {
         byte slot = SHA256.HashData(message)[0];
