@@ -16,7 +16,7 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void A_vote_is_persisted_then_sent_to_the_proposer_and_later_broadcast()
+    public void A_persisted_vote_is_sent_only_to_the_proposer_until_the_fallback_timer_fires()
     {
         Output[] outputs = _node.Receive(_node.Proposal(_node.Block()));
         Vote vote = Assert.IsType<Output.Persist>(outputs[0]).Record.Prevote!;
@@ -49,7 +49,7 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void A_node_that_lost_its_record_resumes_voting_after_a_block_dated_a_minute_after_startup()
+    public void A_node_with_a_lost_signing_record_votes_again_once_ledger_time_is_a_minute_past_startup()
     {
         Bench node = new(hasRecord: false);
         node.Receive(node.Proposal(node.Block()));
@@ -62,7 +62,7 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void A_node_that_lost_its_record_reports_a_missing_quorum_and_votes_after_an_override()
+    public void An_override_lets_a_node_with_a_lost_signing_record_vote_when_the_quorum_is_missing()
     {
         Bench node = new(hasRecord: false);
         node.Receive(node.Vote(2, Step.Prevote, null));
@@ -89,7 +89,7 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void A_node_that_is_far_behind_sends_one_request_per_batch()
+    public void A_node_that_is_far_behind_sends_one_request_per_batch_of_decisions()
     {
         _node.Receive(2, new Request(100, 0));
         _node.Receive(3, new Request(100, 0));

@@ -28,7 +28,7 @@ public sealed class TendermintTests
     }
 
     [Fact]
-    public void A_proposer_proposes_its_valid_value_again_with_the_certificate()
+    public void A_proposer_reproposes_a_block_that_got_a_quorum_of_prevotes_in_an_earlier_round()
     {
         Candidate block = LockInRoundZero();
         EnterRound(3);
@@ -37,7 +37,7 @@ public sealed class TendermintTests
     }
 
     [Fact]
-    public void Late_prevotes_set_the_valid_value_without_a_lock()
+    public void Prevotes_that_arrive_after_a_nil_precommit_set_the_valid_block_but_do_not_lock_it()
     {
         Candidate block = _node.Block();
         _node.Receive(_node.Proposal(block));
@@ -78,7 +78,7 @@ public sealed class TendermintTests
     [InlineData(2, -4500, true)]
     [InlineData(2, -4501, false)]
     [InlineData(2, 2001, false)]
-    public void A_new_block_must_be_on_time(int round, long aheadMs, bool accepted)
+    public void A_new_block_gets_a_nil_prevote_if_its_timestamp_is_too_early_or_too_late(int round, long aheadMs, bool accepted)
     {
         Candidate block = _node.Block(round, aheadMs);
         EnterRound(round);

@@ -27,7 +27,7 @@ public sealed class ProposerRotationTests
     }
 
     [Fact]
-    public void A_turn_lasts_four_seconds_and_a_late_timestamp_does_not_skip_the_next_turn()
+    public void The_proposer_role_advances_by_one_turn_after_four_or_more_seconds()
     {
         ProposerRotation first = ProposerRotation.Start(Committee(1, 1, 1, 1), 0);
         Assert.Equal(first.ProposerOf(0), Decide(first, 0, 3999).ProposerOf(0));
@@ -50,7 +50,7 @@ public sealed class ProposerRotationTests
     }
 
     [Fact]
-    public void Less_than_a_third_of_members_are_skipped_and_a_restored_rotation_has_the_same_order()
+    public void Fewer_than_a_third_of_proposers_are_skipped_even_after_the_rotation_is_restored()
     {
         ProposerRotation rotation = Decide(ProposerRotation.Start(Committee(1, 1, 1, 1, 1, 1, 1), 0), round: 20, timestampMs: 1);
         ProposerRotation loaded = new(rotation.Validators, rotation.Turn, rotation.TurnStartedMs, rotation.Absences);

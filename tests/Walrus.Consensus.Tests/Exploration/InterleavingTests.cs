@@ -11,7 +11,7 @@ public sealed class InterleavingTests(ITestOutputHelper output)
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
-    public void No_interleaving_forks_or_decides_an_invalid_block(int faulty)
+    public void No_message_order_causes_a_fork_or_the_decision_of_an_invalid_block(int faulty)
     {
         (HashSet<int> decided, bool forks) = Explore(faulty, forgetsLock: false);
         Assert.False(forks);

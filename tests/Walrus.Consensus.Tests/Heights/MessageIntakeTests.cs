@@ -47,7 +47,7 @@ public sealed class MessageIntakeTests
     }
 
     [Fact]
-    public void A_proposal_with_an_invalid_body_gets_a_nil_prevote_but_the_valid_body_can_be_decided()
+    public void A_block_first_received_with_an_invalid_body_is_decided_once_the_valid_body_arrives()
     {
         Candidate block = _node.Block();
         _node.Receive(_node.Proposal(Spoil(block)));
@@ -58,7 +58,7 @@ public sealed class MessageIntakeTests
     }
 
     [Fact]
-    public void Flooding_by_one_member_stores_only_two_rounds_and_is_reported_once()
+    public void A_flood_of_messages_from_one_member_causes_only_two_stored_rounds_and_one_report()
     {
         for (int i = 0; i < 4000; i++)
         {
@@ -76,7 +76,7 @@ public sealed class MessageIntakeTests
     }
 
     [Fact]
-    public void Old_rounds_are_dropped()
+    public void Old_rounds_are_dropped_from_the_message_log()
     {
         for (int round = 0; round <= 50; round++)
             _node.Receive(0, _node.Certificate(Step.Precommit, null, round));

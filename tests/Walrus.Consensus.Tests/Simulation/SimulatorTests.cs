@@ -7,12 +7,12 @@ public sealed class SimulatorTests(ITestOutputHelper output)
     private const int GateSeeds = 1000;
 
     [Fact]
-    public void A_thousand_seeds_neither_fork_nor_stall() => RunSeeds(0, GateSeeds);
+    public void The_ledger_neither_forks_nor_stalls_in_a_thousand_simulated_runs() => RunSeeds(0, GateSeeds);
 
     /// <summary>Set WALRUS_SEEDS=FIRST+COUNT to run a different range of seeds, such as a single seed that failed.</summary>
     [Fact]
     [Suite(Suite.Simulations)]
-    public void A_hundred_thousand_seeds_neither_fork_nor_stall()
+    public void The_ledger_neither_forks_nor_stalls_in_a_hundred_thousand_simulated_runs()
     {
         string[] range = (Environment.GetEnvironmentVariable("WALRUS_SEEDS") ?? $"{GateSeeds}+100000").Split('+');
         Assert.True(range.Length == 2, "WALRUS_SEEDS must be FIRST+COUNT, such as 4711+1.");
@@ -26,11 +26,11 @@ public sealed class SimulatorTests(ITestOutputHelper output)
     public void Weakening_a_safety_rule_causes_a_fork_for_some_seed(Weakening rule) => FindSeed(rule, static checks => checks.Fork);
 
     [Fact]
-    public void Without_the_lost_record_rule_an_honest_node_signs_twice() =>
+    public void An_honest_node_signs_twice_if_it_votes_immediately_after_losing_its_signing_record() =>
         FindSeed(Weakening.LostRecord, static checks => checks.DoubleSigning);
 
     [Fact]
-    public void Without_resending_the_ledger_stalls() => FindSeed(Weakening.Resend, static checks => checks.Stall);
+    public void The_ledger_stalls_if_nodes_never_resend_messages() => FindSeed(Weakening.Resend, static checks => checks.Stall);
 
     [Fact]
     public void A_seed_always_gives_the_same_run()

@@ -73,7 +73,7 @@ public sealed class ChallengeVectorTests
 
     [Theory]
     [MemberData(nameof(CaseNumbers))]
-    public void Wrong_values_produce_a_different_answer(int number)
+    public void Wrong_block_values_produce_a_different_challenge_answer(int number)
     {
         PairCase pair = Cases[number].Pair;
         Bytes32 seed = new(Convert.FromHexString(Cases[number].Seed));

@@ -52,7 +52,7 @@ public sealed class PairComparisonTests
     public void Equal_answers_result_in_agreement() => Assert.Equal(PairVerdict.Agreement, Judge(_ownAnswer, null));
 
     [Fact]
-    public void Missing_or_uncommitted_values_result_in_a_dispute()
+    public void Values_that_are_missing_or_do_not_match_the_committed_answer_result_in_a_dispute()
     {
         byte[] theirs = Changed(0);
         Assert.Equal(PairVerdict.Dispute, Judge(AnswerOf(theirs), null));

@@ -60,7 +60,7 @@ public sealed class ShardAnsweringTests
     }
 
     [Fact]
-    public void Missing_extra_or_malformed_input_throws()
+    public void Answering_a_challenge_throws_on_missing_extra_or_malformed_input()
     {
         ChallengeQuestion question = new AnsweredBlobs(4, Seed, [[1, 2, 3]]).Question;
         using ShardAnswering answering = new(question, new ShardIndex(0));

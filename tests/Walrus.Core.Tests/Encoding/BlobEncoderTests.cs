@@ -105,7 +105,7 @@ public sealed class BlobEncoderTests
     [Theory]
     [InlineData(1)]
     [InlineData(4)]
-    public void Progress_ends_at_the_length_of_the_blob(int threads)
+    public void Reported_encoding_progress_ends_at_the_blob_length(int threads)
     {
         Reports reports = new();
         EncodingOptions options = new() { MaxDegreeOfParallelism = threads, Progress = reports };

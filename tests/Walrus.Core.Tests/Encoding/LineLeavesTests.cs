@@ -19,7 +19,7 @@ public sealed class LineLeavesTests
     [InlineData(16)]
     [InlineData(33)]
     [InlineData(66)]
-    public void Segments_of_any_length_produce_the_same_digests_as_individual_symbols(int recoveries)
+    public void Hashing_symbols_in_segments_of_any_length_matches_hashing_them_one_at_a_time(int recoveries)
     {
         Assert.Equal(3, Packing.Slices);
         for (int sources = 1; sources <= 130; sources++)

@@ -77,7 +77,7 @@ public sealed class CodeTests
 
     [Theory]
     [MemberData(nameof(Tiers))]
-    public void Codes_with_1000_symbols_decode_from_low_and_high_parity_indices(string tier)
+    public void A_code_with_1000_symbols_decodes_from_its_first_or_its_last_parity_symbols(string tier)
     {
         TransformEngine engine = Tier(tier);
         byte[][] symbols = CodeRunner.Encode(engine, new CodeShape(334, 666), RandomSymbols(334, 2, seed: 1), lines: 1);

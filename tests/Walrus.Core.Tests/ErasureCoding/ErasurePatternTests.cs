@@ -7,7 +7,7 @@ public sealed class ErasurePatternTests
     private static readonly CodeShape Shape = new(4, 6);
 
     [Fact]
-    public void A_pattern_requires_exactly_as_many_distinct_symbols_as_there_are_sources()
+    public void An_erasure_pattern_requires_exactly_as_many_distinct_symbols_as_source_symbols()
     {
         Assert.Throws<ArgumentOutOfRangeException>(() => new ErasurePattern(Shape, [0, 1, 2], TransformEngine.Best));
         Assert.Throws<ArgumentOutOfRangeException>(() => new ErasurePattern(Shape, [0, 1, 2, 3, 4], TransformEngine.Best));
@@ -15,7 +15,7 @@ public sealed class ErasurePatternTests
     }
 
     [Fact]
-    public void The_domain_is_no_larger_than_the_received_symbols_require()
+    public void The_decoding_transform_is_no_larger_than_the_received_symbols_require()
     {
         CodeShape columns = new(334, 666);
         Assert.Equal(1024, new ErasureLocator(columns, [.. Enumerable.Range(334, 334)]).DomainSize);

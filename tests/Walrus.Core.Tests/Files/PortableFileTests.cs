@@ -52,7 +52,7 @@ public sealed class PortableFileTests : IDisposable
     }
 
     [Fact]
-    public void Other_failures_are_not_retried()
+    public void Failures_that_are_not_caused_by_a_file_lock_are_not_retried()
     {
         Assert.Throws<FileNotFoundException>(() => PortableFile.RetryWhileInUse(() => throw new FileNotFoundException(), _pauses.Add));
         Assert.Empty(_pauses);

@@ -24,7 +24,7 @@ public unsafe class LaneHasherTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void Leaves_of_every_length_match_scalar_hashing(string width)
+    public void SIMD_hashing_matches_scalar_hashing_for_leaves_of_any_length(string width)
     {
         foreach (int size in Enumerable.Range(0, 301).Concat(BlockEdges))
             AssertLeaves(Hasher(width), size, gap: size % 3, count: 17, seed: (uint)size);
@@ -32,7 +32,7 @@ public unsafe class LaneHasherTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void Any_number_of_leaves_matches_scalar_hashing(string width)
+    public void SIMD_hashing_matches_scalar_hashing_for_any_number_of_leaves(string width)
     {
         for (int count = 0; count <= 40; count++)
         {
@@ -44,7 +44,7 @@ public unsafe class LaneHasherTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void Runs_of_equal_leaves_match_scalar_hashing(string width) =>
+    public void SIMD_hashing_matches_scalar_hashing_for_repeated_leaves(string width) =>
         Gen.Select(Gen.Int[0, 200], Gen.Int[1, 60].Array[1, 4], Gen.UInt).ForAll((size, runs, seed) =>
         {
             byte[] symbols =
@@ -54,7 +54,7 @@ public unsafe class LaneHasherTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void Any_number_of_inner_nodes_matches_scalar_hashing(string width)
+    public void SIMD_hashing_matches_scalar_hashing_for_any_number_of_inner_nodes(string width)
     {
         for (int count = 0; count <= 40; count++)
         {
@@ -65,7 +65,7 @@ public unsafe class LaneHasherTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void Runs_of_equal_inner_nodes_match_scalar_hashing(string width) =>
+    public void SIMD_hashing_matches_scalar_hashing_for_repeated_inner_nodes(string width) =>
         Gen.Select(Gen.Int[1, 60].Array[1, 4], Gen.UInt).ForAll((runs, seed) =>
         {
             byte[] pairs =
@@ -95,7 +95,7 @@ public unsafe class LaneHasherTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void Messages_without_a_prefix_match_scalar_hashing(string width)
+    public void SIMD_hashing_matches_scalar_hashing_for_messages_without_a_prefix(string width)
     {
         foreach (int count in (int[])[1, 3, 8, 17, 40])
         {

@@ -15,7 +15,7 @@ public class MerkleColumnsTests
     [InlineData(1000, 10)]
     [InlineData(1024, 10)]
     [InlineData(1025, 11)]
-    public void Height_is_the_logarithm_rounded_up(int leaves, int height) => Assert.Equal(height, MerkleColumns.Height(leaves));
+    public void Tree_height_is_ceiling_log2_of_the_leaf_count(int leaves, int height) => Assert.Equal(height, MerkleColumns.Height(leaves));
 
     [Fact]
     public void Roots_of_many_trees_match_the_reference_implementation() =>
@@ -50,7 +50,7 @@ public class MerkleColumnsTests
         });
 
     [Fact]
-    public void Too_few_nodes_are_rejected()
+    public void Computing_roots_rejects_a_short_buffer_or_invalid_tree_dimensions()
     {
         Assert.Throws<ArgumentException>(() => MerkleColumns.RootsOf(new byte[95], 1, 3));
         Assert.Throws<ArgumentOutOfRangeException>(() => MerkleColumns.RootsOf(new byte[96], 0, 3));

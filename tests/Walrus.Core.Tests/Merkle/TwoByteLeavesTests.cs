@@ -7,7 +7,7 @@ namespace Walrus.Core.Tests.Merkle;
 public unsafe class TwoByteLeavesTests
 {
     [Fact]
-    public void The_table_holds_the_digest_of_every_symbol()
+    public void The_lookup_table_holds_the_digest_of_every_two_byte_symbol()
     {
         byte[] symbols = new byte[2 * 65536];
         for (int value = 0; value < 65536; value++)

@@ -83,7 +83,7 @@ public sealed class CertificateVerifierTests
     }
 
     [Fact]
-    public void Too_few_signers_are_rejected_before_the_message_is_parsed() =>
+    public void A_certificate_with_too_few_signers_is_rejected_before_its_message_is_parsed() =>
         AssertRefused("ENotEnoughStake", new Certificate(new byte[96], new byte[] { 0x3f }, default));
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class CertificateVerifierTests
         () => Verifier.Verify(Good, Ten.Committee, IntentType.SyncShard));
 
     [Fact]
-    public void One_correct_node_is_enough_only_for_invalid_or_deny_listed_blobs()
+    public void Only_certificates_for_invalid_or_deny_listed_blobs_need_less_than_a_quorum()
     {
         ProtocolMessage invalid = new(Now, new InvalidBlobIdMessage(default)), denied = new(Now, new DenyListedBlobDeletedMessage(default));
         Assert.Equal(4, Verifier.Verify(Ten.Certify(invalid, 2, 5, 6, 9).ForLedger(10), Ten.Committee, invalid.Type).Weight);

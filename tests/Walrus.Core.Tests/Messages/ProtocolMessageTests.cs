@@ -27,7 +27,7 @@ public sealed class ProtocolMessageTests
     }
 
     [Fact]
-    public void Other_message_encodings_match_the_test_vectors()
+    public void Encodings_of_messages_other_than_confirmations_match_the_test_vectors()
     {
         foreach (JsonElement vector in Vectors.Each("other_messages"))
         {

@@ -6,7 +6,7 @@ namespace Walrus.Core.Tests.Messages;
 public sealed class SignerBitmapTests
 {
     [Fact]
-    public void Signers_round_trip_sorted_and_without_duplicates() => Gen.Int[1, 200].SelectMany(members =>
+    public void Signers_are_read_back_from_a_bitmap_sorted_and_without_duplicates() => Gen.Int[1, 200].SelectMany(members =>
         Gen.Select(Gen.UShort[0, (ushort)(members - 1)].Array[0, 40], Gen.Const(members))).ForAll((signers, members) =>
         {
             byte[] bitmap = SignerBitmap.FromSigners(signers, members);
@@ -15,7 +15,7 @@ public sealed class SignerBitmapTests
         });
 
     [Fact]
-    public void Missing_bytes_are_treated_as_zero() => Assert.Equal([0, 9], SignerBitmap.ToSigners([1, 2], 100));
+    public void Missing_bytes_of_a_signer_bitmap_are_treated_as_zero() => Assert.Equal([0, 9], SignerBitmap.ToSigners([1, 2], 100));
 
     [Theory]
     [InlineData(8, "0001")]

@@ -45,7 +45,7 @@ public sealed class QuiltPackingTests
     [InlineData(4, 2)]
     [InlineData(7, 4)]
     [InlineData(1000, 666)]
-    public void The_patch_limit_is_the_column_count_minus_one_for_the_index(int shards, int most)
+    public void A_quilt_holds_at_most_one_patch_fewer_than_it_has_columns(int shards, int most)
     {
         Assert.True(QuiltPacking.SymbolSize(new(shards), 6, [.. Enumerable.Repeat(7L, most)]) > 0);
         Assert.Equal(

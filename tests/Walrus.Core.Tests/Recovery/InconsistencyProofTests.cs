@@ -53,7 +53,7 @@ public sealed class InconsistencyProofTests
     }
 
     [Fact]
-    public void A_proof_round_trips_and_truncated_input_or_trailing_bytes_are_rejected()
+    public void A_serialized_proof_is_parsed_only_if_it_is_complete_and_has_no_trailing_bytes()
     {
         InconsistencyProof proof = new(Axis.Primary, Target, Symbols);
         BcsWriter writer = new();

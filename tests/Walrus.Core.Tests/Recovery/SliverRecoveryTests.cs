@@ -54,7 +54,7 @@ public sealed class SliverRecoveryTests
     }
 
     [Fact]
-    public void Recovering_an_inconsistent_sliver_throws_with_a_valid_proof()
+    public void Recovering_an_inconsistent_sliver_throws_an_exception_that_carries_a_valid_proof()
     {
         DishonestBlob blob = new(new EncodedBlob(7, [.. Enumerable.Range(0, 30).Select(i => (byte)i)]), row: 1, seed: 1);
         EncodedBlob honest = new(7, [.. Enumerable.Range(0, 30).Select(i => (byte)i)]);

@@ -24,7 +24,7 @@ public sealed class BatchTests
         iter: 3);
 
     [Fact]
-    public void Errors_that_cancel_out_in_a_plain_sum_fail_the_batch() => Randomness.ForAll(
+    public void Batch_verification_rejects_swapped_signatures_even_though_their_sum_is_unchanged() => Randomness.ForAll(
         random =>
         {
             SignedBytes[] batch = [.. Batch];

@@ -29,7 +29,7 @@ public sealed class BlsSecretKeyTests
     }
 
     [Fact]
-    public void The_key_text_is_base64_of_the_flag_and_the_scalar()
+    public void A_key_file_is_the_base64_encoding_of_a_flag_byte_and_the_secret_scalar()
     {
         byte[] bytes = Numbers.ToBytes(117, 32);
         string text = Convert.ToBase64String([0x04, .. bytes]);

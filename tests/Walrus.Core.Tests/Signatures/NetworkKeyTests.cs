@@ -17,7 +17,7 @@ public sealed class NetworkKeyTests
     }
 
     [Fact]
-    public void A_seeded_key_keeps_its_public_key_in_PEM_and_in_its_certificate()
+    public void A_key_derived_from_a_seed_has_the_same_public_key_in_its_PEM_and_its_certificate()
     {
         NetworkKey key = NetworkKey.FromSeed(new byte[32]);
 

@@ -64,7 +64,7 @@ public sealed class PointEncodingTests
     }
 
     [Fact]
-    public void Flag_bits_in_the_second_half_are_treated_as_part_of_the_coordinate()
+    public void A_G2_encoding_with_a_flag_bit_in_its_second_half_is_rejected_as_out_of_range()
     {
         byte[] bytes = PointEncoding.Write(Points.GeneratorOfG2);
         bytes[Fp.Length] |= Compressed;

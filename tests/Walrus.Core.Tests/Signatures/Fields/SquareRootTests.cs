@@ -31,7 +31,7 @@ public sealed class SquareRootTests
     });
 
     [Fact]
-    public void OfQuotient_finds_a_root_of_the_quotient_or_its_Z_multiple() => Gen.Select(Any, Any.Where(b => !b.IsZero)).ForAll((a, b) =>
+    public void OfQuotient_returns_a_root_of_the_quotient_or_of_Z_times_it() => Gen.Select(Any, Any.Where(b => !b.IsZero)).ForAll((a, b) =>
     {
         bool isSquare = SquareRoot.OfQuotient(a, b, out Fp2 root);
         Assert.Equal(isSquare ? a : a * Z, root.Square() * b);

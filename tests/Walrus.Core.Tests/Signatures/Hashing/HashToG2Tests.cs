@@ -53,7 +53,7 @@ public sealed class HashToG2Tests
     }, iter: 20);
 
     [Fact]
-    public void Different_tags_produce_different_points()
+    public void Different_domain_separation_tags_hash_to_different_points()
     {
         Point<Fp2, G2> one = HashToG2.Hash("message"u8, HashToG2.SignatureTag);
         Assert.False(one.IsSameAs(HashToG2.Hash("message"u8, HashToG2.SignatureTag[1..])));

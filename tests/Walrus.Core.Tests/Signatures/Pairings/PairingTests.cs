@@ -46,7 +46,7 @@ public sealed class PairingTests
         iter: 4);
 
     [Fact]
-    public void The_empty_product_is_one() => Assert.True(PairingProduct.IsOne([]));
+    public void An_empty_product_of_pairings_equals_one() => Assert.True(PairingProduct.IsOne([]));
 
     [Fact]
     public void The_final_exponentiation_matches_direct_exponentiation() => Numbers.Fp12.ForAll(
