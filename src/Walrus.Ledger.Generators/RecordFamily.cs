@@ -1,6 +1,6 @@
 namespace Walrus.Ledger.Generators;
 
-/// <summary>A closed hierarchy of records, which BCS distinguishes by a number.</summary>
+/// <summary>Describes a closed hierarchy of records, such as commands or events. In BCS, a number identifies each record type.</summary>
 /// <param name="Name">The name of a member of the family, as used in diagnostics.</param>
 /// <param name="Folder">The last segment of the records' namespace.</param>
 /// <param name="Base">The name of the base record.</param>

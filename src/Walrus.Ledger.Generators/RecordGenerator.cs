@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Walrus.Ledger.Generators;
 
-/// <summary>Generates the code that writes, reads and compares a record from the parameters of its constructor, in their order.</summary>
+/// <summary>Generates a record's serialization and equality code from its constructor parameters, in declaration order.</summary>
 [Generator(LanguageNames.CSharp)]
 public sealed class RecordGenerator : IIncrementalGenerator
 {
@@ -55,7 +55,7 @@ public sealed class RecordGenerator : IIncrementalGenerator
     }
 }
 
-/// <summary>Generates the list of a family's kinds: the enum of their numbers, and the mapping from a number to its record.</summary>
+/// <summary>Generates the enum of a record family's BCS numbers, and the method that reads the record type for a given number.</summary>
 internal static class FamilySource
 {
     /// <summary>Returns the source code. The records are grouped by number, and a valid family has one record in each group.</summary>

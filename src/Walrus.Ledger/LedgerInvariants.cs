@@ -71,7 +71,7 @@ public static class LedgerInvariants
             yield return $"S3: {state.System.Value.UsedCapacity} bytes are sold, of {state.System.Value.TotalCapacity}";
     }
 
-    // Burned blobs and event blobs are counted but have no object, so the objects give only a lower bound.
+    // Checks the live byte counts. The objects give only a lower bound, because burned blobs and event blobs have no object.
     private static IEnumerable<string> LiveBytes(LedgerState state)
     {
         if (!state.IsActive(Feature.AssuredRenewals))

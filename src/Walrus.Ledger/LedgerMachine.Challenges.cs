@@ -11,7 +11,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger;
 
-/// <content>The current epoch's storage challenge, as of the head.</content>
+/// <content>Queries of the current epoch's storage challenge, as of the latest block.</content>
 public sealed partial class LedgerMachine
 {
     /// <summary>The nonces, openings, commitments and disputes of this epoch.</summary>
@@ -85,7 +85,8 @@ public sealed partial class LedgerMachine
     }
 
     /// <summary>
-    /// Returns the number of a member's shards that would earn nothing if the epoch ended now. It is 0 until a round is over.
+    /// Returns the number of a member's shards that would earn no reward if the epoch ended now. Returns 0 until a challenge round has
+    /// finished.
     /// </summary>
     public int CountUnproven(string node) => Challenge.Rounds.IsEmpty || RunningRound is not null
         ? 0
@@ -97,7 +98,8 @@ public sealed partial class LedgerMachine
     public IReadOnlyList<BlobId> BlobsAskedBy(ChallengeSeed seed) => PlanRehearsal(seed).Blobs;
 
     /// <summary>
-    /// Returns the blobs and deadline of a first round with this seed. The deadline is null if no such round would be held.
+    /// Returns the blobs and the time limit that a first challenge round with this seed would have. The time limit is null if the round
+    /// would not be held.
     /// </summary>
     internal (IReadOnlyList<BlobId> Blobs, ulong? AllowedMs) PlanRehearsal(ChallengeSeed seed)
     {
@@ -110,7 +112,7 @@ public sealed partial class LedgerMachine
         return ([.. windows.All.SelectMany(_indexes.CertifiedWithin).Distinct().Order()], plan?.AllowedMs);
     }
 
-    /// <summary>The reason why the ledger would refuse a node's <see cref="DeclareRepair"/> now, or null.</summary>
+    /// <summary>Returns the reason why the ledger would refuse a node's <see cref="DeclareRepair"/> now, or null if it would not.</summary>
     internal string? RefuseRepair(ObjectId node) =>
         IsActive(Feature.DeclaredRepairs) ? RepairRules.Refuse(_state, node) : Reason.EUnknownCommand;
 

@@ -6,10 +6,13 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger;
 
-/// <content>Lets transaction pools detect failing duties. A block omits such a duty without consuming its nonce.</content>
+/// <content>
+/// Lets the queue of pending transactions detect duty transactions that would fail. A block omits such a transaction without consuming its
+/// nonce.
+/// </content>
 public sealed partial class LedgerMachine
 {
-    // A network-wide step that is due has the same result for every sender and may be expensive, so each kind is tried once per head.
+    // Caches the trial run of each kind of network-wide duty until the next block. A run can be costly and is the same for all senders.
     private readonly Dictionary<Type, (LedgerHead Head, bool Fails)> _triedSteps = [];
 
     /// <summary>

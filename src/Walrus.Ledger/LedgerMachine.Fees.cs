@@ -57,7 +57,10 @@ public sealed partial class LedgerMachine
         return Bidding.FindRefusal(_state, tariff, transaction, Bidding.Of(_state, tariff, transaction));
     }
 
-    /// <summary>Whether to check a transaction's pairings in advance, which is done only if the next block would charge for them.</summary>
+    /// <summary>
+    /// Decides whether to verify a transaction's BLS signatures in advance. Returns false if the next block would refuse or delay the
+    /// transaction, because nobody would pay for that work.
+    /// </summary>
     private bool IsWorthChecking(SignedTransaction signed) =>
         FindRefusal(signed.Transaction) is null
         && !(Tariff.Applies(_state) && BidOf(signed.Transaction).IsUnderpriced)

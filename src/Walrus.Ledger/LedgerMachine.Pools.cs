@@ -5,7 +5,7 @@ using Walrus.Ledger.Pools;
 
 namespace Walrus.Ledger;
 
-/// <content>Queries of storage pools, deny lists and event blobs, as of the head.</content>
+/// <content>Queries of storage pools, deny lists and event blobs, as of the latest block.</content>
 public sealed partial class LedgerMachine
 {
     /// <summary>The progress of storing the event stream on the network.</summary>
@@ -19,6 +19,6 @@ public sealed partial class LedgerMachine
         _ => null,
     };
 
-    /// <summary>A node's latest attestations.</summary>
+    /// <summary>Returns a node's latest deny list and event blob attestation.</summary>
     public CapabilityState CapabilityOf(ObjectId node) => _state.Markets.Capabilities.Find(node) ?? CapabilityState.Initial;
 }

@@ -42,11 +42,12 @@ public sealed partial class LedgerMachine
         .MaxBy(static shared => shared.Blob.End);
 
     /// <summary>
-    /// Whether a copy has no unused space. An attacker could wrap a blob in a huge reservation, which would waste any funds paid for it.
+    /// Checks that a blob object's reservation has no unused space. An attacker could register a blob in a huge reservation, which would
+    /// waste any funds spent on extending it.
     /// </summary>
     private bool Fits(BlobObject copy) => Occupancy.Of(_state, copy).EmptyBytes == 0;
 
-    /// <summary>The epoch until which nobody can delete a blob; null if it has no certified permanent copy.</summary>
+    /// <summary>Returns the epoch until which a blob cannot be deleted, or null if the blob has no certified permanent copy.</summary>
     internal Epoch? FindPermanentEnd(BlobId blob) =>
         FindBlob(blob) is { IsClosed: false } info && PoolAvailability.LaterEnd(_state, info, info.PermanentCertified?.End) is { } end
         && end > Epoch ? end : null;
@@ -57,5 +58,5 @@ public sealed partial class LedgerMachine
 /// <param name="End">The latest end epoch of any copy, or null if there is no copy.</param>
 /// <param name="PermanentEnd">The latest end epoch of any permanent copy.</param>
 /// <param name="Owned">The copies that the requested account owns.</param>
-/// <param name="Kept">The kept copy whose funds last longest.</param>
+/// <param name="Kept">Among the shared copies that gateways renew automatically, the copy whose funds last longest.</param>
 internal sealed record Holding(BlobId Blob, Epoch? End, Epoch? PermanentEnd, BlobObject[] Owned, SharedBlob? Kept);

@@ -14,7 +14,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger;
 
-/// <content>Read-only queries, as of the head.</content>
+/// <content>Read-only queries, as of the latest block.</content>
 public sealed partial class LedgerMachine
 {
     /// <summary>The current epoch.</summary>
@@ -56,7 +56,7 @@ public sealed partial class LedgerMachine
     /// <summary>The position of the oldest event that is kept in memory. Older events must be read from the blocks.</summary>
     public ulong FirstRetainedEvent => _events.First;
 
-    /// <summary>The account, or null if nothing was ever sent to it.</summary>
+    /// <summary>Returns the account with this address, or null if nothing was ever sent to the address.</summary>
     public Account? FindAccount(Address address) => _state.Accounts.Find(address);
 
     /// <summary>Returns the ids of the objects that an account owns, in ascending order.</summary>
@@ -86,18 +86,19 @@ public sealed partial class LedgerMachine
     public IEnumerable<(ulong Size, BlobAttributes? Attributes)> RegistrationsOf(BlobId blob) => RegistrationsOf(blob, int.MaxValue);
 
     /// <summary>
-    /// Returns the first <paramref name="limit"/> registrations of a blob. Each one costs a read, and anyone can add more.
+    /// Returns the first <paramref name="limit"/> registrations of a blob. The limit matters because each registration costs a read, and
+    /// anyone can register the blob again.
     /// </summary>
     internal IReadOnlyList<(ulong Size, BlobAttributes? Attributes)> RegistrationsOf(BlobId blob, int limit) =>
         FindBlob(blob) is { } info ? [.. BlobRegistry.Registrations(_state, info).Take(limit)] : [];
 
-    /// <summary>A blob's unencoded size; null if the ledger does not know it.</summary>
+    /// <summary>Returns a blob's unencoded size, or null if the ledger does not know the size.</summary>
     internal ulong? FindSize(BlobId blob) => FindBlob(blob) is { } info ? BlobRegistry.FindSize(_state, info) : null;
 
-    /// <summary>The storage node, or null.</summary>
+    /// <summary>Returns the storage node with this id, or null if there is none.</summary>
     public StorageNode? FindNode(ObjectId id) => _state.Nodes.Find(id);
 
-    /// <summary>Every storage node, by id.</summary>
+    /// <summary>Returns all storage nodes, ordered by id.</summary>
     public IReadOnlyList<StorageNode> Nodes() => [.. _state.Nodes.Sorted().Select(static entry => entry.Value)];
 
     /// <summary>Returns a node's stake for the next selection, in FROST.</summary>
@@ -113,7 +114,7 @@ public sealed partial class LedgerMachine
     /// <summary>Returns up to <paramref name="limit"/> retained events, starting at <paramref name="position"/>.</summary>
     public IReadOnlyList<LedgerEvent> Events(ulong position, int limit) => _events.From(position, limit);
 
-    /// <summary>The ledger's record of a blob id, or null.</summary>
+    /// <summary>Returns the ledger's record of a blob id, or null if there is none.</summary>
     public BlobInfo? FindBlob(BlobId blob)
     {
         BlobLookups++;
@@ -147,7 +148,9 @@ public sealed partial class LedgerMachine
     /// <summary>The number of blobs that queries have looked up or listed. The count is exact only if queries run one at a time.</summary>
     internal long BlobLookups { get; private set; }
 
-    /// <summary>Up to <paramref name="limit"/> certified blobs in ascending order, after <paramref name="after"/>.</summary>
+    /// <summary>
+    /// Returns up to <paramref name="limit"/> certified blobs, ordered by id and starting after <paramref name="after"/>.
+    /// </summary>
     public IReadOnlyList<BlobId> CertifiedBlobs(BlobId? after, int limit) => ListBlobs(_indexes.CertifiedAfter(after), limit);
 
     /// <summary>
@@ -164,7 +167,7 @@ public sealed partial class LedgerMachine
     public IReadOnlyList<CertifiedBlob> NewestBlobs(ulong position, int limit) =>
         ListBlobs(_indexes.CertifiedBefore(position).Select(static entry => new CertifiedBlob(entry.Position, entry.Blob)), limit);
 
-    /// <summary>A blob's entry under the head's availability root, with its Merkle path.</summary>
+    /// <summary>Returns a blob's entry in the availability map, with its Merkle path to the root in the latest block.</summary>
     public AvailabilityEvidence ProveAvailability(BlobId blob) =>
         new(blob, AvailabilityValue.Of(_state, FindBlob(blob)), _availability.Prove(blob.Bytes));
 

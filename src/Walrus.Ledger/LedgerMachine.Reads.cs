@@ -3,10 +3,10 @@ using Walrus.Ledger.Reads;
 
 namespace Walrus.Ledger;
 
-/// <content>Queries of payments for retrieval, as of the head.</content>
+/// <content>Queries of paid reads, as of the latest block.</content>
 public sealed partial class LedgerMachine
 {
-    /// <summary>The channel from a reader to a gateway, or null.</summary>
+    /// <summary>Returns the payment channel from a reader to a gateway, or null if there is none.</summary>
     public ReadChannel? FindChannel(Address reader, Address gateway) =>
         _state.Markets.Channels.Find(new ChannelParties(reader, gateway));
 }

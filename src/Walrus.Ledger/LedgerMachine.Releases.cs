@@ -9,28 +9,26 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger;
 
-/// <content>The releases that the nodes run, and the blocks that only a later release can execute (control plane 8.5).</content>
+/// <content>Tracks which software release each node runs, and detects blocks that require a later release (control plane 8.5).</content>
 public sealed partial class LedgerMachine
 {
-    /// <summary>The release that a node runs, as far as the ledger knows.</summary>
+    /// <summary>Returns the software release that a node runs, according to the ledger.</summary>
     internal Release ReleaseOf(StorageNode node) => ReleaseAgreement.Of(_state, node);
 
-    /// <summary>
-    /// Returns the members whose old release prevents the ledger from accepting proposals that are unknown to release 1.0.
-    /// </summary>
+    /// <summary>Returns the members that must upgrade before the changes introduced in release 1.1 can be proposed.</summary>
     internal IReadOnlyList<StorageNode> LaggingMembers() => LaggingMembers(Release.OfOpenNetwork);
 
-    /// <summary>Returns the members whose old release prevents the ledger from accepting the proposals that a release introduced.</summary>
+    /// <summary>Returns the members that must upgrade before the changes introduced in the given release can be proposed.</summary>
     internal IReadOnlyList<StorageNode> LaggingMembers(Release release) => [.. ReleaseAgreement.Lagging(_state, release)];
 
     /// <summary>Whether a feature is active or has passed its vote.</summary>
     internal bool HasAdopted(Feature feature) =>
         IsActive(feature) || ScheduledChanges.Any(adopted => adopted.Change == new GovernedChange.Activate(feature));
 
-    /// <summary>The open proposal for a feature that has the most nodes in favor; null if there is none.</summary>
+    /// <summary>Returns the open proposal for a feature that has the most nodes in favor, or null if there is none.</summary>
     internal Proposal? FindProposal(Feature feature) => Proposals()
         .Where(open => open.Change == new GovernedChange.Activate(feature))
-        // A proposal with a later epoch would delay the feature.
+        // Skip proposals that would take effect more than two epochs from now, because they would delay the feature.
         .Where(open => open.Earliest <= Epoch.Plus(2))
         .MaxBy(static open => open.NodeVotes.Count(static vote => vote.Value));
 
@@ -47,9 +45,10 @@ public sealed partial class LedgerMachine
         : null;
 
     /// <summary>
-    /// Executes the transactions of a block that was produced elsewhere. If the resulting header differs, the block's source is at fault.
+    /// Prepares a block that was produced elsewhere by executing its transactions. If the resulting header differs and no exception is
+    /// thrown, the received block is invalid.
     /// </summary>
-    /// <exception cref="UpgradeRequiredException">A later release explains the difference.</exception>
+    /// <exception cref="UpgradeRequiredException">The header differs because the block requires a later release.</exception>
     internal PreparedBlock PrepareClaimed(Block claimed)
     {
         PreparedBlock own = Prepare(claimed.Transactions, claimed.Header.TimestampMs);
@@ -59,8 +58,8 @@ public sealed partial class LedgerMachine
     }
 
     /// <summary>
-    /// Throws if a differing block contains a proposal and all members report a later release. The first sign of a later release is a
-    /// proposal that it accepts and this release aborts.
+    /// Checks whether a header mismatch is caused by a later release, and throws if so. This is assumed if the block contains a proposal
+    /// and all members report a later release, because a later release first diverges by accepting a proposal that this release aborts.
     /// </summary>
     private void RequireKnownProposals(Block claimed, LedgerState after)
     {

@@ -4,7 +4,7 @@ using Walrus.Ledger.Renewing;
 
 namespace Walrus.Ledger;
 
-/// <content>The space that is for sale, and whether its price is unusual (<c>docs/spec/renewals.md</c>).</content>
+/// <content>Queries of the capacity for sale and of storage price spikes (<c>docs/spec/renewals.md</c>).</content>
 public sealed partial class LedgerMachine
 {
     /// <summary>The maximum number of encoded bytes that may be sold for an epoch.</summary>
@@ -19,7 +19,7 @@ public sealed partial class LedgerMachine
     /// <summary>Returns the number of consecutive epochs, starting with the current one, for which the bytes can be bought.</summary>
     internal uint EpochsForSale(ulong encodedBytes) => SpaceMarket.EpochsWithRoom(_state, Epoch, encodedBytes, CapacityForSale);
 
-    /// <summary>The first epoch that has no room for even the smallest blob; null if there is none.</summary>
+    /// <summary>Returns the first epoch that has no room for even the smallest blob, or null if there is none.</summary>
     internal Epoch? FindSoldOutEpoch()
     {
         uint epochs = EpochsForSale((ulong)_state.Rules.Encoding.EncodedLength(0));

@@ -89,7 +89,7 @@ public sealed partial class LedgerMachine
         }
         catch (Exception beyond) when (beyond is ArithmeticException or ArgumentException)
         {
-            // Well-formed bytes can still contain impossible values, and the hash that would detect them is checked last.
+            // Corrupt data can decode into impossible values before the state hash, which is checked last, detects the corruption.
             throw new InvalidSnapshotException($"it holds a value that no ledger has: {beyond.Message}");
         }
 

@@ -9,16 +9,16 @@ using Walrus.Ledger.Staking;
 
 namespace Walrus.Ledger;
 
-/// <content>Queries on stake and candidates, as of the head.</content>
+/// <content>Queries of stake and committee candidates, as of the latest block.</content>
 public sealed partial class LedgerMachine
 {
     /// <summary>The candidates for selection and their stakes, in the order that breaks ties.</summary>
     public ImmutableArray<ActiveSetEntry> ActiveSet => _state.ActiveSet.Value.Entries;
 
-    /// <summary>Whether a node is left out of selections until its own account brings it back (control plane 4.9).</summary>
+    /// <summary>Checks whether a node is excluded from committee selection until its account asks to rejoin (control plane 4.9).</summary>
     internal bool IsAbsent(ObjectId node) => _state.Attendance.Value.Absent.Contains(node);
 
-    /// <summary>The absent nodes that still have stake, by id.</summary>
+    /// <summary>Returns the absent nodes that still have stake, ordered by id.</summary>
     internal IEnumerable<StorageNode> AbsentNodes() =>
         from node in _state.Attendance.Value.Absent
         where ExpectedBalance(node, ActiveSetRules.Horizon(_state)) > 0
@@ -74,6 +74,8 @@ public sealed partial class LedgerMachine
     /// <exception cref="LedgerException"><c>ENoStake</c> or <c>EPopFromEmptyHeap</c> if no committee can be selected.</exception>
     public Committee NextCommitteeNow() => NextCommittee ?? CommitteeSelection.Next(_state);
 
-    /// <summary>Returns the votes, from this or an earlier epoch, to burn a node's commission, or null.</summary>
+    /// <summary>
+    /// Returns the votes to slash a node's commission, or null if there are none. The votes may be from an earlier epoch.
+    /// </summary>
     public SlashingProposal? FindSlashing(ObjectId candidate) => _state.Slashings.Find(candidate);
 }

@@ -30,7 +30,7 @@ public sealed partial class LedgerMachine
     private LedgerIndexes _indexes;
     private IRecentTransactions _recent = new RecentTransactions();
 
-    // The previous block's layer, which is empty again. It is reused because its tables are already allocated.
+    // The emptied state layer of the previous block. The next block reuses it to avoid allocating its tables again.
     private LedgerState? _idle;
     private SparseMerkleMap _availability = SparseMerkleMap.Empty;
 

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace Walrus.Ledger.Generators.Tests;
 
-/// <summary>A small ledger with some commands, compiled with the generator.</summary>
+/// <summary>Compiles a small ledger and some commands with the source generator, and exposes the results to tests.</summary>
 internal sealed class Compiled
 {
     /// <summary>A minimal version of the ledger types that the generator depends on.</summary>
@@ -49,7 +49,7 @@ internal sealed class Compiled
 
     private static readonly MetadataReference[] References =
         [.. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
-            // The sources here stand in for the real ledger.
+            // Exclude the real ledger assembly, because the test sources define their own version of its types.
             .Where(static path => Path.GetFileName(path) != "Walrus.Ledger.dll")
             .Select(static path => MetadataReference.CreateFromFile(path))];
 

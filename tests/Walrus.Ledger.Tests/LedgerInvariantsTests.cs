@@ -132,7 +132,7 @@ public sealed class LedgerInvariantsTests
         Core.Bcs.BcsWriter writer = new();
         info.Write(writer);
         byte[] bytes = writer.ToArray();
-        // The count of permanent objects comes after the id, the flags, the optional certification epoch and position, and its own tag.
+        // The offset of the permanent object count. It follows the id, the flags, the optional epoch and position, and an option tag.
         int count = 32 + 1 + 1 + 4 + 1 + 8 + 1;
         Assert.Equal(1, bytes[count]);
         bytes[count] = 2;

@@ -5,7 +5,8 @@ using Walrus.Ledger.Errors;
 namespace Walrus.Ledger.Accounting;
 
 /// <summary>
-/// An immutable ring of buckets for the current epoch and the future epochs that can be bought. Entry i belongs to the current epoch + i.
+/// Tracks the space sold and the FROST paid for the current epoch and each future epoch that can be bought. It is an immutable ring buffer
+/// with one entry (bucket) per epoch. Entry i belongs to the current epoch + i.
 /// </summary>
 public sealed class FutureAccounting
 {
@@ -26,7 +27,7 @@ public sealed class FutureAccounting
     internal static FutureAccounting Create(Epoch first, uint length) =>
         Of(Enumerable.Range(0, (int)length).Select(i => new RingEntry(first.Plus((uint)i), 0, 0)));
 
-    /// <summary>The bucket <paramref name="ahead"/> epochs from now.</summary>
+    /// <summary>Returns the bucket of the epoch that is <paramref name="ahead"/> epochs after the current epoch.</summary>
     /// <exception cref="LedgerException"><c>ETooFarInFuture</c>.</exception>
     internal RingEntry Lookup(uint ahead)
     {

@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Accounting;
 /// <summary>Records storage sales and fees in the accounting ring (control plane 1.3, 2.3, 2.4).</summary>
 internal static class SpaceMarket
 {
-    /// <summary>The number of bytes that may be sold for an epoch. The current capacity also applies to future epochs.</summary>
+    /// <summary>Returns the number of bytes that may be sold for an epoch. The current capacity also applies to future epochs.</summary>
     public static ulong Capacity(LedgerState state) =>
         state.IsActive(Feature.AssuredRenewals) ? state.Renewals.Space.Value.Capacity : state.System.Value.TotalCapacity;
 

@@ -40,7 +40,7 @@ internal static class WalRules
         state.Accounts.Set(payer, account with { Balance = account.Balance - amount });
     }
 
-    /// <summary>Records an amount as burned. The caller is responsible for debiting it.</summary>
+    /// <summary>Records an amount as burned. The caller must deduct the amount from its source.</summary>
     public static void Destroy(LedgerState state, ulong amount) =>
         state.System.Value = state.System.Value with { Burned = state.System.Value.Burned + amount };
 }

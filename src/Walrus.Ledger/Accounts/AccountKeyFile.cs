@@ -1,8 +1,8 @@
 namespace Walrus.Ledger.Accounts;
 
 /// <summary>
-/// The format of an account's key file: a zero byte and the secret seed, in Base64. The parser also accepts these bytes in Bech32, which is
-/// how Sui's wallets and SDK export a key.
+/// Parses an account's key file, which contains a zero byte and the secret seed in Base64. The same bytes are also accepted in Bech32, the
+/// format in which Sui's wallets and SDK export a key.
 /// </summary>
 internal static class AccountKeyFile
 {

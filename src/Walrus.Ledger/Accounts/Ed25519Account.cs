@@ -5,7 +5,9 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Accounts;
 
-/// <summary>A key pair that signs transactions; the address is the hash of its scheme and public key.</summary>
+/// <summary>
+/// An Ed25519 key pair that signs transactions. The account's address is the hash of the signature scheme and the public key.
+/// </summary>
 public sealed class Ed25519Account : IDisposable
 {
     /// <summary>The length in bytes of a seed, which is the private key.</summary>
@@ -39,7 +41,7 @@ public sealed class Ed25519Account : IDisposable
         return new Ed25519Account(Key.Import(SignatureAlgorithm.Ed25519, seed, KeyBlobFormat.RawPrivateKey));
     }
 
-    /// <summary>The address of a 32-byte Ed25519 public key.</summary>
+    /// <summary>Derives the account address from a 32-byte Ed25519 public key.</summary>
     public static Address AddressOf(ReadOnlySpan<byte> publicKey)
     {
         Span<byte> preimage = stackalloc byte[1 + 32];

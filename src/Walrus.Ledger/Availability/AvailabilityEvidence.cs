@@ -4,7 +4,7 @@ using Walrus.Ledger.Blocks;
 
 namespace Walrus.Ledger.Availability;
 
-/// <summary>A blob's entry under a header's availability root: <c>blob id ‖ option(value) ‖ path</c>.</summary>
+/// <summary>A Merkle proof of a blob's entry in the availability map. BCS: <c>blob id ‖ option(value) ‖ path</c>.</summary>
 /// <param name="BlobId">The blob.</param>
 /// <param name="Value">The blob's certification status, or null if the blob is neither certified nor invalid.</param>
 /// <param name="Path">The Merkle path that proves the value.</param>

@@ -28,7 +28,7 @@ public sealed partial record AvailabilityValue(bool Invalid, Epoch? PermanentEnd
     /// <summary>Computes the hash of the canonical bytes, which is stored in the leaf of the availability map.</summary>
     public Bytes32 ComputeHash() => LedgerHash.Of(BcsFormat.ToBytes(this));
 
-    /// <summary>A blob's value in the map, or null if it has none.</summary>
+    /// <summary>Computes a blob's value in the availability map. Returns null if the blob has no entry.</summary>
     internal static AvailabilityValue? Of(LedgerState state, BlobInfo? info)
     {
         if (info?.Invalid is not null)

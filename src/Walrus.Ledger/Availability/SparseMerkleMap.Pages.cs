@@ -41,7 +41,10 @@ internal sealed partial class SparseMerkleMap
         return new SparseMerkleMap(_root, _pages with { Table = stored });
     }
 
-    /// <summary>Follows a link. <paramref name="key"/> is any key whose path leads through the node.</summary>
+    /// <summary>
+    /// Resolves a link by loading its page from the store, and returns any other node unchanged. <paramref name="key"/> is any key whose
+    /// path leads through the node.
+    /// </summary>
     private Node? Load(Node? node, Bytes32 key, int depth)
     {
         if (node is not Link)
@@ -50,7 +53,7 @@ internal sealed partial class SparseMerkleMap
         return top?.Hash == node.Hash ? top : throw _pages.Session.Unusable("a page of the availability map is missing or damaged");
     }
 
-    /// <summary>Replaces a new node by a link if it is the top of a page.</summary>
+    /// <summary>If a new inner node is the root of a page, saves the page and returns a link to it. Otherwise, returns the node.</summary>
     private Node? Store(Node? node, Bytes32 key, int depth)
     {
         if (_pages is null || node is not Inner || depth % LevelsPerPage != 0)
@@ -101,7 +104,7 @@ internal sealed partial class SparseMerkleMap
         _ => throw new BcsException("This is not a node of the availability map."),
     };
 
-    /// <summary>Stands for the inner node at the top of another page.</summary>
+    /// <summary>A placeholder for the root node of a page that has not been loaded.</summary>
     private sealed class Link(Bytes32 hash) : Node(hash);
 
     private sealed record Page(Node? Top);

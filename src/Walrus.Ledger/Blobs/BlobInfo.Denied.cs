@@ -4,12 +4,12 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <content>Blobs that were denied network-wide.</content>
+/// <content>The part of a blob's record that tracks whether the blob is denied network-wide.</content>
 public sealed partial record BlobInfo
 {
     /// <summary>
-    /// Set once a correct node denies the blob, if the network has <see cref="Networks.Feature.DeniedBlobsEnd"/>. As with
-    /// <see cref="Invalid"/>, all later changes to the blob are ignored.
+    /// The network-wide denial of the blob, or null. It is set once a correct node denies the blob, if
+    /// <see cref="Networks.Feature.DeniedBlobsEnd"/> is active. As with <see cref="Invalid"/>, all later changes to the blob are ignored.
     /// </summary>
     public DeniedBlob? Denied { get; private init; }
 

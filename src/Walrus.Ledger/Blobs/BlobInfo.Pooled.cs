@@ -6,7 +6,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <content>Objects inside storage pools.</content>
+/// <content>The part of a blob's record that tracks its objects inside storage pools.</content>
 public sealed partial record BlobInfo
 {
     /// <summary>The number of pooled objects whose pools have not expired.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Ledger.Blobs;
 
-/// <summary>Compares the counts that a <see cref="BlobInfo"/> keeps with its objects.</summary>
+/// <summary>Checks that the cached counts in a <see cref="BlobInfo"/> match the objects that it lists.</summary>
 internal static class BlobInfoCheck
 {
     public static bool Differs(BlobInfo info)

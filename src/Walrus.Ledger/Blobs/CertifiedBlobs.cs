@@ -51,6 +51,8 @@ internal sealed record CertifiedBlobs(long Count, long Eligible)
     /// <summary>Marks all certified blobs as eligible when the next committee is selected. Afterwards, the set can only shrink.</summary>
     public CertifiedBlobs Selected() => this with { Eligible = Count };
 
-    /// <summary>Resets the eligible count, because no blob is eligible before the next committee is selected.</summary>
+    /// <summary>
+    /// Resets the count of challenge-eligible blobs for a new epoch. No blob is eligible until the next committee is selected.
+    /// </summary>
     public CertifiedBlobs InNewEpoch() => Eligible == 0 ? this : this with { Eligible = 0 };
 }

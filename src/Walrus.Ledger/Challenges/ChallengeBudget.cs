@@ -6,8 +6,8 @@ namespace Walrus.Ledger.Challenges;
 internal readonly record struct RoundPlan(int Windows, ulong AllowedMs);
 
 /// <summary>
-/// Sizes a round's sample and deadline for the bytes that the largest member has to read (proof of storage 1.1). These constants are ledger
-/// rules, so changing them requires a new feature.
+/// Chooses a challenge round's sample size and deadline from the number of bytes that the largest member has to read (proof of storage
+/// 1.1). The constants in this class are ledger rules, so changing them requires a new feature.
 /// </summary>
 /// <param name="schedule">The epoch's schedule. Its settings must include a disk speed.</param>
 /// <param name="weight">The shard count of the largest member.</param>
@@ -15,23 +15,24 @@ internal sealed class ChallengeBudget(ChallengeSchedule schedule, int weight)
 {
     private const ulong PreferredMs = 300_000;
 
-    // The sample is looked up after the opening block gets its timestamp. On hard disks, this delays both the proposer and the voters.
+    // The time allowed per window for finding the sampled blobs. On hard disks, this lookup delays both the proposer and the voters after
+    // the opening block gets its timestamp.
     private const ulong LookupMsPerWindow = 100;
 
     // The cost of a seek, expressed in bytes: 10 ms at 150 MB/s.
     private const ulong SeekBytes = 1_500_000;
 
-    // One seek reads the slivers, and three are for index lookups.
+    // Each blob needs one disk seek to read its slivers and three for index lookups.
     private const ulong SeeksPerBlob = 4;
 
-    // Uploads arrive in bundles, which are interleaved on disk with the bundles of other blobs.
+    // One seek is assumed per MiB, because uploads arrive in bundles that are interleaved on disk with the bundles of other blobs.
     private const ulong BytesPerSeek = 1 << 20;
 
     private readonly RedStuffParameters _encoding = new(schedule.Settings.Shards);
 
     /// <summary>
-    /// Adds windows to the plan until the next one does not fit. If no blob has been sampled by then, the plan is empty and the round ends
-    /// immediately.
+    /// Plans a round by adding windows until the next window would exceed the time limit. If no blob has been sampled by then, the plan is
+    /// empty and the round ends immediately.
     /// </summary>
     /// <param name="round">The round.</param>
     /// <param name="windows">For each window, the sizes of the blobs that are not in an earlier window, in any order.</param>
@@ -66,8 +67,8 @@ internal sealed class ChallengeBudget(ChallengeSchedule schedule, int weight)
     private ulong DeadlineMs(int windows, ulong micros) => Math.Max(schedule.CommitMs(windows), schedule.AnswerMs + micros / 1000);
 
     /// <summary>
-    /// Returns twice the time that a hard disk needs to read a blob. An uploader can also send each sliver at a different time, so that
-    /// each one costs a seek. The ledger cannot detect that, so the last round allows for it, with a 25% margin.
+    /// Returns twice the time that a hard disk needs to read a blob. An uploader can scatter a blob on disk by sending each sliver at a
+    /// different time, which the ledger cannot detect. The last round therefore allows one seek per sliver, with a 25% margin.
     /// </summary>
     private ulong MicrosFor(ulong size, bool mayBeScattered)
     {

@@ -17,7 +17,7 @@ public sealed class ChallengeChain
 
     private const int Stride = 512;
 
-    // The process that founds a network needs the same chain again to open its challenges.
+    // Caches recent chains, because the process that creates a network needs the same chain again to open its challenges.
     private static readonly LruCache<Bytes32, ChallengeChain> Recent = new(capacity: 16);
 
     private readonly Bytes32[] _remembered;

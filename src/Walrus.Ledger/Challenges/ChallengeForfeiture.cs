@@ -8,8 +8,9 @@ namespace Walrus.Ledger.Challenges;
 internal readonly record struct ProvenShare(RewardShare Share, int Proven);
 
 /// <summary>
-/// The split of a bucket when some shards are unproven (proof of storage 5). Their rewards are burned in addition to the regular burn, so
-/// that no member gains from another's failure. In FROST, <c>bucket = Burned + Σ Paid + Forfeited + Carried</c>.
+/// The division of an epoch's rewards when some shards fail the storage challenge (proof of storage 5). The rewards for those shards are
+/// burned in addition to the regular burn, so that no member gains from another's failure. In FROST, <c>bucket = Burned + Σ Paid +
+/// Forfeited + Carried</c>.
 /// </summary>
 /// <param name="Burned">The regular burn, which applies to every bucket.</param>
 /// <param name="Paid">The amount paid to each member for its proven shards.</param>

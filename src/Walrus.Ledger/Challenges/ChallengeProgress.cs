@@ -8,10 +8,11 @@ namespace Walrus.Ledger.Challenges;
 /// <summary>The state of an epoch's challenge at a given network time (proof of storage 1).</summary>
 internal static class ChallengeProgress
 {
-    // Keeps the round open long enough for a member that sees the opening late to reveal its nonce. The round then waits for that member.
+    // The minimum time that an opened round keeps running while nonces are missing. A member that sees the opening late can still reveal
+    // its nonce in this time, and the round then waits for that member's answers.
     private const ulong MinAnswerMs = 1000;
 
-    // The interval between blocks during a round, which keeps the nodes informed of its state.
+    // An idle ledger produces blocks at this interval during a round, so that the nodes see the round's current state.
     private const ulong BlockEveryMs = 1000;
 
     /// <summary>

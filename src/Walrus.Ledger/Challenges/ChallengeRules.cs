@@ -45,7 +45,7 @@ internal static class ChallengeRules
         LedgerState state = context.State;
         ChallengeRound round = RequireRunning(context, command.Epoch, command.Round);
         LedgerException.Require(round.Opening is null, Reason.EWrongChallengeStep);
-        // Sizing the sample is expensive. If another command could abort the transaction, anyone could force that work to be repeated.
+        // The opening must be the only command. Otherwise, a later command could abort and make the ledger repeat the costly sampling.
         LedgerException.Require(context.CommandCount == 1 || !state.IsActive(Feature.SizedChallenges), Reason.EWrongChallengeStep);
         Committee committee = state.Epochs.Value.Current;
         int revealed = round.Nonces.Keys.Sum(node => committee.Find(node)!.Weight);
@@ -110,8 +110,8 @@ internal static class ChallengeRules
     }
 
     /// <summary>
-    /// Returns the round that was running at the previous block. Proposers could stall until a round is over, so the committee's first
-    /// block after the deadline still accepts answers.
+    /// Returns the command's round if it was still running at the previous block, or null. Proposers could stall until a round is over, so
+    /// under committee ordering the first block after the deadline still accepts answers.
     /// </summary>
     private static ChallengeRound? FindJustEnded(TransactionContext context, CommitAnswers command) =>
         context.State.OrdersByCommittee && command.Epoch == context.Now
@@ -126,7 +126,8 @@ internal static class ChallengeRules
     }
 
     /// <summary>
-    /// Verifies the preimage and returns it as a chain element. Returns null for an all-zero preimage where one is allowed.
+    /// Verifies the preimage and returns it as a chain element. Returns null if the preimage is all zeros and the round may be opened
+    /// without the hash chain.
     /// </summary>
     private static ChainElement? RequireElement(TransactionContext context, OpenChallenge command, ChallengeSchedule schedule)
     {

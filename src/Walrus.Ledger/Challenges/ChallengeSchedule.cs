@@ -65,7 +65,8 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     public ulong RevealMs(int round) => Later(PauseMs(round), 2 * Settings.SkewMs);
 
     /// <summary>
-    /// The time from which any account may open the last round without a preimage, so that challenges survive a lost chain.
+    /// The time from which any account may open the last round without a preimage. This keeps challenges working if the secret of the hash
+    /// chain is lost.
     /// </summary>
     public ulong AnybodyMs => Later(RevealMs(MostRounds - 1), GatheringMs / 2);
 
@@ -91,12 +92,12 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     /// <summary>The maximum time that the schedule allows for answering one round.</summary>
     internal ulong RoomMs => Settings.EpochDurationMs / 30;
 
-    /// <summary>The part of a deadline that does not depend on the sample.</summary>
+    /// <summary>The fixed part of the time allowed for answering, which does not depend on the sample size.</summary>
     internal ulong AnswerMs => MisdatingMs
         + (Settings.AllowsShortEpochs ? Math.Clamp(Settings.EpochDurationMs / 60, ShortestAnswerMs, UsualAnswerMs) : UsualAnswerMs);
 
     /// <summary>
-    /// The time that proposers can cost the nodes by giving the opening an early timestamp and the last block a late one.
+    /// The answering time that nodes can lose if proposers backdate the opening block and postdate the round's last block.
     /// </summary>
     private ulong MisdatingMs => Settings.OrdersByCommittee ? (4 * Settings.SkewMs) + ProposalAllowanceMs : 0;
 

@@ -35,10 +35,10 @@ public sealed record ChallengeSettings(int Shards, ulong EpochDurationMs)
     /// <summary>Whether the committee orders the ledger, so that a proposer chooses each block's timestamp.</summary>
     internal bool OrdersByCommittee { get; init; }
 
-    /// <summary>The governed disk speed; null without <see cref="Feature.SizedChallenges"/>.</summary>
+    /// <summary>The assumed disk read speed, which governance sets. It is null without <see cref="Feature.SizedChallenges"/>.</summary>
     internal ulong? BytesPerSecond { get; init; }
 
-    /// <summary>Whether the epochs are too short for challenges now, but would not be with <see cref="Feature.ShortChallenges"/>.</summary>
+    /// <summary>Whether the epochs are so short that challenges are possible only with <see cref="Feature.ShortChallenges"/>.</summary>
     public bool NeedsShortChallenges => !FitsEpoch && (this with { AllowsShortEpochs = true }).FitsEpoch;
 
     private bool FitsEpoch => new ChallengeSchedule(this, EpochStartMs: 0).FitsEpoch;
@@ -62,7 +62,7 @@ public sealed record ChallengeSettings(int Shards, ulong EpochDurationMs)
         };
     }
 
-    /// <summary>The settings with which a network starts.</summary>
+    /// <summary>Returns the challenge settings that a network starts with.</summary>
     internal static ChallengeSettings Of(Genesis genesis)
     {
         Dictionary<GovernedParameter, ulong> given = genesis.Parameters.ToDictionary(static set => set.Parameter, static set => set.Value);

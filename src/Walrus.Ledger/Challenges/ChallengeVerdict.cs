@@ -17,7 +17,7 @@ internal sealed record MemberVerdict(CommitteeMember Member, ImmutableArray<Unpr
 /// <param name="Members">The result of each member, in certificate order.</param>
 internal sealed record ChallengeVerdict(bool Applies, ImmutableArray<MemberVerdict> Members)
 {
-    /// <summary>The verdict of the current epoch; null if no round was held in it.</summary>
+    /// <summary>Computes the challenge results of the current epoch. Returns null if no round was held.</summary>
     public static ChallengeVerdict? Of(LedgerState state)
     {
         EpochChallenge challenge = state.Challenge.Value;

@@ -50,7 +50,7 @@ public sealed partial record EpochChallenge
     /// <summary>Whether this record is empty, as it is in a network without challenges.</summary>
     internal bool IsNone => SelectionPosition is null && Rounds.IsEmpty && Failing.IsEmpty && Suspended.IsEmpty && Chain is null;
 
-    /// <summary>The round with this number; null until a member has revealed a nonce in it.</summary>
+    /// <summary>Returns the round with this number, or null if no member has revealed a nonce in that round yet.</summary>
     public ChallengeRound? FindRound(int number) => Rounds.FirstOrDefault(round => round.Number == number);
 
     /// <summary>Whether a blob has been continuously certified since before this epoch's committee selection.</summary>
@@ -99,13 +99,13 @@ public sealed partial record EpochChallenge
         Disputes = Disputes.SetItem(node, Disputes.GetValueOrDefault(node, []).Union(shards)),
     };
 
-    /// <summary>Records an eligible blob that was deleted or found invalid in each round that challenges it.</summary>
+    /// <summary>Marks a blob as gone in each round that challenges it. Called when an eligible blob is deleted or found invalid.</summary>
     internal EpochChallenge Without(BlobId blob) => this with
     {
         Rounds = [.. Rounds.Select(round => round.Opening is { } opening ? round with { Opening = opening.Without(blob) } : round)],
     };
 
-    /// <summary>The state that is carried into the next epoch.</summary>
+    /// <summary>Returns the challenge state that carries over into the next epoch.</summary>
     internal EpochChallenge Ended(IEnumerable<ObjectId> failing)
     {
         ImmutableSortedSet<ObjectId> now = [.. failing];

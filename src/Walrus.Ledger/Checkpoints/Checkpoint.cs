@@ -14,7 +14,7 @@ namespace Walrus.Ledger.Checkpoints;
 [BcsRecord]
 public sealed partial record Checkpoint(BlockHeader Header, Certificate Certificate) : IBcs<Checkpoint>
 {
-    /// <summary>The message signed by the committee of the header's epoch.</summary>
+    /// <summary>Returns the message that the committee of the header's epoch signs to create a checkpoint.</summary>
     public static ProtocolMessage MessageOf(BlockHeader header)
     {
         ArgumentNullException.ThrowIfNull(header);

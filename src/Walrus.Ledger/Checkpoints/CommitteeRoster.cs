@@ -26,7 +26,7 @@ public sealed class CommitteeRoster : IBcs<CommitteeRoster>
 
     private readonly Lazy<CertifyingCommittee> _certifying;
 
-    /// <summary>A roster for <paramref name="epoch"/>.</summary>
+    /// <summary>Creates the roster of the committee that serves in <paramref name="epoch"/>.</summary>
     /// <exception cref="ArgumentException">
     /// The list is empty or not sorted by id, a member has no shards, or the members have more than 65535 shards in total.
     /// </exception>

@@ -1,8 +1,8 @@
 namespace Walrus.Ledger.Commands;
 
 /// <summary>
-/// Marks a record as a command with the given BCS number. The record's constructor defines its format. Numbers follow the catalogue in
-/// control plane 1.12, with gaps between groups, and never change. Unused numbers are reserved for the rest of the catalogue.
+/// Marks a record as a command with the given BCS number. The record's constructor defines its format. The numbers follow the list in
+/// control plane 1.12 and never change. Gaps are reserved for the other commands in that list.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 internal sealed class CommandAttribute(byte number) : Attribute

@@ -35,7 +35,8 @@ public sealed partial record UpdatePrices : Command
 }
 
 /// <summary>
-/// Ends an overdue shard sync if enough members have synced to include at least one correct node. An alarm event is emitted either way.
+/// Ends an overdue shard sync, provided that the synced members have enough weight to include a correct node. The command emits an alarm
+/// event even if the sync cannot be ended.
 /// </summary>
 [Command(103)]
 public sealed partial record ForceSyncDone : Command

@@ -74,7 +74,7 @@ public sealed partial record DecreasePoolByPercent(ObjectArgument Pool, byte Per
     internal override void Execute(TransactionContext context) => StoragePoolRules.DecreaseByPercent(context, this);
 }
 
-/// <summary>Unwraps the reservation of an empty pool.</summary>
+/// <summary>Destroys an empty pool and returns its reservation to the owner.</summary>
 /// <param name="Pool">The pool, which the sender must own.</param>
 [Command(51)]
 public sealed partial record DestroyPool(ObjectArgument Pool) : Command

@@ -6,8 +6,8 @@ using Walrus.Ledger.Renewing;
 namespace Walrus.Ledger.Commands;
 
 /// <summary>
-/// Extends a shared blob that is due for renewal, as far as its own funds allow. If that is not possible, the command does nothing and does
-/// not abort the transaction. It requires <see cref="Feature.AssuredRenewals"/>.
+/// Extends a shared blob that is due for renewal by as many epochs as its own funds allow. If the blob cannot be extended, the command is
+/// skipped without aborting the transaction. Requires <see cref="Feature.AssuredRenewals"/>.
 /// </summary>
 /// <param name="SharedBlob">The shared blob.</param>
 /// <param name="ExpectedEnd">The end epoch that the blob must currently have.</param>

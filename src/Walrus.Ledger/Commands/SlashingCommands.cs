@@ -13,7 +13,7 @@ public sealed partial record VoteForSlashing(ObjectArgument Candidate, ObjectArg
     internal override void Execute(TransactionContext context) => SlashingRules.Vote(context, this);
 }
 
-/// <summary>Burns the commission of a node, once a quorum voted for that in this epoch.</summary>
+/// <summary>Burns a node's commission. A quorum must have voted to slash the node in this epoch.</summary>
 /// <param name="Candidate">The node whose commission is to be burned.</param>
 [Command(98)]
 public sealed partial record ExecuteSlashing(ObjectArgument Candidate) : Command

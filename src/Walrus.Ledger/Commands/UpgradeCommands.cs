@@ -5,7 +5,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Votes for new code as a member of the committee.</summary>
+/// <summary>Casts a committee member's vote for a code upgrade.</summary>
 /// <param name="Node">The node. The sender must hold its governance authority.</param>
 /// <param name="Digest">The digest of the code.</param>
 [Command(110)]
@@ -14,7 +14,7 @@ public sealed partial record VoteUpgrade(ObjectId Node, Bytes32 Digest) : Comman
     internal override void Execute(TransactionContext context) => UpgradeRules.Vote(context, this);
 }
 
-/// <summary>Accepts code that a quorum voted for in this epoch.</summary>
+/// <summary>Authorizes a code upgrade that a quorum voted for in this epoch.</summary>
 /// <param name="Digest">The digest of the code.</param>
 [Command(111)]
 public sealed partial record AuthorizeUpgrade(Bytes32 Digest) : Command
@@ -22,7 +22,7 @@ public sealed partial record AuthorizeUpgrade(Bytes32 Digest) : Command
     internal override void Execute(TransactionContext context) => UpgradeRules.Authorize(context, this);
 }
 
-/// <summary>Records accepted code as published. Its package id is derived from the digest and version.</summary>
+/// <summary>Records an authorized code upgrade as published. Its package id is derived from the digest and version.</summary>
 /// <param name="Digest">The digest of the code.</param>
 [Command(112)]
 public sealed partial record CommitUpgrade(Bytes32 Digest) : Command
@@ -37,7 +37,7 @@ public sealed partial record MigrateUpgrade : Command
     internal override void Execute(TransactionContext context) => UpgradeRules.Migrate(context);
 }
 
-/// <summary>Accepts code without votes.</summary>
+/// <summary>Authorizes a code upgrade without a vote, using the emergency upgrade capability.</summary>
 /// <param name="Capability">The emergency upgrade capability, which the sender must own.</param>
 /// <param name="Digest">The digest of the code.</param>
 [Command(114)]
@@ -46,7 +46,7 @@ public sealed partial record EmergencyUpgrade(ObjectArgument Capability, Bytes32
     internal override void Execute(TransactionContext context) => UpgradeRules.Emergency(context, this);
 }
 
-/// <summary>Removes votes for code that can no longer be accepted.</summary>
+/// <summary>Removes the votes for a code upgrade that can no longer be authorized.</summary>
 /// <param name="Digest">The digest of the code.</param>
 [Command(115)]
 public sealed partial record CleanUpUpgrade(Bytes32 Digest) : Command

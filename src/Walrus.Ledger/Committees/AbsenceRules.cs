@@ -7,10 +7,15 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>Excludes members that stop attesting from selection, under <see cref="Feature.OpenNetwork"/> (control plane 4.9).</summary>
+/// <summary>
+/// Excludes members from committee selection when they stop attesting to their shards (control plane 4.9). These rules require
+/// <see cref="Feature.OpenNetwork"/>.
+/// </summary>
 internal static class AbsenceRules
 {
-    /// <summary>Evaluates the attendance of the committee <paramref name="ended"/> at the start of the following epoch.</summary>
+    /// <summary>
+    /// At the start of an epoch, checks which members of the outgoing committee <paramref name="ended"/> failed to attest.
+    /// </summary>
     public static void Turn(LedgerState state, Committee ended, Action<EventBody> emit)
     {
         if (!state.Markets.Governance.Value.Features.TryGetValue(Feature.OpenNetwork, out Epoch since))
@@ -34,8 +39,8 @@ internal static class AbsenceRules
     }
 
     /// <summary>
-    /// Marks staked nodes outside the active set as absent when the feature is activated. Selection considers all stakes from then on,
-    /// which must not bring back the nodes that were dropped for failed challenges.
+    /// Marks staked nodes outside the active set as absent when the open network feature is activated. From then on, selection considers
+    /// all staked nodes, so it would otherwise bring back nodes that were dropped for failed challenges.
     /// </summary>
     private static void KeepOutsidersOut(LedgerState state)
     {

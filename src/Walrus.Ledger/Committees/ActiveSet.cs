@@ -53,7 +53,7 @@ internal sealed record ActiveSet(ImmutableArray<ActiveSetEntry> Entries)
     public static ActiveSet Read(ref BcsReader reader) => new([.. reader.Vector(
         static (ref BcsReader r) => new ActiveSetEntry(ObjectId.Read(ref r), r.U64()), Bytes32.Length + sizeof(ulong))]);
 
-    // The last entry fills the gap. This detail matters, because the order is part of the state.
+    // Removes an entry by moving the last entry into its place. The resulting order is part of the ledger state and must not change.
     private ActiveSet WithoutIndex(int index)
     {
         ImmutableArray<ActiveSetEntry> entries = Entries.SetItem(index, Entries[^1]);

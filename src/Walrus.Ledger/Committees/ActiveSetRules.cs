@@ -4,10 +4,13 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>Keeps each candidate's stake equal to its pool's balance in the next epoch to be selected (control plane 3.7).</summary>
+/// <summary>
+/// Maintains the active set of committee candidates (control plane 3.7). A candidate's stake is its pool's balance in the first epoch whose
+/// committee has not been selected.
+/// </summary>
 internal static class ActiveSetRules
 {
-    /// <summary>The first epoch whose committee is not chosen yet.</summary>
+    /// <summary>Returns the first epoch whose committee has not been selected yet.</summary>
     public static Epoch Horizon(LedgerState state) => state.Now.Plus(state.Epochs.Value.Next is null ? 1u : 2u);
 
     /// <summary>Refreshes a node's entry after an operation that may have changed its stake.</summary>
@@ -18,9 +21,9 @@ internal static class ActiveSetRules
     }
 
     /// <summary>
-    /// Returns the candidates for a selection. Under <see cref="Feature.OpenNetwork"/>, they are the largest stakes of all nodes. The
-    /// active set does not remember evicted nodes, so a stake that was withdrawn immediately could leave tiny stakes in place of real
-    /// nodes.
+    /// Returns the candidates for committee selection. Under <see cref="Feature.OpenNetwork"/>, they are the nodes with the most stake,
+    /// including nodes outside the active set. Otherwise, an attacker could evict real nodes from the set with large stakes and then
+    /// withdraw those stakes immediately.
     /// </summary>
     public static ActiveSet Candidates(LedgerState state)
     {
@@ -38,7 +41,7 @@ internal static class ActiveSetRules
         return outsiders.Take(ActiveSet.MaxSize).Aggregate(state.ActiveSet.Value, static (set, entry) => set.With(entry.Node, entry.Stake));
     }
 
-    // A node that failed two storage challenges in a row is skipped once.
+    // Checks whether a node is excluded from selection. Two failed storage challenges in a row exclude it from one selection.
     private static bool IsBarred(LedgerState state, ObjectId node) =>
         state.Challenge.Value.Suspended.Contains(node) || state.Attendance.Value.Absent.Contains(node);
 }

@@ -8,7 +8,7 @@ internal static class Apportionment
     private const int NodesForFixedCap = 20;
 
     /// <summary>
-    /// Returns the maximum number of the <paramref name="shards"/> that one of <paramref name="nodes"/> candidates may get.
+    /// Returns the maximum number of shards that a single node may get when there are <paramref name="nodes"/> candidates.
     /// </summary>
     public static int Cap(int nodes, int shards) =>
         nodes >= NodesForFixedCap ? shards / 10 : (20 * shards + 10 * nodes - 1) / (10 * nodes);
@@ -38,7 +38,7 @@ internal static class Apportionment
             total += stake;
         LedgerException.Require(total > 0, Reason.ENoStake);
         int cap = isCapped ? Cap(stakes.Count, shards) : shards;
-        // The Hagenbach-Bischoff quota: no node ends up with fewer shards than this.
+        // Start each node at its stake divided by the Hagenbach-Bischoff quota, which is a lower bound on its final shard count.
         UInt128 quota = total / (UInt128)(shards + 1) + 1;
         int[] counts = [.. stakes.Select(stake => (int)UInt128.Min(stake / quota, (UInt128)cap))];
         DistributeRest(stakes, counts, cap, shards - counts.Sum());

@@ -3,7 +3,9 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>A node's latest attestations, kept so that it cannot repeat them.</summary>
+/// <summary>
+/// A node's latest deny list and event blob attestation, which the ledger records so that the node cannot submit them again.
+/// </summary>
 /// <param name="DenyListRoot">The root hash of the node's certified deny list, initially zero.</param>
 /// <param name="DenyListSequence">The sequence number of the deny list, initially zero.</param>
 /// <param name="DenyListSize">The total encoded size of the blobs in the deny list.</param>

@@ -44,7 +44,7 @@ public sealed class Committee
     /// <exception cref="ArgumentException">The committee has no members, as in epoch 0, where nothing can be certified.</exception>
     public CertifyingCommittee Certifying => _certifying.Value;
 
-    /// <summary>The member with this id, or null.</summary>
+    /// <summary>Returns the member with this node id, or null if the node is not in the committee.</summary>
     public CommitteeMember? Find(ObjectId node) => _indices.TryGetValue(node, out int index) ? _members[index] : null;
 
     /// <summary>Returns a member's position in certificates.</summary>
@@ -54,7 +54,7 @@ public sealed class Committee
     public IEnumerable<ObjectId> Except(Committee other) =>
         _members.Select(static member => member.Node).Where(node => other.Find(node) is null);
 
-    /// <summary>The committee of an epoch in which no node holds a shard.</summary>
+    /// <summary>Creates a committee without members for the given epoch.</summary>
     internal static Committee Empty(Epoch epoch) => new(epoch, []);
 
     internal void Write(BcsWriter writer)

@@ -11,7 +11,7 @@ namespace Walrus.Ledger.Committees;
 /// <summary>Selects committees and computes their voted prices and capacity (control plane 2.7, 2.8, 4.2, 4.3).</summary>
 internal static class CommitteeSelection
 {
-    /// <summary>The committee of the next epoch, as it would be chosen now.</summary>
+    /// <summary>Selects the committee of the next epoch from the current stakes.</summary>
     public static Committee Next(LedgerState state)
     {
         ActiveSet candidates = ActiveSetRules.Candidates(state);

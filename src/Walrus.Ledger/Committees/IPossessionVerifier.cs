@@ -17,7 +17,7 @@ public interface IPossessionVerifier
 /// <summary>Verifies BLS proofs of possession.</summary>
 public sealed class BlsPossessionVerifier : IPossessionVerifier
 {
-    // Every ledger that is created from the same genesis verifies the same proofs, which costs one pairing per node.
+    // Caches verified proofs. Ledgers created from the same genesis would otherwise each repeat one pairing per node.
     private static readonly LruCache<(ProofOfPossession Claim, Epoch Epoch), byte[]> Proven = new(capacity: 1024);
 
     /// <inheritdoc/>

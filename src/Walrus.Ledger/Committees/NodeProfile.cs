@@ -32,7 +32,7 @@ public sealed partial record NodeProfile(
         && NetworkKey.Length <= MaxNetworkKeyLength
         && BcsFormat.ToBytes(Metadata).Length <= MaxMetadataLength;
 
-    // Printable ASCII only; clients validate the rest of the URL when they connect.
+    // Checks the basic form of a URL, which may contain only printable ASCII. Clients validate the rest when they connect.
     private static bool IsAddress(string url) =>
         (url.StartsWith("http://", StringComparison.Ordinal) || url.StartsWith("https://", StringComparison.Ordinal))
         && url.All(static letter => letter is > ' ' and <= '~');

@@ -120,7 +120,7 @@ internal static class NodeRules
         LedgerException.Require(
             context.IsProven(new ProofOfPossession(context.Sender, key), proof.Span), Reason.EInvalidProofOfPossession);
 
-    // A node's name determines where it is hosted, so names must be unique.
+    // Validates a profile. The name must be unique, because it determines where the node is hosted.
     private static void RequireProfile(LedgerState state, NodeProfile profile, ObjectId? self)
     {
         LedgerException.Require(profile.IsWithinBounds, Reason.EInvalidNodeProfile);

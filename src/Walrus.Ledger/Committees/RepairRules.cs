@@ -24,7 +24,7 @@ internal static class RepairRules
         AbsenceRules.Return(state, node.Id);
     }
 
-    /// <summary>The reason why a node may not declare a repair now, or null.</summary>
+    /// <summary>Returns the reason why a node may not declare a repair now, or null if it may.</summary>
     public static string? Refuse(LedgerState state, ObjectId id)
     {
         Committee committee = state.Epochs.Value.Current;
@@ -35,7 +35,7 @@ internal static class RepairRules
         if (AfterDeclaration(state, state.Nodes.Find(id)!.Repair) is null)
             return Reason.ERepairTooSoon;
 
-        // A new repair must leave room for the repairs in progress. Otherwise it could displace them early in an epoch.
+        // A new repair also counts last epoch's unfinished repairs against the limit, so that it cannot displace them by declaring first.
         bool isNewcomer = !IsUnderWay(state, id);
         int taken = committee.Members
             .Where(other => IsDeclared(state, other.Node, state.Now) || (isNewcomer && IsUnderWay(state, other.Node)))
@@ -56,7 +56,8 @@ internal static class RepairRules
         && node.LastSyncDone < state.Now;
 
     /// <summary>
-    /// Returns the repair after a new declaration, or null if the last repair has expired and it is too early for another.
+    /// Returns the repair record that a declaration in this epoch would produce. Returns null if the last repair has reached its time limit
+    /// and the waiting period for a new repair has not passed.
     /// </summary>
     private static DeclaredRepair? AfterDeclaration(LedgerState state, DeclaredRepair? last)
     {
@@ -73,7 +74,7 @@ internal static class RepairRules
 /// <param name="Until">The first epoch in which the repair can no longer be continued.</param>
 internal sealed record DeclaredRepair(Epoch Since, Epoch Last, Epoch Until)
 {
-    // A node without its data loses its shards within this many epochs.
+    // The minimum wait between two repairs. A node without its data loses its shards within this many epochs.
     private const uint MinPauseEpochs = 3;
 
     /// <summary>The first epoch in which a new repair may begin. The waiting period is at least twice as long as this repair.</summary>

@@ -17,7 +17,7 @@ internal static class ShardWarnings
     public static string? Of(Genesis genesis) =>
         GenesisMarks.FeaturesOf(genesis).Contains(Feature.OpenNetwork) ? FindRounding(genesis.Shards, genesis.Nodes.Length) : null;
 
-    /// <summary>The warnings for a running network.</summary>
+    /// <summary>Returns the warnings about the shard distribution of a running network.</summary>
     public static string[] Of(LedgerMachine machine)
     {
         if (!machine.IsActive(Feature.OpenNetwork))

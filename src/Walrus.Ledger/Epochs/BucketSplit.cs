@@ -11,7 +11,10 @@ internal readonly record struct RewardShare(ObjectId Node, int Weight, ulong Den
     public BigInteger Value(ulong usedCapacity) => new BigInteger(usedCapacity - Math.Min(DenyListSize, usedCapacity)) * Weight;
 }
 
-/// <summary>The split of a bucket (control plane 2.6, 7.1), in FROST: <c>bucket = Burned + Σ Rewards + Carried</c>.</summary>
+/// <summary>
+/// The division of an epoch's payments (its bucket) into a burn, rewards and a remainder (control plane 2.6, 7.1). In FROST, <c>bucket =
+/// Burned + Σ Rewards + Carried</c>.
+/// </summary>
 internal sealed record BucketSplit(ulong Burned, ImmutableArray<ulong> Rewards, ulong Carried)
 {
     private const uint BurnPercent = 3;
@@ -34,7 +37,7 @@ internal sealed record BucketSplit(ulong Burned, ImmutableArray<ulong> Rewards, 
         return new BucketSplit(0, rewards, rewards.Aggregate(rest, static (left, reward) => left - reward));
     }
 
-    /// <summary>Returns the sum of all members' values (T), but at least 1.</summary>
+    /// <summary>Returns the sum of all members' reward weights (T), or 1 if the sum is zero.</summary>
     public static BigInteger TotalValue(ulong usedCapacity, IEnumerable<RewardShare> members) =>
         BigInteger.Max(members.Aggregate(BigInteger.Zero, (sum, member) => sum + member.Value(usedCapacity)), BigInteger.One);
 }

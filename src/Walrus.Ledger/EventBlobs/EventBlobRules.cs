@@ -63,7 +63,7 @@ internal static class EventBlobRules
         EventPlace certified = context.Emit(new BlobCertified(
             context.Now, command.BlobId, end, Deletable: false, id, IsExtension: false));
         BlobInfo info = BlobRegistry.Get(state, command.BlobId);
-        // As with a burned blob, there is no object that stores the size.
+        // Record the size for storage challenges. Like a burned blob, an event blob has no object that stores its size.
         if (state.IsActive(Feature.SizedChallenges))
             info = info with { BurnedSize = command.Size };
         BlobRegistry.Put(state, info.Registered(id, context.Now, end, deletable: false, registered).Certified(id, context.Now, certified));

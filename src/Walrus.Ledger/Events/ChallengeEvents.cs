@@ -35,7 +35,7 @@ public sealed partial record ChallengeAnswersCommitted(
 /// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="Node">The member that checked the answers.</param>
 /// <param name="Shards">The shards whose answers are disputed.</param>
-/// <param name="Refuted">The shards that this dispute refuted, by raising the weight against them above f.</param>
+/// <param name="Refuted">The shards that are now refuted, because this dispute raised the weight against them above f.</param>
 [Event(119)]
 public sealed partial record ChallengeDisputed(
     Epoch Epoch, ObjectId Node, ImmutableArray<ShardIndex> Shards, ImmutableArray<ShardIndex> Refuted) : EventBody;
@@ -43,7 +43,7 @@ public sealed partial record ChallengeDisputed(
 /// <summary>The storage challenge of an epoch was settled.</summary>
 /// <param name="Epoch">The epoch that ended.</param>
 /// <param name="Applied">
-/// Whether the results affect rewards. False indicates a fault other than cheating, which operators should investigate.
+/// Whether the results affect rewards. If false, the cause was a fault rather than cheating, and operators should investigate.
 /// </param>
 /// <param name="Members">The outcome for each member, in certificate order.</param>
 [Event(125)]

@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Events;
 [Event(100)]
 public sealed partial record StoragePoolResized(Epoch Epoch, ObjectId StoragePoolId, ulong CapacityBytes) : EventBody;
 
-/// <summary>An empty pool was unwrapped.</summary>
+/// <summary>An empty pool was destroyed, and its reservation was returned to the owner.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="StoragePoolId">The pool.</param>
 /// <param name="ReservationId">The reservation that the pool contained.</param>

@@ -28,14 +28,14 @@ public sealed partial record ContractUpgraded(Epoch Epoch, ObjectId PackageId, u
 [Event(21)]
 public sealed partial record ProtocolVersionUpdated(Epoch Epoch, Epoch StartEpoch, ulong ProtocolVersion) : EventBody;
 
-/// <summary>New code was accepted.</summary>
+/// <summary>A code upgrade was authorized.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="PackageDigest">The digest of the code.</param>
 /// <param name="Version">The version of the code.</param>
 [Event(108)]
 public sealed partial record UpgradeAuthorized(Epoch Epoch, Bytes32 PackageDigest, ulong Version) : EventBody;
 
-/// <summary>Accepted code was published.</summary>
+/// <summary>An authorized code upgrade was published.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="PackageDigest">The digest of the code.</param>
 /// <param name="PackageId">The package id of the code.</param>

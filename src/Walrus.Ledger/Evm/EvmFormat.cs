@@ -19,7 +19,7 @@ internal static class EvmFormat
     public static byte[] Members(CommitteeRoster roster) =>
         [.. roster.Members.SelectMany(static member => (byte[])[.. member.Node.Bytes.ToArray(), .. Seat(member)])];
 
-    /// <summary>Returns the single word that the contract stores for a committee.</summary>
+    /// <summary>Computes the 32-byte hash that the contract stores for a committee.</summary>
     public static Bytes32 Commitment(CommitteeRoster roster) => Keccak256.Hash(Committee(roster, BuildTree(roster)));
 
     /// <summary>Encodes a checkpoint that the committee in <paramref name="roster"/> signed.</summary>
@@ -52,7 +52,7 @@ internal static class EvmFormat
         return [.. Key(sum), .. Words([tree[^1][0], roster.Hash]), (byte)(tree.Count - 1)];
     }
 
-    /// <summary>The levels of the members' tree, from the leaves up.</summary>
+    /// <summary>Builds the Merkle tree over the committee members, and returns its levels from the leaves up.</summary>
     private static List<Bytes32[]> BuildTree(CommitteeRoster roster)
     {
         var leaves = new Bytes32[BitOperations.RoundUpToPowerOf2((uint)roster.Members.Length)];
@@ -64,7 +64,7 @@ internal static class EvmFormat
         return levels;
     }
 
-    /// <summary>The nodes that a verifier needs to compute the root from these leaves.</summary>
+    /// <summary>Returns the sibling hashes that a verifier needs to compute the Merkle root from the given leaves.</summary>
     private static IEnumerable<Bytes32> SiblingsOf(int[] leaves, List<Bytes32[]> tree) => tree.SkipLast(1).SelectMany((level, height) =>
     {
         int[] known = [.. leaves.Select(leaf => leaf >> height)];

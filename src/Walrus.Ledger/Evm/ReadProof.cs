@@ -10,11 +10,14 @@ namespace Walrus.Ledger.Evm;
 /// <summary>Builds proofs of a blob's size or contents for a contract that knows only the blob id (contracts 4).</summary>
 internal static class ReadProof
 {
-    /// <summary>The maximum number of bytes in one proof. Their calldata alone costs about as much as five storage proofs.</summary>
+    /// <summary>
+    /// The maximum number of blob bytes in one proof. At this size, the calldata alone costs about as much as five storage proofs.
+    /// </summary>
     public const int MaxLength = 32 << 10;
 
     /// <summary>
-    /// The maximum number of symbols in one proof. Each needs two paths, and a small blob's symbols are only two bytes long.
+    /// The maximum number of symbols in one proof. The byte limit is not enough, because each symbol needs two Merkle paths and may be only
+    /// two bytes long.
     /// </summary>
     public const int MaxSymbols = 128;
 

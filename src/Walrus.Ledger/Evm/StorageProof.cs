@@ -9,7 +9,9 @@ internal sealed record StorageProof(StorageStatement Statement, Certificate Cert
 {
     public Epoch Epoch => Committee.Epoch;
 
-    /// <summary>The proof for the statement's root. With a blob's path appended, it is the proof for that blob.</summary>
+    /// <summary>
+    /// Serializes the proof for the statement's Merkle root. Appending a blob's Merkle path gives the proof for that blob.
+    /// </summary>
     public byte[] ToBytes() => [.. Certificate.Message.Span, .. EvmFormat.Signers(Certificate, Committee)];
 
     /// <summary>

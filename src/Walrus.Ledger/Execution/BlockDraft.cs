@@ -89,7 +89,7 @@ internal sealed class BlockDraft
     /// <summary>Ends the block, after its last transaction.</summary>
     public void Close() => _fees?.Close();
 
-    /// <summary>The availability map after the block.</summary>
+    /// <summary>Returns a copy of the availability map with this block's changes applied.</summary>
     public SparseMerkleMap Update(SparseMerkleMap availability)
     {
         List<SparseMerkleChange> changes = [.. PoolAvailability.Touched(State).Select(Change)];

@@ -1,6 +1,6 @@
 namespace Walrus.Ledger.Execution;
 
-/// <summary>The purpose of a payment, as effects report it (ledger format 2).</summary>
+/// <summary>The category under which a payment is reported in a transaction's effects (ledger format 2).</summary>
 internal enum CostKind
 {
     Storage,

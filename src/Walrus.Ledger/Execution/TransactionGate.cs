@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Execution;
 /// <summary>Decides whether a transaction may be included in a block (ledger format 2). A refused transaction has no effect.</summary>
 internal static class TransactionGate
 {
-    /// <summary>The reason to refuse a signed transaction, or null.</summary>
+    /// <summary>Returns the reason to refuse a signed transaction, or null if it may be included in a block.</summary>
     public static string? Refuse(LedgerState state, NetworkId network, SignedTransaction signed, bool needsBalance)
     {
         Transaction transaction = signed.Transaction;
@@ -41,7 +41,9 @@ internal static class TransactionGate
         return !needsBalance || state.Accounts.Find(transaction.Sender) is { Balance: > 0 } ? null : Reason.EInsufficientBalance;
     }
 
-    /// <summary>Whether a command requires an inactive feature. Earlier releases could not decode a block that contained it.</summary>
+    /// <summary>
+    /// Checks whether any command requires an inactive feature. Earlier releases cannot decode a block with such a command.
+    /// </summary>
     public static bool HasUnknownCommand(LedgerState state, Transaction transaction)
     {
         foreach (Command command in transaction.Commands)

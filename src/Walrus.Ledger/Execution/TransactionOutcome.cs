@@ -22,7 +22,7 @@ public enum OutcomeKind
 /// <param name="RefusalReason">The name of the reason, if the transaction was refused.</param>
 public sealed record TransactionOutcome(TransactionDigest Digest, OutcomeKind Kind, TransactionEffects? Effects, string? RefusalReason)
 {
-    /// <summary>The abort reason of a duty that was executed, failed, and was therefore left out of the block.</summary>
+    /// <summary>For a duty transaction that failed and was left out of the block, the reason why it aborted.</summary>
     internal string? Cause { get; init; }
 
     internal static TransactionOutcome Included(TransactionEffects effects) => new(effects.Digest, OutcomeKind.Included, effects, null);

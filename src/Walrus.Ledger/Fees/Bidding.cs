@@ -31,7 +31,7 @@ internal static class Bidding
     {
         if (bid.Lane == Lane.Duty)
             return null;
-        // The work of these commands is not priced, and a later command could abort the transaction to have that work repeated.
+        // These commands have no price, so they must be duties. Otherwise, a later command could abort and have their work repeated.
         if (transaction.Commands.Any(static command => command is VotingEnd or InitiateEpochChange))
             return Reason.EDutyFailed;
         ulong balance = BalanceOf(state, transaction);

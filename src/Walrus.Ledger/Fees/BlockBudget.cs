@@ -3,17 +3,21 @@ namespace Walrus.Ledger.Fees;
 /// <summary>The limits of one block (fees 3). A lane never uses the budget of another lane.</summary>
 internal static class BlockBudget
 {
-    /// <summary>Enough for the answers of 150 members for 1000 shards, which may all have to fit in one block.</summary>
+    /// <summary>
+    /// The work units reserved for duties. They cover the challenge answers of 150 members for 1000 shards in a single block.
+    /// </summary>
     public const ulong DutyUnits = 100_000;
 
     public const ulong RenewalUnits = 50_000;
 
-    /// <summary>Enough for the longest transaction, or for one with 64 certificates.</summary>
+    /// <summary>
+    /// The work units for paying transactions. They cover the longest transaction, or a transaction with 64 certificates.
+    /// </summary>
     public const ulong PaidUnits = 250_000;
 
     /// <summary>
-    /// Limits the state growth per block. A block has a single price, so this bounds how far it can raise the price of state without paying
-    /// the higher price.
+    /// The maximum state growth per block, in bytes. Prices change only between blocks, so this limits how much state can be added before
+    /// the price rises.
     /// </summary>
     public const ulong StateBytes = 512 * 1024;
 

@@ -10,8 +10,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Fees;
 
 /// <summary>
-/// Runs the transactions of one block within its budget and burns their fees. A transaction that is left out does not affect the included
-/// transactions, so a replica that executes only those produces the same block.
+/// Runs the transactions of one block within its budget and burns their fees. Omitted transactions have no side effects, so a replica that
+/// executes only the included transactions produces the same block.
 /// </summary>
 internal sealed class BlockFees(LedgerState block, TransactionExecutor executor, ulong previousMs, ulong nowMs)
 {
@@ -48,7 +48,7 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
             _tariff.Renewals.ExcessAfter(previousMs, nowMs, WithOverhead(_renewalBytes)));
     }
 
-    // Without this overhead, a sender could cheaply fill the journal with headers by sending one small transaction per block.
+    // Counts the block header as usage. Otherwise, a sender could cheaply fill the journal by sending one small transaction per block.
     private static ulong WithOverhead(ulong used) => used == 0 ? 0 : used + BlockBudget.OverheadBytes;
 
     private static TransactionEffects WithFee(TransactionEffects effects, ulong fee) =>
@@ -65,7 +65,7 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
         if (bid.IsUnderpriced)
             return Reason.EFeeTooLow;
 
-        // A reserved lane accepts transactions until it is full, so that no transaction is too large for it.
+        // The duty and renewal lanes may overshoot their budgets by one transaction, so that even a very large transaction fits.
         bool fits = bid.Lane switch
         {
             Lane.Duty => _dutyUnits < BlockBudget.DutyUnits,
@@ -76,7 +76,8 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
     }
 
     /// <summary>
-    /// Runs a duty. A sender whose duty fails gets no second try in this block, so invalid signatures cost the proposer only one pairing.
+    /// Runs a transaction in the duty lane. After a duty fails, its sender's other duties are left out of this block, so a sender with
+    /// invalid signatures costs the proposer only one pairing.
     /// </summary>
     private TransactionOutcome RunDuty(Transaction transaction, Bid bid, uint index)
     {
@@ -96,7 +97,10 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
         return TransactionOutcome.Included(executor.Keep(index));
     }
 
-    /// <summary>Runs a renewal. Other copies of the blob do not add to its fee or units, because anyone can create such copies.</summary>
+    /// <summary>
+    /// Runs a transaction in the renewal lane. It is not charged for other objects with the same blob id, because anyone can create such
+    /// objects.
+    /// </summary>
     private TransactionEffects RunRenewal(Transaction transaction, Bid bid, uint index)
     {
         _renewalUnits += bid.Units;
@@ -130,8 +134,8 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
     }
 
     /// <summary>
-    /// Charges for the copies of the changed blobs, which are known only after execution. Returns null if the sender's balance or maximum
-    /// fee does not cover the charge.
+    /// Charges for visiting all objects that share an id with a changed blob. The changed blobs are known only after execution. Returns
+    /// null if the sender's balance or maximum fee does not cover the charge.
     /// </summary>
     private ulong? ChargeForCopies(Transaction transaction, Bid bid)
     {

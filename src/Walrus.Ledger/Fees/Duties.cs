@@ -9,11 +9,12 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Fees;
 
 /// <summary>
-/// Identifies the transactions that are duties (fees 4). Duties are free, because each can succeed only a few times per epoch.
+/// Identifies duties, which are the transactions that advance an epoch, a challenge or a vote (fees 4). Duties pay no fee, because each one
+/// can succeed only a few times per epoch.
 /// </summary>
 internal static class Duties
 {
-    /// <summary>Whether the transaction is a single step that the sender is authorized to take for a committee member.</summary>
+    /// <summary>Checks whether the transaction is a single duty command that the sender may send on behalf of a committee member.</summary>
     public static bool IsMembers(LedgerState state, Transaction transaction) => transaction.Commands switch
     {
         [EpochSyncDone done] => Runs(state, transaction.Sender, done.Node),
@@ -28,7 +29,8 @@ internal static class Duties
     };
 
     /// <summary>
-    /// Whether the transaction is a network-wide step that any account may take. Operators send these from their gateways.
+    /// Checks whether the transaction is a network-wide duty that any account may send, such as ending the vote or changing the epoch.
+    /// Operators send these transactions from their gateways.
     /// </summary>
     public static bool IsCommonStep(LedgerState state, Transaction transaction) => transaction.Commands switch
     {
@@ -61,7 +63,8 @@ internal static class Duties
     }
 
     /// <summary>
-    /// Whether too few shards have synced for a forced sync to end the phase. The command could then be repeated indefinitely.
+    /// Checks whether forcing the sync would only raise an alarm, because too few shards have synced. Such a command could be repeated
+    /// indefinitely, so it is not a duty.
     /// </summary>
     private static bool OnlyRaisesAlarm(LedgerState state) =>
         state.Epochs.Value.Phase is { Kind: EpochPhaseKind.ChangeSync } phase

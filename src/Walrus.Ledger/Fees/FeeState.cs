@@ -18,7 +18,7 @@ internal sealed record Excesses(ulong Units, ulong StateBytes, ulong RenewalByte
 }
 
 /// <summary>Records that a blob or pool has used the renewal lane.</summary>
-/// <param name="Until">The end epoch before that renewal. The lane may be used again from this epoch on.</param>
+/// <param name="Until">The end epoch before that renewal. The blob or pool may use the lane again from this epoch on.</param>
 internal sealed record RenewalMark(Epoch Until)
 {
     public static RenewalMark Read(ref BcsReader reader) => new(new Epoch(reader.U32()));
@@ -32,7 +32,7 @@ internal sealed class FeeState(FeeState? parent = null) : ILayer
     public Cell<Excesses> Excess { get; } = parent is null ? new(new Excesses(0, 0, 0)) : new(parent.Excess);
 
     /// <summary>
-    /// The renewal marks, by the id of the blob object, shared blob or pool. Expired marks are ignored until they are swept.
+    /// Records which blob objects, shared blobs and pools have used the renewal lane. Expired entries are ignored until they are removed.
     /// </summary>
     public Table<ObjectId, RenewalMark> Renewed { get; } = new(parent?.Renewed);
 

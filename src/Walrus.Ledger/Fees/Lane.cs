@@ -1,6 +1,6 @@
 namespace Walrus.Ledger.Fees;
 
-/// <summary>The part of a block's budget that a transaction uses (fees 3).</summary>
+/// <summary>The section of a block's budget that a transaction is charged to. Each lane has its own limit (fees 3).</summary>
 internal enum Lane
 {
     /// <summary>A step of an epoch, a challenge or a vote. It is free, and is included in a block only if it succeeds.</summary>

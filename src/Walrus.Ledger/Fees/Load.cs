@@ -25,7 +25,7 @@ internal readonly record struct Load(ulong TargetPerDay, ulong Allowance, ulong 
     /// <summary>Returns the excess after a block with the timestamp <paramref name="toMs"/> and the given usage.</summary>
     public ulong ExcessAfter(ulong fromMs, ulong toMs, ulong used)
     {
-        // Both amounts are computed from absolute times, so that rounding errors do not accumulate over short blocks.
+        // Compute the drain as a difference of absolute times, so that rounding errors do not accumulate over short blocks.
         UInt128 drained = (UInt128)TargetPerDay * toMs / DayMs - (UInt128)TargetPerDay * fromMs / DayMs;
         ulong left = drained < Excess ? Excess - (ulong)drained : 0;
         return left + used;

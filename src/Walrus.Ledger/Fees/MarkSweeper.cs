@@ -18,7 +18,7 @@ internal sealed class MarkSweeper(StoreSession? session)
 
     public void Add(ObjectId id, RenewalMark mark) => _marks.Move(id, before: null, mark.Until);
 
-    /// <summary>Adds removals to a block's layer before it is committed, and indexes the marks that the block added.</summary>
+    /// <summary>Removes some expired marks in a block's layer before it is committed, and indexes the marks that the block added.</summary>
     public void Sweep(LedgerState head, LedgerState block)
     {
         Table<ObjectId, RenewalMark> marks = block.Fees.Renewed;

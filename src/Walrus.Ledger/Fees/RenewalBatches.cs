@@ -12,11 +12,12 @@ namespace Walrus.Ledger.Fees;
 internal static class RenewalBatches
 {
     /// <summary>
-    /// The units charged for each renewed blob, regardless of the batch. This is the cost of a separate transaction, rounded up.
+    /// The work units charged for each renewed blob, regardless of the batch size. This is the cost of renewing the blob in a separate
+    /// transaction, rounded up.
     /// </summary>
     public const ulong UnitsPerBlob = 400;
 
-    // Skipped commands are free, so without a limit they could fill the lane.
+    // Limits the commands in a batch per actual renewal. Skipped commands are free, so they could otherwise fill the lane.
     private const int MaxCommandsPerRenewal = 4;
 
     public static bool IsBatch(Transaction transaction) =>

@@ -11,8 +11,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Fees;
 
 /// <summary>
-/// Identifies the transactions that are renewals (fees 5). A transaction that would abort is not a renewal, so that a mistake does not use
-/// up the renewal and an attacker cannot repeat it at the floor price.
+/// Identifies the extensions that qualify for the renewal lane (fees 5). A transaction that would abort does not qualify. A mistake
+/// therefore does not use up a blob's renewal, and an attacker cannot repeat a failing transaction at the floor price.
 /// </summary>
 internal static class Renewals
 {
@@ -51,7 +51,7 @@ internal static class Renewals
         return cost <= funds ? funds - (ulong)cost : null;
     }
 
-    /// <summary>The shared blob whose funds pay for this renewal; null if the sender pays.</summary>
+    /// <summary>Returns the shared blob whose funds pay for this renewal, or null if the sender pays.</summary>
     public static SharedBlob? FindSharedPayer(LedgerState state, Transaction renewal) =>
         renewal.Commands is [ExtendSharedBlob shared] ? state.Objects.Find(shared.SharedBlob.Resolve(renewal.Digest)) as SharedBlob : null;
 
@@ -82,7 +82,7 @@ internal static class Renewals
                 new Extension(blob.Id, blob.RegisteredEpoch, Occupancy.OfCertified(state, blob), own.Epochs),
             ExtendSharedBlob any when FindSharedPayer(state, transaction) is { Blob.CertifiedEpoch: not null } shared =>
                 new Extension(shared.Id, shared.Blob.RegisteredEpoch, Occupancy.OfCertified(state, shared.Blob), any.Epochs),
-            // Computing a bid is not charged for, so avoid scanning the pool to count its certified blobs.
+            // Treat the pool as empty. Counting its certified blobs would need a scan, and nobody pays for computing a bid.
             ExtendPool own when WorkUnits.FindPool(state, transaction.Digest, own.Pool) is { } pool && Controls(own.Pool, pool) =>
                 new Extension(pool.Id, pool.Storage.Start, new Occupancy(pool.Storage, LiveBytes: 0), own.Epochs),
             _ => null,

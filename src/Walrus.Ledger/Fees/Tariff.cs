@@ -9,13 +9,14 @@ internal sealed class Tariff
     /// <summary>The quantity that a price refers to. A single unit costs less than one FROST.</summary>
     public const ulong PricedQuantity = 1_000_000;
 
-    // These are divisors of the daily target. Each allowance covers storing about 3000 small blobs.
+    // The daily targets are divided by these values to get the allowances and the price doubling steps. Each allowance covers storing about
+    // 3000 small blobs.
     private const ulong UnitAllowanceParts = 200;
     private const ulong StateAllowanceParts = 64;
     private const ulong UnitDoublingParts = 4096;
     private const ulong StateDoublingParts = 1024;
 
-    // Renewals add at most three quarters of the target to the journal in a day, so all lanes together stay below twice the target.
+    // These divisors limit renewals to three quarters of the daily journal target, so all lanes together stay below twice the target.
     private const ulong RenewalTargetParts = 2;
     private const ulong RenewalAllowanceParts = 4;
 

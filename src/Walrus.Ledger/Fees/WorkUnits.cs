@@ -49,7 +49,8 @@ internal static class WorkUnits
     public static ulong BytesOf(Transaction transaction) => (ulong)transaction.Bytes.Length + SignedTransaction.SignatureOverhead;
 
     /// <summary>
-    /// Returns the units for visiting all copies of a blob, which a block does once if it changes the blob's entry in the availability map.
+    /// Returns the work units for visiting all objects of a blob. A block visits them once if it changes the blob's entry in the
+    /// availability map.
     /// </summary>
     public static ulong OfCopies(BlobInfo? blob) =>
         blob is null || blob.Objects.Count + blob.Pooled.Count <= CoveredCopies
@@ -87,7 +88,9 @@ internal static class WorkUnits
         _ => 0,
     };
 
-    /// <summary>Returns the units for a tally. Each vote on the clock offset recounts all earlier votes.</summary>
+    /// <summary>
+    /// Returns the work units for tallying a proposal. Only clock offset proposals cost any, because each vote triggers a recount.
+    /// </summary>
     private static ulong OfTally(LedgerState state, ObjectId id) =>
         state.Markets.Proposals.Find(id) is { } proposal && ProposalRules.ClockOffsetOf(proposal) is not null
             ? (ulong)(proposal.HolderVotes.Count + proposal.NodeVotes.Count + state.Markets.Governance.Value.Electorate.Count)

@@ -25,7 +25,8 @@ internal sealed class ClusterSecret
         _key = HKDF.Extract(HashAlgorithmName.SHA256, Encoding.UTF8.GetBytes(text), "walrus-cloud/cluster-secret/1"u8.ToArray());
 
     /// <summary>
-    /// Returns null for text that is too short or too regular to hold 256 random bits. Surrounding white space is ignored.
+    /// Parses a cluster secret, ignoring surrounding white space. Returns null if the string is too short or too repetitive to contain 256
+    /// random bits.
     /// </summary>
     public static ClusterSecret? TryParse(string text)
     {

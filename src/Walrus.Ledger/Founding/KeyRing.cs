@@ -9,10 +9,10 @@ using Walrus.Ledger.Accounts;
 namespace Walrus.Client.Founding;
 
 /// <summary>
-/// The secret keys of one process. Each key is stored in its own owner-readable file, separately from the slivers. <see cref="Account"/>
-/// and <see cref="Protocol"/> create a missing key, either randomly or from the seed of a development network. Use them when founding or
-/// joining a network. An existing network identifies its members by their keys, so <see cref="ExistingAccount"/> and
-/// <see cref="ExistingProtocol"/> never create a new key.
+/// Loads and creates the secret keys of one process. Each key is stored in its own owner-readable file, separately from the slivers.
+/// <see cref="Account"/> and <see cref="Protocol"/> are for creating or joining a network, and generate a missing key randomly or from a
+/// development seed. <see cref="ExistingAccount"/> and <see cref="ExistingProtocol"/> never generate a new key, because an existing network
+/// identifies its members by their keys.
 /// </summary>
 public sealed class KeyRing
 {
@@ -135,7 +135,8 @@ public sealed class KeyRing
     private static string RotatedName(string node, int number) => $"{node}@{number}";
 
     /// <summary>
-    /// The key of a node's TLS certificate, created if missing. If it is lost, the node's account can register a new one.
+    /// Returns the key of a node's TLS certificate, and creates it if it does not exist. If the key is lost, the node's account can
+    /// register a replacement.
     /// </summary>
     /// <exception cref="InvalidDataException">The file does not hold a network key.</exception>
     public NetworkKey Network(string node)
@@ -219,7 +220,7 @@ public sealed class KeyRing
         return _drawn[(name, purpose)] = secret;
     }
 
-    /// <summary>The path and content of a key file, on disk or imported.</summary>
+    /// <summary>Returns the path and content of a key file that is on disk or was imported, or null if there is none.</summary>
     private (string File, string Text)? Find(string fileName)
     {
         if (_imported?.GetValueOrDefault(fileName) is { } imported)
@@ -245,7 +246,7 @@ public sealed class KeyRing
         }
         catch (IOException) when (File.Exists(file))
         {
-            // The other process may not have synced the name yet, and this one is about to use the key.
+            // Flush the directory before using the key, because the process that created the file may not have done so yet.
             DurableFile.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(file))!);
             return false;
         }

@@ -19,12 +19,14 @@ public static class NetworkFounder
     /// <summary>The name of the account that holds the WAL that is neither staked nor assigned to other accounts.</summary>
     internal const string TreasuryAccount = "treasury";
 
-    // Pays for about 600 terabyte-years at the default price, and is a thirtieth of one shard's stake in a network of 1000 shards.
+    // The S3 account's initial balance in FROST. It pays for about 600 terabyte-years at the default price, and is a thirtieth of one
+    // shard's stake in a network of 1000 shards.
     private const ulong S3Balance = 100_000_000_000_000;
     private const ulong GatewayBalance = 1_000_000_000_000_000_000;
     private const ulong SkewOfOneProcessMs = 10;
 
-    // Shorter epochs are for tests. Their rounds last only seconds, so assuming a shared hard disk would leave almost no sample.
+    // The shortest epoch for which challenges assume shared hard disks. Shorter epochs are for tests, and their rounds last only seconds,
+    // so that assumption would leave almost no sample.
     private static readonly TimeSpan MinEpochOnHardDisks = TimeSpan.FromHours(1);
 
     /// <summary>Returns the default name of storage node <paramref name="index"/>.</summary>
@@ -73,7 +75,7 @@ public static class NetworkFounder
         };
     }
 
-    // The ledger itself accepts such URLs, because the genesis of an existing network may contain them.
+    // Rejects node URLs that are not HTTP or HTTPS. The ledger itself accepts them, because an existing genesis may contain them.
     private static void RequireWebAddresses(IReadOnlyList<Uri> urls)
     {
         for (int i = 0; i < urls.Count; i++)

@@ -39,7 +39,9 @@ public sealed record NetworkPlan
     /// <summary>Whether a development network starts with <c>Feature.OpenNetwork</c>. Other networks always do.</summary>
     internal bool OpenNetwork { get; init; }
 
-    /// <summary>Whether the network lacks the rules of release 1.2, like one that was founded earlier. Only tests set it.</summary>
+    /// <summary>
+    /// Whether to omit the rules of release 1.2, to simulate a network that an earlier release created. Only tests set this.
+    /// </summary>
     internal bool WithoutNewRules { get; init; }
 
     /// <summary>The largest number of nodes that share one disk.</summary>

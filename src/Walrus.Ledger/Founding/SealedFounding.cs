@@ -5,7 +5,9 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Client.Founding;
 
-/// <summary>The genesis and imported keys. The database holds them encrypted with the cluster's secret, using AES-256-GCM.</summary>
+/// <summary>
+/// A cluster's genesis and imported keys. They are stored in the database, encrypted with the cluster secret using AES-256-GCM.
+/// </summary>
 /// <param name="Secret">The cluster's secret.</param>
 /// <param name="Genesis">The network.</param>
 /// <param name="ImportedKeys">
@@ -27,7 +29,7 @@ internal sealed record SealedFounding(ClusterSecret Secret, Genesis Genesis, IRe
         .Where(static file => file.EndsWith(AccountSuffix, StringComparison.Ordinal))
         .Select(static file => file[..^AccountSuffix.Length]);
 
-    /// <summary>The key files in a folder, which need not exist.</summary>
+    /// <summary>Lists the key files in a folder. Returns an empty array if the folder does not exist.</summary>
     public static string[] FindKeyFiles(string? folder) => Directory.Exists(folder) ? Directory.GetFiles(folder, "*.key") : [];
 
     /// <summary>Decrypts the data. Returns null if it was encrypted with a different secret or has been modified.</summary>

@@ -3,8 +3,9 @@ using Walrus.Core.Files;
 namespace Walrus.Ledger.Founding;
 
 /// <summary>
-/// A file beside a node's keys that lets it vote although it has no signing record (consensus 7). It is written with a new key, or by
-/// <c>walrus operator allow-voting</c>. The node deletes it once it has a record, and backups omit it.
+/// Manages the marker file that lets a node vote in consensus without a record of its earlier signatures (consensus 7). The file is written
+/// next to the node's keys when a key is created, or by <c>walrus operator allow-voting</c>. The node deletes the file once it has a
+/// signing record, and backups omit the file.
 /// </summary>
 internal static class VotingPermit
 {
@@ -12,7 +13,10 @@ internal static class VotingPermit
 
     public static string PathOf(string keysFolder, string node) => Path.Combine(keysFolder, $"{node}.may-vote");
 
-    /// <summary>Writes the permit for a new key. Copies of the folder include it, so it is valid only if the node has never run.</summary>
+    /// <summary>
+    /// Writes the permit for a newly created key. This permit is valid only if the node has never run, because copies of the key folder
+    /// also contain it.
+    /// </summary>
     public static void WriteForNewKey(string keysFolder, string node) => Replace(PathOf(keysFolder, node), FirstStart);
 
     public static void Write(string keysFolder, string node) =>

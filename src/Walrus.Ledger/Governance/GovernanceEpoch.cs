@@ -10,7 +10,9 @@ namespace Walrus.Ledger.Governance;
 /// <summary>The last step of an epoch change, which counts votes and applies the changes that are due (control plane 8.4).</summary>
 internal static class GovernanceEpoch
 {
-    /// <summary>Closes the votes of the committee <paramref name="ended"/> at the start of the following epoch.</summary>
+    /// <summary>
+    /// At the start of an epoch, counts the votes of the outgoing committee <paramref name="ended"/> and applies due changes.
+    /// </summary>
     public static void Turn(LedgerState state, Committee ended, Action<EventBody> emit)
     {
         foreach ((ObjectId id, Proposal proposal) in state.Markets.Proposals.Sorted())
@@ -59,7 +61,7 @@ internal static class GovernanceEpoch
         if (scheduled.Change is GovernedChange.SetParameter set)
             return governance.With(set.Parameter, set.Value);
         Feature feature = ((GovernedChange.Activate)scheduled.Change).Feature;
-        // Two proposals for one feature may both have passed.
+        // The feature may already be active, because two proposals for it can both pass.
         if (governance.Features.ContainsKey(feature))
             return governance;
         governance = governance with { Features = governance.Features.Add(feature, now) };

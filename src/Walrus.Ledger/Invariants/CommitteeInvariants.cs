@@ -59,7 +59,7 @@ internal static class CommitteeInvariants
         }
     }
 
-    // C4: no node below the cap has a better claim to another node's last shard.
+    // Checks C4: no node below the cap has a higher D'Hondt quotient than the one that won another node its last shard.
     private static IEnumerable<string> Divisors(ActiveSet candidates, Committee next, int cap)
     {
         foreach (ActiveSetEntry claimant in candidates.Entries)

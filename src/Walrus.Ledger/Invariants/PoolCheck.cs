@@ -14,7 +14,7 @@ internal sealed record PoolCheck(StakingPool Pool, IReadOnlyList<StakedWal> Posi
 {
     private UInt128? _slack;
 
-    // Each position and each withdrawal is rounded twice, by up to one share and one FROST.
+    // The tolerance for rounding errors. Each position and each withdrawal is rounded twice, by up to one share and one FROST.
     private UInt128 Slack => _slack ??= (LargestRate() + 1) * ((UInt128)Positions.Count + Pool.Withdrawals);
 
     /// <summary>Checks K1: the exchange rate did not fall in its latest update.</summary>

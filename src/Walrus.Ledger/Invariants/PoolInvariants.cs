@@ -5,7 +5,9 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Invariants;
 
-/// <summary>Checks S5, and that blob entries and the expiry schedule agree with the storage pools (control plane 1.7, 5.6, 9.1).</summary>
+/// <summary>
+/// Checks invariant S5, and checks that blob entries and the expiry schedule match the storage pools (control plane 1.7, 5.6, 9.1).
+/// </summary>
 internal static class PoolInvariants
 {
     public static IEnumerable<string> Check(LedgerState state)

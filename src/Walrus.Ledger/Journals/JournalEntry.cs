@@ -5,8 +5,8 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Ledger.Journals;
 
 /// <summary>
-/// One record of the ledger's journal. The first is the genesis; blocks and moves of a development network's clock follow in
-/// the order in which they took effect.
+/// One record in the ledger's journal. The first record is the genesis. It is followed by blocks and by changes to a development network's
+/// clock, in the order in which they took effect.
 /// </summary>
 public abstract record JournalEntry : IBcs<JournalEntry>
 {
@@ -18,7 +18,9 @@ public abstract record JournalEntry : IBcs<JournalEntry>
     /// <summary>A block, which followers execute again.</summary>
     public sealed record Appended(Block Block) : JournalEntry
     {
-        /// <summary>The proof that the committee decided the block (consensus 8); empty if one operator ordered it.</summary>
+        /// <summary>
+        /// The proof that the committee decided the block (consensus 8). It is empty if a single operator ordered the block.
+        /// </summary>
         internal ReadOnlyMemory<byte> Seal { get; init; }
     }
 

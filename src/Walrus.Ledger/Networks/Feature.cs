@@ -3,18 +3,20 @@ using System.Collections.Immutable;
 namespace Walrus.Ledger.Networks;
 
 /// <summary>
-/// The rule changes that governance can activate. Activation is permanent. A network starts with the features that its genesis marks. A
-/// replay applies the old rule before the activation and the new rule after it.
+/// The rule changes that governance can activate. Activation is permanent, and a genesis can activate features from the start. A replay
+/// applies the old rule to blocks before the activation and the new rule to blocks after it.
 /// </summary>
 public enum Feature : ushort
 {
     /// <summary>
-    /// A blob that a correct node denies ends immediately. It is no longer registered or certified, and cannot be registered again. Without
-    /// this feature, the deletion only emits an event.
+    /// Denying a blob removes it immediately. Once a correct node denies the blob, it is no longer registered or certified, and cannot be
+    /// registered again. Without this feature, the denial only emits an event.
     /// </summary>
     DeniedBlobsEnd = 1,
 
-    /// <summary>Storage challenges fit epochs of about a minute: nodes get less time to answer, and samples may be smaller.</summary>
+    /// <summary>
+    /// Allows storage challenges in epochs of about a minute, by shortening the time to answer and permitting smaller samples.
+    /// </summary>
     ShortChallenges = 2,
 
     /// <summary>
@@ -24,8 +26,8 @@ public enum Feature : ushort
     OpenNetwork = 3,
 
     /// <summary>
-    /// Capacity cannot block the extension of a stored blob, blobs are renewed in batches, and a price spike cannot use up the funds of
-    /// a shared blob.
+    /// Makes renewals reliable. Stored blobs can be extended even if capacity is sold out, blobs can be renewed in batches, and a price
+    /// spike cannot drain the funds of a shared blob.
     /// </summary>
     AssuredRenewals = 4,
 
@@ -33,7 +35,7 @@ public enum Feature : ushort
     SizedChallenges = 5,
 
     /// <summary>
-    /// A node that is rebuilding its shards may declare a repair. It then keeps the shards for a limited time, without pay.
+    /// Lets a node that is rebuilding its shards declare a repair. The node then keeps the shards for a limited time, without rewards.
     /// </summary>
     DeclaredRepairs = 6,
 }

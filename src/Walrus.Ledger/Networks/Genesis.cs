@@ -58,7 +58,7 @@ public sealed record Genesis : IBcs<Genesis>
             [.. Parameters.Where(set => set.Parameter != parameter).Append(new(parameter, value)).OrderBy(static set => set.Parameter)],
     };
 
-    /// <summary>The id of the network.</summary>
+    /// <summary>Computes the network id, which is the hash of this genesis.</summary>
     public NetworkId ComputeNetworkId() => NetworkId.Of(this);
 
     /// <inheritdoc/>

@@ -7,8 +7,8 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Networks;
 
 /// <summary>
-/// Encodes the parts of a genesis for which release 1.0 has no fields (ledger format 6). A mark is an empty account at a reserved address,
-/// because 1.0 clients reject a genesis with a new field or parameter but accept any account.
+/// Encodes genesis settings that the format of release 1.0 has no fields for (ledger format 6). Each setting is stored as a mark, which is
+/// an empty account at a reserved address. Release 1.0 clients accept any account, but reject a new field or parameter.
 /// </summary>
 internal static class GenesisMarks
 {
@@ -35,7 +35,9 @@ internal static class GenesisMarks
     /// <summary>Returns a copy of the genesis with the features that every new network has.</summary>
     public static Genesis WithNewRules(this Genesis genesis) => Features.NewRules.Aggregate(genesis, With);
 
-    /// <summary>Returns a copy of the genesis whose disk speed is divided among the nodes that share a hard disk.</summary>
+    /// <summary>
+    /// Returns a copy of the genesis in which the disk speed for challenges is divided by the number of nodes that share a disk.
+    /// </summary>
     public static Genesis WithNodesPerDisk(this Genesis genesis, int nodes)
     {
         GovernedParameterBounds speed = GovernedParameters.Of(GovernedParameter.ChallengeBytesPerSecond);
@@ -43,7 +45,10 @@ internal static class GenesisMarks
         return nodes == 1 ? genesis : genesis.WithMark([.. ParameterPrefix, .. BcsFormat.ToBytes(share)]);
     }
 
-    /// <summary>Returns the marked parameter values. A mark is ignored unless the genesis also marks the parameter's feature.</summary>
+    /// <summary>
+    /// Returns the parameter values that are stored as marks. A value is ignored unless the genesis also enables the feature that the
+    /// parameter requires.
+    /// </summary>
     public static IEnumerable<GenesisParameter> ParametersOf(Genesis genesis) =>
         genesis.Accounts.Select(static account => Suffix(account.Address, ParameterPrefix))
             .OfType<byte[]>()
@@ -51,7 +56,7 @@ internal static class GenesisMarks
             .Where(set => GovernedParameters.RequiredFeature(set.Parameter) is { } feature && FeaturesOf(genesis).Contains(feature));
 
     /// <summary>
-    /// Returns a copy of the genesis in which another account owns a node's initial stake. Each half of the address takes one mark.
+    /// Returns a copy of the genesis in which another account owns a node's initial stake. The owner's address is split across two marks.
     /// </summary>
     public static Genesis WithStakeOwner(this Genesis genesis, int node, Address owner)
     {
@@ -61,7 +66,7 @@ internal static class GenesisMarks
             .WithMark([.. OwnerPrefix, (byte)node, 1, .. bytes[HalfLength..]]);
     }
 
-    /// <summary>Returns the features that a genesis marks, including features that this release does not know.</summary>
+    /// <summary>Returns the features that a genesis enables, including features that this release does not know.</summary>
     public static IEnumerable<Feature> FeaturesOf(Genesis genesis) =>
         genesis.Accounts.Select(static account => Suffix(account.Address, FeaturePrefix))
             .OfType<byte[]>()
@@ -75,8 +80,8 @@ internal static class GenesisMarks
     };
 
     /// <summary>
-    /// Applies the marks as the last step of block 0. It emits no events, so that every release computes the same block and first
-    /// committee.
+    /// Applies the features and parameters in the genesis marks as the last step of block 0. It emits no events, so that every release
+    /// computes the same block and first committee.
     /// </summary>
     public static void SwitchOnFeatures(LedgerState state, Genesis genesis)
     {

@@ -33,7 +33,7 @@ internal static class GenesisState
         return state;
     }
 
-    // The ids of capabilities are derived from the indexes that follow those of the stake positions.
+    // Creates the foundation's capabilities. Their ids are derived from the indexes after those of the stake positions.
     private static void AddCapabilities(LedgerState state, Genesis genesis, NetworkId network)
     {
         if (genesis.Foundation is not { } foundation)

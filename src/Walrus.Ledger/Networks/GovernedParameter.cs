@@ -42,8 +42,8 @@ public enum GovernedParameter : ushort
     CommitteeOrdering = 20,
 
     /// <summary>
-    /// How far ledger time is ahead of the wall clock while the committee orders, in milliseconds. It only grows, and a proposal
-    /// takes effect as soon as it passes.
+    /// How far ledger time is ahead of the wall clock under committee ordering, in milliseconds. The offset can only increase, and a change
+    /// takes effect as soon as its proposal passes.
     /// </summary>
     ClockOffsetMillis = 21,
 
@@ -102,7 +102,7 @@ public static class GovernedParameters
         new(GovernedParameter.RepairEpochs, 1, 10_000, 30),
     ];
 
-    /// <summary>The bounds of a parameter, or null if there is none with this number.</summary>
+    /// <summary>Returns the bounds of a parameter, or null if the parameter is unknown.</summary>
     public static GovernedParameterBounds? Find(GovernedParameter parameter) => All.FirstOrDefault(bounds => bounds.Parameter == parameter);
 
     /// <summary>Returns the bounds of a known parameter.</summary>

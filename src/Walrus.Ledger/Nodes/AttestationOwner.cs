@@ -3,7 +3,7 @@ namespace Walrus.Ledger.Nodes;
 /// <summary>The component of a node that is responsible for attesting that the node holds its shards in an epoch.</summary>
 public enum AttestationOwner
 {
-    /// <summary>No component attests, because the node is not a member or does not know yet which data it holds.</summary>
+    /// <summary>No component attests, because the node is not a member or has not yet determined which data it holds.</summary>
     None,
 
     /// <summary>The epoch change handler attests, because no shards have to be synced.</summary>
@@ -12,7 +12,7 @@ public enum AttestationOwner
     /// <summary>The task that syncs newly gained shards attests after the last shard is complete.</summary>
     ShardSync,
 
-    /// <summary>The task that repairs the node blob by blob.</summary>
+    /// <summary>The recovery task attests after it has repaired the node's blobs.</summary>
     RecoveryTask,
 }
 

@@ -32,7 +32,7 @@ public sealed record NodeStatus
     public NodeStatusKind Kind { get; }
 
     /// <summary>
-    /// During recovery, the node recovers the blobs that were certified before this epoch. It is null in every other status.
+    /// The epoch up to which the node is recovering. Blobs certified before this epoch are repaired. It is null outside recovery.
     /// </summary>
     public Epoch? Target { get; }
 
@@ -42,7 +42,7 @@ public sealed record NodeStatus
     /// </summary>
     public static NodeStatus RecoveryInProgress(Epoch target) => new(NodeStatusKind.RecoveryInProgress, target);
 
-    /// <summary>The next status once a node has caught up with the ledger.</summary>
+    /// <summary>Returns the status that a node enters once it has caught up with the ledger.</summary>
     /// <param name="node">The node's id.</param>
     /// <param name="previous">The committee of the previous epoch, or null if there was none.</param>
     /// <param name="current">The committee of the current epoch.</param>

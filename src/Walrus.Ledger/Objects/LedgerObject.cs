@@ -5,7 +5,7 @@ using Walrus.Ledger.Pools;
 namespace Walrus.Ledger.Objects;
 
 /// <summary>
-/// An object on the ledger. Either an account owns it, which authorizes that account to use it, or it is shared and any account may use it.
+/// An object on the ledger. An owned object can be used only by its owner, and a shared object can be used by any account.
 /// </summary>
 /// <param name="Id">The object's id.</param>
 /// <param name="Owner">The owning account, or null if the object is shared.</param>

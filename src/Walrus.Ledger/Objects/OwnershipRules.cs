@@ -15,7 +15,7 @@ internal static class OwnershipRules
         context.Emit(new ObjectTransferred(item.Id, context.Sender, command.Recipient));
     }
 
-    // The wrapped reservation is transferred with its blob or pool, so that it has the right owner when it is unwrapped.
+    // Changes the owner of an object and of the reservation inside it, so that the reservation has the right owner when it is unwrapped.
     private static LedgerObject WithOwner(LedgerObject item, Core.Identifiers.Address owner) => item switch
     {
         BlobObject blob => blob with { Owner = owner, Storage = blob.Storage with { Owner = owner } },

@@ -19,7 +19,7 @@ public readonly record struct PoolArgument : IBcs<PoolArgument>
     /// <summary>Whether the target is a bucket.</summary>
     public bool IsBucket { get; }
 
-    /// <summary>The sender's capability for the bucket; none is needed to certify.</summary>
+    /// <summary>The sender's capability for the bucket. Certifying a blob does not require a capability.</summary>
     public ObjectArgument? Capability { get; }
 
     /// <summary>Refers to a pool that the sender owns.</summary>

@@ -10,7 +10,9 @@ internal sealed class PoolChanges(PoolChanges? parent) : ILayer
 {
     private Dictionary<(ObjectId Pool, BlobId Id), PooledBlob?>? _changes;
 
-    /// <summary>Called for each change that reaches the bottom layer, which does not retain changes.</summary>
+    /// <summary>
+    /// A callback for each change that is committed to the bottom layer. The bottom layer itself does not record changes.
+    /// </summary>
     public Action<ObjectId, BlobId, PooledBlob?>? Committed { get; set; }
 
     /// <summary>Records a change. A null blob means that the blob was removed.</summary>

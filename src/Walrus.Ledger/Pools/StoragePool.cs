@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Pools;
 
 /// <summary>An immutable pool of blobs that share one reservation. Each blob id occurs at most once.</summary>
 /// <param name="Id">The object's id.</param>
-/// <param name="Owner">The account that owns it; null when a bucket wraps it.</param>
+/// <param name="Owner">The owning account, or null if the pool belongs to a bucket.</param>
 /// <param name="Storage">The wrapped reservation, which gives the pool its period and capacity.</param>
 /// <param name="UsedBytes">The total encoded size of the blobs in the pool.</param>
 /// <param name="Blobs">The blobs in the pool, by blob id.</param>

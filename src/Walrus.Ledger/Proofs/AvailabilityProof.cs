@@ -20,7 +20,9 @@ public sealed record AvailabilityProof(Checkpoint Checkpoint, AvailabilityEviden
     /// <summary>The version of the proof format.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>The unverified claim. Only the result of <see cref="AvailabilityVerifier"/> is proven.</summary>
+    /// <summary>
+    /// The statement that this proof claims. Do not trust it until <see cref="AvailabilityVerifier"/> has verified the proof.
+    /// </summary>
     public AvailabilityStatement Statement => AvailabilityStatement.Of(Evidence.BlobId, Evidence.Value, Checkpoint.Header);
 
     /// <inheritdoc/>

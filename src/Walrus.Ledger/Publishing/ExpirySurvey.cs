@@ -4,10 +4,10 @@ using Walrus.Ledger.Blobs;
 namespace Walrus.Ledger.Publishing;
 
 /// <summary>
-/// Finds the sites and kept collections that expire next. Their order depends on the price, so it cannot be indexed. Instead, each step
-/// examines one page of objects together with the results of the previous step. This class is not thread-safe.
+/// Finds the sites and kept (automatically renewed) collections that expire next. Their order depends on the storage price, so it cannot be
+/// indexed. Instead, each step examines one page of objects along with the previous step's results. This class is not thread-safe.
 /// </summary>
-/// <remarks>Only a collection's root blob is examined, because clients publish, extend and keep it together with the other blobs.</remarks>
+/// <remarks>Only a collection's root blob is examined, because clients publish, extend and fund all of its blobs together.</remarks>
 /// <param name="count">The length of each list in the result.</param>
 /// <param name="pageSize">
 /// The number of objects that a step examines. If there are no more objects than this, every result is exact.
@@ -36,7 +36,8 @@ internal sealed class ExpirySurvey(int count = 10, int pageSize = 1000)
     }
 
     /// <summary>
-    /// Looks up each collection once. A collection is reported for each of its sites, or once on its own if it has no site.
+    /// Computes the expiries of the given objects, looking up each collection only once. Returns one entry per site, and one entry for each
+    /// kept collection that has no site.
     /// </summary>
     private static IEnumerable<PublishedExpiry> Examine(LedgerMachine machine, IEnumerable<ObjectId> objects)
     {
@@ -69,7 +70,7 @@ internal sealed class ExpirySurvey(int count = 10, int pageSize = 1000)
 internal sealed record ExpiryReport(PublishedExpiry[] Next, PublishedExpiry[] Offline, bool IsComplete);
 
 /// <summary>The expiry of a site or a kept collection.</summary>
-/// <param name="Object">The site, or the kept root's shared object.</param>
+/// <param name="Object">The site's object, or the shared object of a kept collection's root blob.</param>
 /// <param name="Collection">The collection.</param>
 /// <param name="Site">The site's pointer, or null for a kept collection.</param>
 /// <param name="Owner">The site's owner.</param>

@@ -6,7 +6,10 @@ using Walrus.Ledger.Renewing;
 
 namespace Walrus.Ledger.Publishing;
 
-/// <summary>Calculates when gateways renew a kept blob, and how long its funds last at current prices (collections 3).</summary>
+/// <summary>
+/// Calculates when gateways renew a kept blob, and how long its funds last at current prices (collections 3). A kept blob is a shared blob
+/// that is marked for automatic renewal.
+/// </summary>
 /// <param name="MaxEpochsAhead">The maximum number of epochs for which storage can be bought.</param>
 /// <param name="StoragePrice">The storage price in FROST per unit and epoch.</param>
 /// <param name="RenewalFee">The maximum fee in FROST that each renewal takes from the funds.</param>
@@ -26,7 +29,8 @@ internal sealed record Keeping(uint MaxEpochsAhead, ulong StoragePrice, ulong Re
         Tariff.Frost((UInt128)RenewalBatches.UnitsPerBlob * machine.Fees.FloorPrice));
 
     /// <summary>
-    /// Whether a shared blob is kept. It must be permanent, because only then does its certificate prove that it will not be deleted.
+    /// Checks whether a shared blob is marked for automatic renewal and is permanent. A deletable blob does not qualify, because its
+    /// certificate does not prove that it will stay stored.
     /// </summary>
     public static bool IsKept(SharedBlob shared) => AsksForRenewal(shared) && !shared.Blob.Deletable;
 
@@ -37,7 +41,7 @@ internal sealed record Keeping(uint MaxEpochsAhead, ulong StoragePrice, ulong Re
     public UInt128 FundsFor(ulong encodedSize, uint epochs) =>
         PricePerEpoch(encodedSize) * epochs + (UInt128)RenewalFee * (((ulong)epochs + EpochsPerRenewal - 1) / EpochsPerRenewal);
 
-    /// <summary>The epoch at whose start the blob expires, once its funds are spent.</summary>
+    /// <summary>Returns the epoch at whose start the blob will expire after renewals have used up its funds.</summary>
     public Epoch FundedUntil(SharedBlob shared)
     {
         UInt128 perEpoch = PricePerEpoch(shared.Blob.Storage.Size);
@@ -51,8 +55,8 @@ internal sealed record Keeping(uint MaxEpochsAhead, ulong StoragePrice, ulong Re
     }
 
     /// <summary>
-    /// Returns the number of epochs that a renewal adds. It is the most that the network sells and the funds can pay for, so the same
-    /// renewal cannot succeed twice.
+    /// Returns the number of epochs that a renewal adds. This is the maximum that the network sells and the funds can pay for, so a
+    /// duplicate of the same renewal fails.
     /// </summary>
     public uint EpochsToAdd(SharedBlob shared, Epoch now)
     {

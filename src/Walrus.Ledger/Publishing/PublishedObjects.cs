@@ -23,7 +23,7 @@ internal sealed class PublishedObjects(StoreSession? session)
 
     public ObjectIndex Sites { get; } = new(session, Section.Sites, Section.SitesByOwner, IsSite);
 
-    /// <summary>The objects that are meant to last, which are sites and the roots of kept collections.</summary>
+    /// <summary>The sites and the root blobs of automatically renewed collections.</summary>
     public ObjectIndex SitesAndKept { get; } =
         new(session, Section.SitesAndKept, Section.SitesAndKeptByOwner, static item => IsSite(item) || IsKeptRoot(item));
 

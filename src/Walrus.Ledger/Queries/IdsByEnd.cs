@@ -21,7 +21,7 @@ internal sealed class IdsByEnd
     public bool IsEmpty => _countByEnd.Count() == 0;
 
     /// <summary>Lazily enumerates the entries after a position in the queue, up to and including an end epoch.</summary>
-    /// <remarks>Checking the count first keeps the store from scanning the deleted keys of an empty range.</remarks>
+    /// <remarks>The count is checked first, so that the store does not scan deleted keys when the range is empty.</remarks>
     public IEnumerable<(Epoch End, ObjectId Id)> List((Epoch End, ObjectId Id) after, Epoch lastEnd) =>
         Count(after.End, lastEnd) == 0 ? [] : _ids.Between(after, (lastEnd, KeyFormats.ObjectId.Last)).SkipWhile(item => item == after);
 

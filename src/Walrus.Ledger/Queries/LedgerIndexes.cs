@@ -12,7 +12,7 @@ namespace Walrus.Ledger.Queries;
 /// <summary>The indexes that queries and storage challenges need. They are derived from the state and updated with each block.</summary>
 internal sealed class LedgerIndexes
 {
-    // The key includes the size, because the objects that store the size may be removed before the blob is.
+    // The certified blobs. Each key includes the blob's size, because the objects that store the size may be removed before the blob is.
     private readonly SortedKeys<(BlobId Blob, ulong Size)> _certified;
     private readonly SortedKeys<(ulong Position, BlobId Blob)> _certifiedByPosition;
     private readonly Cell<Total> _certifiedBytes = new(new Total(0));
@@ -60,7 +60,7 @@ internal sealed class LedgerIndexes
     /// <summary>Enumerates the certified blobs, newest first.</summary>
     public IEnumerable<BlobId> NewestCertified() => CertifiedBefore(ulong.MaxValue).Select(static entry => entry.Blob);
 
-    /// <summary>The blobs that were certified by an event before <paramref name="position"/>, newest first.</summary>
+    /// <summary>Enumerates the blobs that were certified by an event before <paramref name="position"/>, newest first.</summary>
     public IEnumerable<(ulong Position, BlobId Blob)> CertifiedBefore(ulong position) =>
         _certifiedByPosition.Between(default, (position, default), descending: true);
 

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Reads;
 
-/// <summary>The payer and the payee of reads. There is one channel for each pair.</summary>
+/// <summary>The reader and the gateway of a payment channel. Each pair has one channel.</summary>
 /// <param name="Reader">The account that reads and pays.</param>
 /// <param name="Gateway">The account that settles.</param>
 public readonly record struct ChannelParties(Address Reader, Address Gateway) : IComparable<ChannelParties>

@@ -91,8 +91,8 @@ public sealed class ReadMeter
     }
 
     /// <summary>
-    /// Returns the total that a voucher must promise before another <paramref name="bytes"/> can be delivered. The total covers the
-    /// delivery and exceeds all earlier vouchers.
+    /// Returns the cumulative byte count that a voucher must have before another <paramref name="bytes"/> can be delivered. The count
+    /// includes that delivery and is higher than in any earlier voucher.
     /// </summary>
     public ulong CoverFor(ulong bytes) => Math.Max(Sum(DeliveredBytes, bytes), Sum(AcceptedBytes, 1));
 
@@ -120,7 +120,7 @@ public sealed class ReadMeter
     /// <summary>Discards the unsettled voucher after the ledger has refused it. A later voucher will cover the same bytes.</summary>
     public void Drop() => Unsettled = null;
 
-    // The sum saturates, because a reader may promise any 64-bit value.
+    // Adds two values, saturating on overflow, because a reader's voucher may contain any 64-bit value.
     private static ulong Sum(ulong left, ulong right) => left > ulong.MaxValue - right ? ulong.MaxValue : left + right;
 
     private static ulong Above(ulong value, ulong floor) => value > floor ? value - floor : 0;

@@ -14,7 +14,7 @@ public sealed record Voucher(ObjectId Channel, ulong CumulativeBytes, Epoch Expi
 {
     private const string Tag = "walrus-cloud/voucher/1";
 
-    /// <summary>The bytes that the reader signs: <c>tag ‖ network id ‖ channel ‖ cumulative bytes u64 ‖ expiry u32</c>.</summary>
+    /// <summary>Returns the bytes that the reader signs: <c>tag ‖ network id ‖ channel ‖ cumulative bytes u64 ‖ expiry u32</c>.</summary>
     public byte[] ToSignedBytes(NetworkId network)
     {
         byte[] bytes = new byte[Tag.Length + 2 * Bytes32.Length + sizeof(ulong) + sizeof(uint)];

@@ -21,7 +21,7 @@ public static class VoucherCheck
         LedgerException.Require(voucher.Expiry >= now, Reason.EVoucherExpired);
         UInt128 cost = (UInt128)Pricing.Units(voucher.CumulativeBytes - channel.SettledBytes) * readPrice;
         LedgerException.Require(cost <= channel.Balance, Reason.EChannelOverdrawn);
-        // The expensive check comes last.
+        // Verify the signature last, because it is the most expensive check.
         LedgerException.Require(signed.Reader == channel.Parties.Reader && signed.HasValidSignature(network), Reason.EInvalidVoucher);
         return (ulong)cost;
     }

@@ -12,7 +12,7 @@ namespace Walrus.Ledger.Releases;
 /// </summary>
 internal static class ReleaseAgreement
 {
-    /// <summary>Whether release 1.0 supports a change. These are the numbers that it shipped with, so never add to them.</summary>
+    /// <summary>Checks whether release 1.0 supports a change. The list describes a shipped release, so it must never be extended.</summary>
     public static bool IsKnownToFirstRelease(GovernedChange change) => change switch
     {
         GovernedChange.SetParameter set => (int)set.Parameter is (>= 1 and <= 3) or (>= 10 and <= 17) or 20 or 21,
@@ -28,17 +28,19 @@ internal static class ReleaseAgreement
         return IsKnownToFirstRelease(change) ? Release.First : Release.OfOpenNetwork;
     }
 
-    /// <summary>Whether a change that this program supports may be proposed.</summary>
+    /// <summary>Checks whether a change may be proposed, which requires that all members run a release that supports it.</summary>
     public static bool Admits(LedgerState state, GovernedChange change) => !Lagging(state, RequiredFor(change)).Any();
 
     /// <summary>Lists the members, ordered by id, that must upgrade before the changes of a release can be proposed.</summary>
     public static IEnumerable<StorageNode> Lagging(LedgerState state, Release release) =>
         release <= Implied(state) ? [] : Members(state).Where(node => Of(state, node) < release);
 
-    /// <summary>The earliest release that a member runs.</summary>
+    /// <summary>Returns the oldest release that any committee member runs.</summary>
     public static Release Agreed(LedgerState state) => Members(state).Min(node => Of(state, node));
 
-    /// <summary>Returns the release that a node has stated, or the minimum release needed to follow this ledger if that is later.</summary>
+    /// <summary>
+    /// Returns the release that a node reports in its profile, or the release that the active features require if that is later.
+    /// </summary>
     public static Release Of(LedgerState state, StorageNode node) => Release.Max(Release.StatedIn(node.Profile), Implied(state));
 
     private static Release Implied(LedgerState state)

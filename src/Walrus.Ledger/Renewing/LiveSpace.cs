@@ -51,8 +51,8 @@ internal sealed record LiveSpace(ulong Capacity, ulong Bytes, ImmutableSortedDic
     }
 
     /// <summary>
-    /// Counts the live bytes from scratch when a network adopts the feature. The ledger no longer knows the sizes of burned blobs, so sold
-    /// space that no object accounts for is counted as live.
+    /// Counts the live bytes from scratch when a network activates assured renewals. The ledger no longer knows the sizes of burned blobs,
+    /// so any sold space that does not belong to an object is counted as live.
     /// </summary>
     public static LiveSpace Count(LedgerState state, IReadOnlyList<ReservedPeriod> reserved, ulong capacity)
     {

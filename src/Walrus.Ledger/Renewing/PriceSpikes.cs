@@ -7,7 +7,9 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Renewing;
 
-/// <summary>Keeps a short-lived high price from using up funds that were meant for years (renewals 3).</summary>
+/// <summary>
+/// Limits renewals during a brief spike in the storage price, so that it cannot drain funds meant for years (renewals 3).
+/// </summary>
 internal static class PriceSpikes
 {
     private const uint Factor = 2;
@@ -31,7 +33,7 @@ internal static class PriceSpikes
         if (state.Renewals.SpikeMarks.Find(id) is not { } first)
             return FewEpochs;
 
-        // During a short spike, a blob buys only a few epochs in total. During a longer spike, it gradually regains its safety margin.
+        // During a short spike, a blob may be extended by only a few epochs in total. In a longer spike, the limit rises each epoch.
         long beyondShort = Math.Max(0, (long)state.Now.Value - first.At.Value - FewEpochs);
         long earned = (long)first.FormerEnd.Value + FewEpochs + CatchUpPerEpoch * beyondShort;
         long throughNextEpoch = state.Now.Plus(2).Value;
@@ -49,8 +51,8 @@ internal static class PriceSpikes
     }
 
     /// <summary>
-    /// Initializes the price history for a state that has none. The current price may be a spike, so the average price at which the next
-    /// epoch was sold is used if it is lower.
+    /// Initializes the price history of a state that has none. The current price may be a spike, so the method uses the average price paid
+    /// for the next epoch if that is lower.
     /// </summary>
     public static void EstimateHistory(LedgerState state, IReadOnlyList<ReservedPeriod> reserved)
     {
@@ -98,7 +100,7 @@ internal sealed class PriceHistory(ImmutableArray<ulong> prices)
 
     public ImmutableArray<ulong> Prices { get; } = prices;
 
-    /// <summary>The median price, which adapts to a new price after 15 epochs.</summary>
+    /// <summary>The median of the recent prices. A lasting price change reaches the median after 15 epochs.</summary>
     public ulong Median { get; } = prices.Order().ElementAt(Length / 2);
 
     public static PriceHistory Steady(ulong price) => new([.. Enumerable.Repeat(price, Length)]);

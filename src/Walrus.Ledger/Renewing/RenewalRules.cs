@@ -24,8 +24,8 @@ internal sealed record RenewalPurchase(LedgerObject Target, BlobObject Blob, uin
 internal readonly record struct RenewalTerms(Address Sender, ulong Balance, ulong? LaneFee, UInt128 PendingBytes = default);
 
 /// <summary>
-/// The commands that renew blobs in batches (renewals 2). Each command is applied or skipped independently, so a sender that loses a race
-/// neither pays twice nor aborts the batch.
+/// Executes the commands that renew blobs in batches (renewals 2). Each command is applied or skipped independently. If another sender
+/// renews a blob first, the command is skipped without a charge and the rest of the batch still runs.
 /// </summary>
 internal static class RenewalRules
 {
@@ -80,7 +80,8 @@ internal static class RenewalRules
     }
 
     /// <summary>
-    /// Whether a blob has used the lane in this epoch. Without this limit, one-epoch renewals of a single blob could fill the lane.
+    /// Checks whether a blob has already used the renewal lane in this epoch. Without this limit, repeated one-epoch renewals of a single
+    /// blob could fill the lane.
     /// </summary>
     public static bool HasUsedLane(LedgerState state, ObjectId id) => state.Fees.Renewed.Find(id)?.Until == state.Now.Plus(1);
 

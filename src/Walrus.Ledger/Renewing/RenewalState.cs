@@ -13,12 +13,12 @@ internal sealed class RenewalState(RenewalState? parent = null) : ILayer
     public Cell<LiveSpace> Space { get; } = parent is null ? new(LiveSpace.None) : new(parent.Space);
 
     /// <summary>
-    /// The recent prices. While the feature is inactive, they only guide gateways and may differ between replicas, so no rule may read
-    /// them.
+    /// The recent storage prices. While assured renewals are inactive, only gateways use these prices. They may then differ between
+    /// replicas, so ledger rules must not read them.
     /// </summary>
     public Cell<PriceHistory> Prices { get; } = parent is null ? new(PriceHistory.Steady(0)) : new(parent.Prices);
 
-    /// <summary>The spike marks, by the id of the blob object or shared blob.</summary>
+    /// <summary>The first extension of each blob during the current price spike, by the id of the blob object or shared blob.</summary>
     public Table<ObjectId, SpikeMark> SpikeMarks { get; } = new(parent?.SpikeMarks);
 
     /// <summary>Initializes the state at the end of block 0, and again when the feature is adopted.</summary>

@@ -10,18 +10,19 @@ namespace Walrus.Ledger.Snapshots;
 /// <param name="ClockOffsetMs">How far the network's clock was ahead, in milliseconds.</param>
 /// <param name="Head">The header of the last block.</param>
 /// <param name="OpenTurns">
-/// Epoch changes whose hand-over is not stored yet. A process that starts from the snapshot does not execute them.
+/// The epoch changes whose committee hand-over has not been stored yet. They are included because a process that starts from the snapshot
+/// does not execute their blocks.
 /// </param>
 public sealed record SnapshotHeader(ulong JournalPosition, ulong ClockOffsetMs, BlockHeader Head, ImmutableArray<EpochTurn> OpenTurns)
     : IBcs<SnapshotHeader>
 {
-    /// <summary>The latest version of the snapshot format, in which the storage challenge follows the tables.</summary>
+    /// <summary>The latest version of the snapshot format, which stores the storage challenge after the state's tables.</summary>
     public const byte FormatVersion = 3;
 
     /// <summary>The version that is written if the state has no storage challenge.</summary>
     public const byte PlainFormatVersion = 2;
 
-    // The size of a header and two committees with one member each.
+    // The minimum serialized size of an epoch change, which is a header and two committees with one member each.
     private const int TurnLengthMin = 300;
 
     /// <summary>Whether the state includes a storage challenge.</summary>

@@ -40,7 +40,7 @@ internal static class CommissionRules
         context.Emit(new CommissionAdded(context.Now, node.Id, context.Sender, command.Amount));
     }
 
-    /// <summary>Adds FROST to a node's commission, blocked until voting ends. The caller is responsible for debiting it.</summary>
+    /// <summary>Adds FROST to a node's commission, blocked until voting ends. The caller must deduct the amount from its source.</summary>
     public static void Add(LedgerState state, ObjectId node, ulong amount)
     {
         bool blocked = state.Epochs.Value.Phase.Kind != EpochPhaseKind.NextSelected;

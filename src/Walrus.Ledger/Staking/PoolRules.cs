@@ -13,7 +13,7 @@ internal static class PoolRules
     public static StakingPool Find(LedgerState state, ObjectId node) =>
         state.Pools.Find(node) ?? throw new LedgerException(Reason.EObjectNotFound);
 
-    /// <summary>The current values that the timing of a stake depends on.</summary>
+    /// <summary>Returns the epoch and committee membership that determine when a staking operation on the node takes effect.</summary>
     public static StakeMoment Moment(LedgerState state, ObjectId node)
     {
         EpochState epochs = state.Epochs.Value;

@@ -18,7 +18,7 @@ internal sealed partial record StakingPool
         return this with { PendingStake = PendingStake.Add(moment.Activation, amount) };
     }
 
-    /// <summary>Whether a position is not counted yet and can therefore be withdrawn immediately.</summary>
+    /// <summary>Checks whether a position does not count toward a committee yet, and can therefore be withdrawn immediately.</summary>
     public static bool CanWithdrawEarly(StakeMoment moment, StakedWal position)
     {
         if (position.WithdrawEpoch is not null)
@@ -71,7 +71,7 @@ internal sealed partial record StakingPool
         return this with { PendingSharesWithdraw = PendingSharesWithdraw.Add(leaves, shares) };
     }
 
-    // Because of rounding, the computed rewards may exceed the rewards pool by one FROST.
+    // Pays out a position. Because of rounding, its computed rewards may exceed the rewards pool by one FROST.
     private StakingPool PayOut(StakedWal position, Epoch leaves, out ulong payout)
     {
         ulong rewards = ExchangeRate.Rewards(position.Principal, RateAt(position.ActivationEpoch), RateAt(leaves));

@@ -68,8 +68,8 @@ internal sealed partial record StakingPool
     }
 
     /// <summary>
-    /// Returns the exchange rate in <paramref name="epoch"/>. A pool that is not advancing uses the rate at which it will resume. That can
-    /// differ from its last recorded rate, because of rounding or because the last share was withdrawn.
+    /// Returns the exchange rate in <paramref name="epoch"/>. For epochs that the pool has not advanced to, it returns the present rate.
+    /// The present rate can differ from the last recorded rate because of rounding, or because the last share was withdrawn.
     /// </summary>
     public ExchangeRate RateAt(Epoch epoch) => epoch > LatestEpoch ? PresentRate : Rates.At(epoch, ActivationEpoch);
 
@@ -147,7 +147,7 @@ internal sealed partial record StakingPool
     private static KeyValuePair<Epoch, ushort> ReadCommissionRate(ref BcsReader reader) =>
         KeyValuePair.Create(new Epoch(reader.U32()), reader.U16());
 
-    // Records the rate of the epochs in which the pool did not advance, because stake that became active then entered at that rate.
+    // Records the exchange rate for the epochs in which the pool was idle, because stake activated in those epochs uses that rate.
     private StakingPool StoodStillUntil(Epoch epoch)
     {
         Epoch first = LatestEpoch.Plus(1);
@@ -174,7 +174,7 @@ internal sealed partial record StakingPool
     private ulong LeavingShares(Epoch epoch)
     {
         ulong shares = PendingSharesWithdraw.SumUpTo(epoch);
-        // Such a position is active only in the epoch before its withdrawal, and enters at that epoch's rate.
+        // These positions are active for only the epoch before their withdrawal, so they are converted to shares at that epoch's rate.
         foreach ((Epoch leaves, ulong principal) in PreActiveWithdrawals.UpTo(epoch))
             shares += RateAt(new Epoch(leaves.Value - 1)).ToShares(principal);
         return shares;

@@ -13,7 +13,9 @@ internal sealed class ExpiryQueue(ExpiryQueue? parent = null) : ILayer
     private readonly SortedDictionary<Epoch, List<BlobId>> _byEnd = [];
     private readonly List<(Epoch End, BlobId Blob)> _added = [];
 
-    /// <summary>A store's exact index of each blob's earliest end epoch. A bottom layer with this index does not need hints.</summary>
+    /// <summary>
+    /// The store's exact index of each blob's earliest end epoch. If it is set, the bottom layer uses it instead of the queue.
+    /// </summary>
     public SortedKeys<(Epoch End, BlobId Blob)>? Index { get; set; }
 
     public void Add(Epoch end, BlobId blob)

@@ -3,8 +3,8 @@ using Walrus.Core.Bcs;
 namespace Walrus.Ledger.State;
 
 /// <summary>
-/// Packs two flags into the byte that earlier releases use for the first flag alone. The second flag indicates a field that only a feature
-/// sets, so a state without that feature serializes as before.
+/// Packs two flags into a byte that earlier releases use for only the first flag. The second flag is set only when a newer feature adds a
+/// field, so a state without that feature keeps its old serialized form.
 /// </summary>
 internal static class FlagPair
 {

@@ -15,8 +15,8 @@ using Walrus.Ledger.Staking;
 namespace Walrus.Ledger.State;
 
 /// <summary>
-/// The entire state of the ledger, as a stack of layers: the head, the block that is being built on it, and the transaction that is running
-/// in that block. Discarding a layer undoes its changes.
+/// The entire state of the ledger, organized as a stack of layers. The bottom layer is the committed state, the next layer is the block
+/// being built, and the top layer is the running transaction. Discarding a layer undoes its changes.
 /// </summary>
 internal sealed class LedgerState
 {
@@ -70,7 +70,7 @@ internal sealed class LedgerState
         Renewals = Own(new RenewalState(parent.Renewals));
     }
 
-    /// <summary>The layer below; null for the bottom.</summary>
+    /// <summary>The layer below this one, or null if this is the bottom layer.</summary>
     public LedgerState? Parent { get; }
 
     public NetworkRules Rules { get; }
@@ -103,7 +103,7 @@ internal sealed class LedgerState
     /// </summary>
     public Table<ObjectId, Wrapper> Wrappers { get; }
 
-    /// <summary>The indexes of the head. Only the bottom layer of a running ledger has them.</summary>
+    /// <summary>The indexes of the committed state. Only the bottom layer of a running ledger has them.</summary>
     public LedgerIndexes? Indexes { get; set; }
 
     public ExpiryQueue Expiry { get; }
@@ -136,11 +136,12 @@ internal sealed class LedgerState
     /// <summary>Whether a feature is active.</summary>
     public bool IsActive(Feature feature) => Markets.Governance.Value.Features.ContainsKey(feature);
 
-    /// <summary>The shared blob that wraps a blob object, or null.</summary>
+    /// <summary>Returns the id of the shared blob that wraps a blob object, or null if the object is not shared.</summary>
     public ObjectId? FindShared(ObjectId wrapped) => Wrappers.Find(wrapped)?.Id;
 
     /// <summary>
-    /// Returns at least every certified blob in a window. The order, duplicates and extra uncertified blobs may differ between replicas.
+    /// Returns all certified blobs in a challenge window. The result may also contain duplicates and uncertified blobs, and its order and
+    /// extra entries may differ between replicas.
     /// </summary>
     public IEnumerable<BlobId> CertifiedWithin(ChallengeWindow window) => Indexes?.CertifiedWithin(window)
         ?? Blobs.ChangedKeys.Where(blob => window.Contains(blob.Bytes)).Concat(Parent?.CertifiedWithin(window) ?? []);

@@ -18,7 +18,7 @@ internal sealed class MarketState(MarketState? parent = null) : ILayer
 
     public PoolChanges PoolChanges { get; } = new(parent?.PoolChanges);
 
-    /// <summary>Each node's latest attestations; a node without an entry has made none.</summary>
+    /// <summary>Each node's latest deny list and event blob attestation. A node that has submitted neither has no entry.</summary>
     public Table<ObjectId, CapabilityState> Capabilities { get; } = new(parent?.Capabilities);
 
     public Table<ChannelParties, ReadChannel> Channels { get; } = new(parent?.Channels);

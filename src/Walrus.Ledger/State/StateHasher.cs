@@ -16,7 +16,7 @@ internal static class StateHasher
         return hasher.Finish();
     }
 
-    /// <summary>A hasher that expects the bytes of <see cref="StateFormat"/>.</summary>
+    /// <summary>Creates a hasher for the state hash. The caller passes it the bytes that <see cref="StateFormat"/> writes.</summary>
     public static Blake2b256Hasher Begin()
     {
         Blake2b256Hasher hasher = new();

@@ -24,7 +24,7 @@ internal sealed class Table<TKey, TValue>(Table<TKey, TValue>? parent = null) : 
 
     public Table<TKey, TValue>? Parent { get; } = parent;
 
-    /// <summary>Called with each key that a bottom layer in memory sets or removes.</summary>
+    /// <summary>A callback for each key that is set or removed in an in-memory bottom layer.</summary>
     public Action<TKey>? Changed { get; set; }
 
     private Table<TKey, TValue>? Below => _hidesParent ? null : Parent;
@@ -87,7 +87,7 @@ internal sealed class Table<TKey, TValue>(Table<TKey, TValue>? parent = null) : 
             _own.Clear();
     }
 
-    /// <summary>Returns the number of entries. All layers except the bottom one have to enumerate them.</summary>
+    /// <summary>Returns the number of entries. On any layer other than the bottom layer, this enumerates the whole table.</summary>
     public long Count() => Parent is null ? _stored?.Count ?? _own?.Count ?? 0 : Unordered().LongCount();
 
     /// <summary>Enumerates all entries in no particular order. Use it only if the order cannot affect the result, as in a sum.</summary>

@@ -3,7 +3,7 @@ namespace Walrus.Ledger.Stores;
 /// <summary>A thread-safe reader of keys in bytewise order. A failed read throws, and is never reported as a missing key.</summary>
 internal interface IStateReader
 {
-    /// <summary>The value, which may be empty; null if the key does not exist.</summary>
+    /// <summary>Returns the value of a key, which may be empty. Returns null if the key does not exist.</summary>
     byte[]? Find(ReadOnlySpan<byte> key);
 
     /// <summary>Streams the entries from <paramref name="first"/> (inclusive) to <paramref name="end"/> (exclusive).</summary>
@@ -14,7 +14,9 @@ internal interface IStateReader
 /// <summary>A point-in-time view of a store.</summary>
 internal interface IStateView : IStateReader, IDisposable;
 
-/// <summary>A key-value store that holds a ledger's state instead of memory. The ledger does not use keys that start with 0xFF.</summary>
+/// <summary>
+/// A key-value store in which a ledger keeps its state, instead of keeping it in memory. The ledger does not use keys that start with 0xFF.
+/// </summary>
 internal interface IStateStore : IStateReader
 {
     /// <summary>Applies the changes atomically and in order. If a crash loses a batch, it must also lose all later batches.</summary>

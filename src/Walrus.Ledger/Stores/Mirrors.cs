@@ -2,7 +2,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Stores;
 
-/// <summary>Small parts of the state stay in memory. The store has a copy of each, which is read only when the ledger is opened.</summary>
+/// <summary>Persists the small parts of the state that stay in memory. The stored copies are read only when the ledger is opened.</summary>
 internal static class Mirrors
 {
     public static void Mirror<T>(this StoreSession session, Section section, Cell<T> cell, ValueFormat<T> format) where T : class

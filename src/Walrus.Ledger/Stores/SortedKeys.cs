@@ -1,6 +1,6 @@
 namespace Walrus.Ledger.Stores;
 
-/// <summary>An ordered set of keys: in the store if there is one, and otherwise in memory.</summary>
+/// <summary>An ordered set of keys. The keys are kept in the store if a session is given, and otherwise in memory.</summary>
 internal sealed class SortedKeys<T>(StoreSession? session, Section section, KeyFormat<T> keys) where T : struct, IComparable<T>
 {
     private readonly SortedSet<T> _inMemory = [];

@@ -130,7 +130,8 @@ internal sealed class StoreSession(StoreOptions options, IStateView? view = null
     public void BeginEpoch() => EpochBegan?.Invoke();
 
     /// <summary>
-    /// Fails all further reads and writes. It is called when a block was not saved, so that memory and the store disagree.
+    /// Makes all further reads and writes fail. Called when a block could not be saved, because the state in memory then no longer matches
+    /// the store.
     /// </summary>
     public void Abandon(Exception cause) => _failure ??= cause;
 

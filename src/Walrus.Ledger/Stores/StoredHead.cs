@@ -4,7 +4,9 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Stores;
 
-/// <summary>The last block of a store. A store without one is empty, or its restore did not finish.</summary>
+/// <summary>
+/// Reads and writes the header of the latest block in a store. If a store has no header, it is empty or only partly restored.
+/// </summary>
 internal static class StoredHead
 {
     /// <summary>
@@ -33,7 +35,8 @@ internal static class StoredHead
     }
 
     /// <summary>
-    /// Starts filling an empty store. The first batch always contains row counts, so they reveal a store that was used before.
+    /// Starts a session that fills an empty store, and throws if the store has been used. A used store is recognized by its row counts,
+    /// which the first batch always writes.
     /// </summary>
     public static StoreSession BeginNew(StoreOptions options)
     {

@@ -59,7 +59,7 @@ internal sealed class StoredObjects(StoreSession session)
     {
         _poolsByEnd.Replace(FindPoolEnd(before), FindPoolEnd(after));
 
-        // A pool from a snapshot arrives with its blobs. Only an empty pool can be destroyed.
+        // A pool restored from a snapshot already contains blobs, so save them. Destroyed pools are always empty and need no cleanup.
         if (before is not null || after is not StoragePool pool)
             return;
         foreach ((BlobId id, PooledBlob blob) in pool.Blobs)

@@ -1,13 +1,13 @@
 namespace Walrus.Ledger.Stores;
 
-/// <summary>A table's share of the cache, in sixteenths. There are three large shares and four small ones.</summary>
+/// <summary>A table's share of the cache capacity, in sixteenths. Three tables get a large share, and four get a small share.</summary>
 internal enum CacheShare
 {
     Small = 1,
     Large = 4,
 }
 
-/// <summary>The rows of a large table, in the store and behind a cache.</summary>
+/// <summary>Keeps the rows of a large table in the store, and caches recently used rows.</summary>
 internal sealed class StoredTable<TKey, TValue>
     where TKey : notnull
     where TValue : class

@@ -1,9 +1,12 @@
 namespace Walrus.Ledger.Stores;
 
-/// <summary>A thread-safe cache of recently used values and missing keys. When the young half is full, the old half is dropped.</summary>
+/// <summary>
+/// A thread-safe cache of recently used values and missing keys. It has two generations, and drops the older generation when the newer one
+/// is full.
+/// </summary>
 /// <remarks>
-/// A value with many items is pinned outside the capacity until it goes unused for an epoch. Otherwise, cheap requests that alternate
-/// between a few such values would stall the ledger by decoding them repeatedly.
+/// A value with many items does not count against the capacity, and stays cached until it is unused for an epoch. Otherwise, cheap requests
+/// that alternate between a few such values would stall the ledger by decoding them repeatedly.
 /// </remarks>
 internal sealed class ValueCache<TKey, TValue>(long capacityBytes)
     where TKey : notnull

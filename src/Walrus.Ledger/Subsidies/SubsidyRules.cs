@@ -13,7 +13,7 @@ using Walrus.Ledger.Staking;
 
 namespace Walrus.Ledger.Subsidies;
 
-/// <summary>The rules for subsidies, which supplement what users pay (control plane 2.9).</summary>
+/// <summary>The rules for subsidies, which add to the rewards that nodes earn from user payments (control plane 2.9).</summary>
 internal static class SubsidyRules
 {
     private const uint MaxUsageBp = 1_000_000;
@@ -65,7 +65,7 @@ internal static class SubsidyRules
         context.Emit(new SubsidiesProcessed(context.Now, fixedPaid, usagePaid));
     }
 
-    // The fixed subsidy is paid once per epoch to the previous committee. It is lost if it is not claimed in time.
+    // Pays the fixed subsidy to the previous committee, once per epoch. The subsidy is forfeited if it is not claimed in time.
     private static ulong PayFixed(TransactionContext context)
     {
         SubsidyState module = context.State.Markets.Subsidies.Value;
@@ -86,7 +86,7 @@ internal static class SubsidyRules
         return paid;
     }
 
-    // Everything that was added to a bucket since the last run counts as usage.
+    // Pays the usage subsidy on all FROST that was added to the epochs' buckets since the last payment.
     private static ulong PayUsage(TransactionContext context)
     {
         SubsidyState module = context.State.Markets.Subsidies.Value;

@@ -5,7 +5,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Subsidies;
 
-/// <summary>The rates at which the subsidy pool supplements what users pay.</summary>
+/// <summary>The rates at which the subsidy pool adds to the nodes' rewards.</summary>
 /// <param name="UsageBp">The subsidy on all payments into a bucket, in basis points.</param>
 /// <param name="Base">The FROST paid to each member per epoch.</param>
 /// <param name="PerShard">The FROST paid to each member per shard and epoch.</param>

@@ -66,8 +66,8 @@ public sealed class SignedTransaction : IBcs<SignedTransaction>
     }
 
     /// <summary>
-    /// Reuses the successful signature check of <paramref name="same"/> if it has the same digest, signature and key. A caller that reads
-    /// back a transaction that it has already checked can then skip the check.
+    /// Copies a successful signature check from <paramref name="same"/> if both have the same digest, signature and key. This avoids
+    /// verifying a transaction again after it has been serialized and read back.
     /// </summary>
     public void TakeSignatureCheck(SignedTransaction same)
     {
@@ -88,7 +88,7 @@ public sealed class SignedTransaction : IBcs<SignedTransaction>
     /// <summary>The length of the signed transaction in bytes.</summary>
     public int Length => Transaction.Bytes.Length + SignatureOverhead;
 
-    /// <summary>The bytes of the signed transaction.</summary>
+    /// <summary>Serializes the signed transaction.</summary>
     public byte[] ToBytes() => BcsFormat.ToBytes(this);
 
     /// <inheritdoc/>

@@ -35,7 +35,7 @@ public sealed class Transaction : IBcs<Transaction>
         Digest = TransactionDigest.Of(_bytes);
     }
 
-    // The bytes that were read are already canonical, so they do not have to be serialized again.
+    // Deserializes a transaction and keeps the bytes that were read. They are already canonical and need not be serialized again.
     private Transaction(ref BcsReader reader, int start, bool hasMaxFee)
     {
         Network = NetworkId.Read(ref reader);

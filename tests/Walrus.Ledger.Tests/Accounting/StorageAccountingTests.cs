@@ -151,7 +151,7 @@ public sealed class StorageAccountingTests
         Assert.Equal(entries, bench.State.System.Value.Ring.Entries.Take(step.Int("first")));
     }
 
-    // The scripts apply the burn in a separate step, if they apply it at all.
+    // Applies the burn, which is a separate and optional step in the test vectors.
     private static void Burn(RuleBench bench, JsonElement expected)
     {
         SystemState system = bench.State.System.Value;
@@ -168,7 +168,7 @@ public sealed class StorageAccountingTests
         bench.State.System.Value = system with { Ring = ring, Burned = system.Burned + burned };
     }
 
-    // Performs an epoch change without the burn, which is a separate step in the scripts.
+    // Performs an epoch change without the burn, which is a separate step in the test vectors.
     private static void Advance(RuleBench bench, JsonElement step, JsonElement expected)
     {
         SystemState system = bench.State.System.Value;

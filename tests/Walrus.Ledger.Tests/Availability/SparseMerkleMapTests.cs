@@ -76,7 +76,7 @@ public sealed class SparseMerkleMapTests
 
     private static AvailabilityValue Value(byte number) => new(false, new Epoch(number), []);
 
-    // A direct implementation of the definition.
+    // Computes the root directly from the definition, as a reference for the real implementation.
     private static Bytes32 NaiveRoot(KeyValuePair<Bytes32, AvailabilityValue>[] contents, int depth)
     {
         if (contents.Length == 0)

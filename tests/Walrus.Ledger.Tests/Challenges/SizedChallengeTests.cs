@@ -15,10 +15,10 @@ public sealed class SizedChallengeTests
     private const ulong S3Blob = 26_500_000;
     private const ulong LargestBlob = 101UL * 201 * 65_534;
 
-    // Five seconds plus the lookup time for sixteen windows.
+    // The fixed part of a deadline, which is five seconds plus the lookup time for sixteen windows.
     private const ulong FixedMs = 6600;
 
-    // A node with 76 shards holds 29,975,312 bytes of this blob. With 32 seeks, a hard disk reads them in 519.8 ms.
+    // A node with 76 shards holds 29,975,312 bytes of S3Blob. A hard disk reads them in 519.8 ms with 32 seeks, and gets twice that time.
     private const ulong S3DeadlineMs = FixedMs + 1039;
 
     // The time per window is set to its minimum, so that the deadlines depend only on the read time.

@@ -11,7 +11,10 @@ using static Walrus.Ledger.Tests.Support.OpenLedger;
 
 namespace Walrus.Ledger.Tests.Committees;
 
-/// <summary>The network has four equal nodes, 100 shards and no blobs. The last node stops attesting.</summary>
+/// <summary>
+/// Tests how nodes that stop attesting are excluded. The network has four equal nodes, 100 shards and no blobs, and the last node stops
+/// attesting.
+/// </summary>
 public sealed class AbsenceTests
 {
     private readonly TestLedger _ledger = Found();

@@ -14,7 +14,7 @@ public sealed class DeclaredRepairTests
     private readonly ChallengeBench _bench;
     private readonly ObjectId _node;
 
-    /// <summary>Six nodes with two shards each, so that two of them hold exactly a third.</summary>
+    /// <summary>Creates a network of six nodes with two shards each, so that two nodes hold exactly a third of the shards.</summary>
     public DeclaredRepairTests()
     {
         Genesis genesis = Make.Genesis(nodes: 6, shards: 12, TestLedger.DayMs).With(Feature.OpenNetwork).WithNewRules();

@@ -29,7 +29,7 @@ public sealed class OpenShardsTests
         },
         iter: 3000);
 
-    /// <summary>The whole stake gets the worst position for breaking ties, and its parts get the best positions.</summary>
+    /// <summary>Tests the worst case, in which the whole stake is last in the tie-breaking order and the split stakes are first.</summary>
     [Fact]
     public void Splitting_a_stake_never_gains_a_shard() => Gen.Select(Stakes, Stakes, Shards).Where(static draw => draw.Item1.Length > 1)
         .ForAll(

@@ -14,8 +14,8 @@ using Walrus.Support.Ledgers;
 namespace Walrus.Ledger.Tests.Fees;
 
 /// <summary>
-/// An attacker with a quarter of all WAL submits several times the load that the targets allow. It spreads its money over the day, and bids
-/// everything that is left in the last hour.
+/// Checks that the journal and the state grow by a bounded amount under attack. The attacker holds a quarter of all WAL and submits several
+/// times the target load. It spreads its WAL over the day, and bids all of the rest in the last hour.
 /// </summary>
 public sealed class GrowthTests
 {

@@ -9,7 +9,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Releases;
 
-/// <summary>The expected hashes were computed by release 1.0.0 for the same steps, and must never change.</summary>
+/// <summary>Checks compatibility with release 1.0.0, which computed the expected hashes. The hashes must never change.</summary>
 public sealed class FirstReleaseTests
 {
     [Fact]

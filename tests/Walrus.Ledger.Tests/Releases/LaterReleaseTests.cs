@@ -11,7 +11,10 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Releases;
 
-/// <summary>These tests simulate a block from a later release with a header that differs from the one this release computes.</summary>
+/// <summary>
+/// Tests how the ledger handles blocks from a later release. Such a block is simulated with a header that differs from the header this
+/// release computes.
+/// </summary>
 public sealed class LaterReleaseTests
 {
     private const Feature Later = (Feature)900;

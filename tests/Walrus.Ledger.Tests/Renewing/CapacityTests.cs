@@ -113,7 +113,9 @@ public sealed class CapacityTests
 
     private static RegisterBlob Registration(ObjectArgument space) => new(space, Make.Blob(1, Size), Make.Bytes(1), Size, 1, true);
 
-    /// <summary>Takes a random step. The steps buy future space while it is available, and then extend blobs into those epochs.</summary>
+    /// <summary>
+    /// Performs a random operation. The operations buy future space while it is available, and then extend blobs into those epochs.
+    /// </summary>
     private static void TakeRandomStep(TestLedger ledger, Random random)
     {
         Epoch now = ledger.Machine.Epoch, start = now.Plus((uint)random.Next(4));

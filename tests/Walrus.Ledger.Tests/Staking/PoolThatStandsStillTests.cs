@@ -6,7 +6,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Staking;
 
-/// <summary>Checks that stake added while a pool is not advancing enters at the rate at which the pool resumes.</summary>
+/// <summary>Checks that stake added to an idle pool is converted to shares at the exchange rate with which the pool resumes.</summary>
 public sealed class PoolThatStandsStillTests
 {
     private const ulong Wal = 1_000_000_000;

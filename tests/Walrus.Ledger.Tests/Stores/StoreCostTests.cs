@@ -6,7 +6,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Stores;
 
-/// <summary>Counts a store's reads and writes at two sizes that differ by a factor of ten.</summary>
+/// <summary>Checks that the number of store reads and writes stays nearly the same when the ledger is ten times larger.</summary>
 public sealed class StoreCostTests
 {
     [Fact]

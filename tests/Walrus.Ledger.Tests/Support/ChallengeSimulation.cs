@@ -163,7 +163,7 @@ internal sealed class ChallengeSimulation(int seed, SimulatedNode[] nodes, ushor
     private bool Lacks(ObjectId node, BlobId blob) =>
         Blake2b256.Hash([.. node.Bytes.ToArray(), .. blob.Bytes.ToArray()]).ModuloBigEndian(10_000) < Kind(node).Lacking * 10_000;
 
-    /// <summary>Returns the fraction of start positions on the ring for which a window contains one of these blobs.</summary>
+    /// <summary>Returns the probability that a window with a random start contains at least one of the given blobs.</summary>
     private static double PartBefore(BlobId[] ascending, int eligible)
     {
         double length = 1.0 / eligible;

@@ -60,7 +60,7 @@ internal static class FeeBench
     public static SignedTransaction Offer(this TestLedger ledger, Ed25519Account account, ulong maxFee, params Command[] commands) =>
         ledger.SignAll(account, maxFee, [commands])[0];
 
-    /// <summary>Creates two transactions that leave less than 100 units of a block's budget for paying transactions.</summary>
+    /// <summary>Creates two transactions that nearly fill a block, leaving less than 100 units for other paying transactions.</summary>
     public static SignedTransaction[] Filling(this TestLedger ledger) =>
         ledger.SignAll(Stranger, ulong.MaxValue, Enumerable.Repeat<Command[]>([Junk((int)BlockBudget.PaidUnits / 2 - 320)], 2));
 

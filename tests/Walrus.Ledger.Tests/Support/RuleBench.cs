@@ -16,7 +16,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 
-/// <summary>Runs the ledger's rules on a manually built state, for test vectors whose state real commands cannot reach.</summary>
+/// <summary>Runs the ledger's rules on a manually built state. Some test vectors need states that real commands cannot produce.</summary>
 internal sealed class RuleBench
 {
     public static readonly Address User = Make.Address(0xAA);

@@ -12,7 +12,9 @@ public sealed record VectorCase(string Id, string Kind, JsonElement Given, JsonE
     public override string ToString() => Id;
 }
 
-/// <summary>Reads the control-plane vectors, from WALRUS_VECTORS when set, else from the project's own copy.</summary>
+/// <summary>
+/// Reads the control-plane test vectors from WALRUS_VECTORS if that variable is set, and otherwise from the project's copy.
+/// </summary>
 public static class Vectors
 {
     public static IReadOnlyList<VectorCase> Load(string topic)
