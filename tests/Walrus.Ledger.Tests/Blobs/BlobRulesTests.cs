@@ -191,7 +191,7 @@ public sealed class BlobRulesTests
     }
 
     [Fact]
-    public void A_kept_copy_in_an_oversized_reservation_is_not_offered_for_funding()
+    public void An_auto_renewed_copy_in_an_oversized_reservation_is_not_offered_for_funding()
     {
         TransactionEffects registered = _ledger.Ok(
             _ledger.Developer,

@@ -20,7 +20,7 @@ public sealed class ChallengeCommandTests
     }
 
     [Fact]
-    public void A_round_completes_after_nonces_opening_and_commitments()
+    public void A_challenge_round_ends_once_all_members_have_committed_their_answers()
     {
         _bench.PauseFor(0);
         Assert.Equal(5ul, _bench.Machine.EligibleBlobs);
@@ -83,7 +83,7 @@ public sealed class ChallengeCommandTests
     }
 
     [Fact]
-    public void A_member_commits_once_for_its_own_shards()
+    public void A_member_can_commit_answers_only_once_and_only_for_its_own_shards()
     {
         _bench.PauseFor(0);
         Reveal(0);
@@ -162,7 +162,7 @@ public sealed class ChallengeCommandTests
     }
 
     [Fact]
-    public void Blocks_are_due_at_the_pause_and_while_a_round_runs()
+    public void An_idle_ledger_schedules_blocks_at_the_start_of_a_round_and_while_it_runs()
     {
         _bench.Ledger.EndVoting();
         Assert.Equal(_bench.Schedule.PauseMs(0), _bench.Machine.ChallengeBlockDueMs);

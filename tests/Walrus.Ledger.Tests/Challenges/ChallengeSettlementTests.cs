@@ -98,7 +98,7 @@ public sealed class ChallengeSettlementTests
     }
 
     [Fact]
-    public void An_unopened_round_is_reported_but_an_epoch_without_a_round_is_not()
+    public void A_settlement_is_reported_for_an_unopened_round_but_not_without_a_round()
     {
         _bench.PauseFor(0);
         Assert.False(_bench.Settle()!.Applied);

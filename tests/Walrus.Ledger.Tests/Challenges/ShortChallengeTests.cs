@@ -27,7 +27,7 @@ public sealed class ShortChallengeTests
     }
 
     [Fact]
-    public void The_feature_changes_nothing_in_long_epochs()
+    public void The_short_challenge_feature_has_no_effect_on_long_epochs()
     {
         ChallengeSettings usual = new(301, 3_600_000);
         (ChallengeSchedule before, ChallengeSchedule after) = (new(usual, 0), new(usual with { AllowsShortEpochs = true }, 0));
@@ -35,7 +35,7 @@ public sealed class ShortChallengeTests
     }
 
     [Fact]
-    public void Challenges_begin_in_the_epoch_that_activates_the_feature()
+    public void Short_challenges_begin_in_the_epoch_in_which_the_feature_is_activated()
     {
         Genesis genesis = Make.Genesis(epochMs: 60_000);
         TestLedger ledger = new(genesis with { Parameters = genesis.Parameters.Insert(0, new(GovernedParameter.ChallengeSkewMillis, 10)) });

@@ -54,7 +54,7 @@ public sealed class SizedChallengeTests
     }
 
     [Fact]
-    public void The_opening_finds_a_blob_that_was_shared_in_the_same_block()
+    public void The_round_deadline_accounts_for_a_blob_that_was_shared_in_the_opening_block()
     {
         ChallengeBench bench = new(Old.WithNewRules());
         TestLedger ledger = bench.Ledger;
@@ -67,7 +67,7 @@ public sealed class SizedChallengeTests
     }
 
     [Fact]
-    public void An_opening_must_be_the_only_command_in_its_transaction()
+    public void Opening_a_round_must_be_the_only_command_in_its_transaction()
     {
         ChallengeBench bench = new(Old.WithNewRules());
         Store(bench.Ledger);
@@ -77,7 +77,7 @@ public sealed class SizedChallengeTests
     }
 
     [Fact]
-    public void A_genesis_lowers_the_disk_speed_with_a_mark_that_old_clients_ignore()
+    public void A_genesis_can_lower_the_disk_speed_without_breaking_old_clients()
     {
         Genesis genesis = Old.WithNewRules().WithNodesPerDisk(4);
         ChallengeBench bench = new(genesis);
@@ -119,15 +119,15 @@ public sealed class SizedChallengeTests
     [InlineData(0, S3Blob, 283, 300_000)]
     [InlineData(0, LargestBlob, 16, 786_042)]
     [InlineData(2, 1000, 151, 300_000)]
-    public void The_sample_shrinks_to_five_minutes_but_not_below_sixteen_windows(int round, ulong size, int windows, ulong allowedMs) =>
+    public void The_sample_shrinks_to_fit_five_minutes_but_keeps_sixteen_windows(int round, ulong size, int windows, ulong allowedMs) =>
         Assert.Equal(new RoundPlan(windows, allowedMs), Budget.Fit(round, Enumerable.Repeat<ulong[]>([size], 1024)));
 
     [Fact]
-    public void The_sample_ends_before_a_window_that_no_disk_could_read_in_time() =>
+    public void The_sample_is_cut_off_at_the_first_window_that_is_too_large_to_read_in_time() =>
         Assert.Equal(new RoundPlan(1, 6139), Budget.Fit(0, [[S3Blob], Enumerable.Repeat(S3Blob, int.MaxValue), [1]]));
 
     [Fact]
-    public void The_plan_is_empty_if_only_empty_windows_precede_an_oversized_window() =>
+    public void The_round_plan_is_empty_if_the_first_window_with_blobs_is_too_large() =>
         Assert.Equal(new RoundPlan(0, 0), Budget.Fit(0, [[], Enumerable.Repeat(S3Blob, int.MaxValue)]));
 
     [Fact]
@@ -140,7 +140,7 @@ public sealed class SizedChallengeTests
     }
 
     [Fact]
-    public void A_round_with_no_time_for_any_blob_is_empty_and_has_no_penalties()
+    public void No_node_is_penalized_when_no_blob_can_be_read_within_the_round()
     {
         ChallengeBench bench = new(Old.WithNewRules().WithNodesPerDisk(100));
         BlobObject blob = Store(bench.Ledger, LargestBlob);

@@ -41,7 +41,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void Without_the_feature_a_silent_member_keeps_its_shards()
+    public void Without_the_open_network_feature_a_member_that_does_not_attest_keeps_its_shards()
     {
         TestLedger old = new(shards: 100);
         old.RunEpochs(10, 0, 1, 2);
@@ -49,7 +49,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void Attesting_at_the_end_of_every_other_epoch_prevents_absence()
+    public void A_member_that_attests_in_every_other_epoch_is_not_marked_absent()
     {
         for (int round = 0; round < 3; round++)
         {
@@ -63,7 +63,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void An_epoch_without_a_quorum_does_not_count_as_missed()
+    public void A_missed_attestation_is_not_counted_if_no_quorum_attested()
     {
         _ledger.RunEpochs(3, 0, 1);
         _ledger.RunEpochs(1, 0, 1, 2);
@@ -75,7 +75,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void Only_its_own_account_can_bring_back_an_absent_node()
+    public void An_absent_node_can_rejoin_only_through_its_own_account()
     {
         _ledger.RunEpochs(3, 0, 1, 2);
         _ledger.Stake(_ledger.Developer, Last, Wal);
@@ -135,7 +135,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void A_node_dropped_by_challenges_is_not_revived_by_the_feature_or_by_new_stake()
+    public void A_node_dropped_for_failed_challenges_stays_out_after_the_network_is_opened()
     {
         ChallengeBench bench = new();
         TestLedger ledger = bench.Ledger;
@@ -159,7 +159,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void A_node_that_attests_but_keeps_failing_challenges_is_not_revived_by_new_stake()
+    public void New_stake_does_not_reinstate_a_node_that_keeps_failing_challenges()
     {
         ChallengeBench bench = new();
         TestLedger ledger = bench.Ledger;

@@ -35,7 +35,7 @@ public sealed class ActiveSetTests
     }
 
     [Fact]
-    public void The_set_stays_within_its_bounds() => Gen.Select(Gen.ULong[0, 12], Gen.ULong[0, 20]).Array[0, 60].ForAll(ops =>
+    public void The_active_set_stays_within_its_limits() => Gen.Select(Gen.ULong[0, 12], Gen.ULong[0, 20]).Array[0, 60].ForAll(ops =>
     {
         ActiveSet set = ActiveSet.Empty;
         foreach ((ulong node, ulong stake) in ops)

@@ -29,7 +29,7 @@ public sealed class ApportionmentTests
     }
 
     [Theory, MemberData(nameof(Large))]
-    public void Large_sets_are_apportioned(string id)
+    public void Shard_counts_for_large_candidate_sets_match_the_test_vectors(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         UInt128 total = vector.Given.U64("totalStake");

@@ -16,7 +16,7 @@ public sealed class CommitteeTransitionTests
     public static TheoryData<string> Diffs => Vectors.Ids(Topic, "diff");
 
     [Theory, MemberData(nameof(Chains))]
-    public void As_few_shards_as_possible_move(string id)
+    public void A_committee_change_moves_as_few_shards_as_possible(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         List<string> committees = [];

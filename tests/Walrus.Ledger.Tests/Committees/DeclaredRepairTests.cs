@@ -31,7 +31,7 @@ public sealed class DeclaredRepairTests
     private int Shards => Machine.CurrentCommittee.Find(_node)?.Weight ?? 0;
 
     [Fact]
-    public void Without_a_declaration_a_repairing_node_loses_its_shards_after_three_epochs()
+    public void A_node_that_does_not_declare_its_repair_loses_its_shards_after_three_epochs()
     {
         for (int i = 0; i < 3; i++)
             PassEpoch(attests: false, proves: false);
@@ -71,7 +71,7 @@ public sealed class DeclaredRepairTests
     }
 
     [Fact]
-    public void A_node_that_declares_and_vanishes_is_excused_for_one_epoch_only()
+    public void A_repair_declaration_excuses_a_node_for_only_one_epoch()
     {
         Repair(epochs: 1);
 
@@ -82,7 +82,7 @@ public sealed class DeclaredRepairTests
     }
 
     [Fact]
-    public void A_declared_epoch_is_unpaid_even_if_the_node_proves_its_shards()
+    public void A_node_that_declares_a_repair_earns_nothing_even_if_it_proves_its_shards()
     {
         Declare(_node);
 
@@ -92,7 +92,7 @@ public sealed class DeclaredRepairTests
     [Theory]
     [InlineData(false, 0)]
     [InlineData(true, 2)]
-    public void The_penalty_is_waived_only_if_the_node_has_not_attested(bool attests, ulong penalty)
+    public void A_repair_waives_the_challenge_penalty_only_if_the_node_has_not_attested(bool attests, ulong penalty)
     {
         PassEpoch();
         Declare(_node);
@@ -121,7 +121,7 @@ public sealed class DeclaredRepairTests
     }
 
     [Fact]
-    public void Repairs_are_limited_to_less_than_a_third_and_ongoing_repairs_have_priority()
+    public void A_new_repair_is_refused_if_a_third_of_the_shards_would_be_under_repair()
     {
         ObjectId other = Ledger.NodeId(1);
         Declare(_node);

@@ -19,7 +19,7 @@ public sealed class OpenShardsTests
     private static readonly Gen<int> Shards = Gen.OneOf(Gen.Int[4, 20], Gen.Int[4, 1000]);
 
     [Fact]
-    public void A_group_gets_at_most_its_proportional_share_of_shards_plus_rounding() => Gen.Select(Stakes, Stakes, Shards).ForAll(
+    public void A_group_of_nodes_gets_at_most_its_proportional_share_of_shards_plus_rounding() => Gen.Select(Stakes, Stakes, Shards).ForAll(
         (own, others, shards) =>
         {
             int[] counts = Apportionment.ApportionWithoutCap([.. own, .. others], shards);
@@ -55,7 +55,7 @@ public sealed class OpenShardsTests
     [Theory]
     [InlineData(false, 36)]
     [InlineData(true, 0)]
-    public void Nine_nodes_with_one_WAL_each_get_shards_only_under_the_cap(bool isOpen, int taken)
+    public void Nodes_with_tiny_stakes_get_shards_only_while_shards_per_node_are_capped(bool isOpen, int taken)
     {
         TestLedger ledger = isOpen ? Found() : new TestLedger(shards: 100);
         ObjectId[] dust = [.. Enumerable.Range(50, 9).Select(key => ledger.Join((ulong)key, Wal))];
@@ -68,7 +68,7 @@ public sealed class OpenShardsTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Briefly_held_stakes_evict_a_real_node_only_under_the_old_rules(bool isOpen)
+    public void Temporary_stakes_cannot_evict_a_committee_member_in_an_open_network(bool isOpen)
     {
         Genesis genesis = Make.WithStakes(Make.Genesis(shards: 100), 1000 * Wal);
         TestLedger ledger = new(isOpen ? genesis.With(Feature.OpenNetwork) : genesis);

@@ -19,7 +19,7 @@ public sealed class DenyListTests
     private ObjectId Node => Genesis.NodeId(Machine.Network, 0);
 
     [Fact]
-    public void An_announcement_only_emits_an_event()
+    public void Announcing_a_deny_list_emits_an_event_without_changing_the_certified_list()
     {
         LedgerEvent announced = Assert.Single(_ledger.Ok(_ledger.NodeAccounts[0], new AnnounceDenyList(Node, Make.Bytes(7), 1)).Events);
         Assert.Equal(new RegisterDenyListUpdate(new Epoch(1), Make.Bytes(7), 1, Node), announced.Body);
@@ -72,7 +72,7 @@ public sealed class DenyListTests
     }
 
     [Fact]
-    public void Without_the_feature_deleting_a_denied_blob_only_emits_an_event()
+    public void Deleting_a_denied_blob_only_emits_an_event_until_DeniedBlobsEnd_is_active()
     {
         BlobObject blob = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 1));
         byte[] message = Make.Message(1, new DenyListedBlobDeletedMessage(blob.BlobId));

@@ -58,7 +58,7 @@ public sealed class ForcedSyncTests
     [InlineData(100, 1000)]
     [InlineData(2500, 2500)]
     [InlineData(100_000, 100_000)]
-    public void The_timeout_is_governed_and_never_shorter_than_an_epoch(ulong permille, ulong timeoutMs)
+    public void The_sync_timeout_is_configurable_but_never_shorter_than_an_epoch(ulong permille, ulong timeoutMs)
     {
         Genesis genesis =
             Make.Genesis(epochMs: 1000) with { Parameters = [new GenesisParameter(GovernedParameter.SyncTimeoutPermille, permille)] };

@@ -43,7 +43,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public void Missing_foreign_and_wrongly_typed_objects_abort()
+    public void A_command_aborts_if_its_object_is_missing_not_owned_or_of_the_wrong_type()
     {
         Refused(Reason.EObjectNotFound, new BurnBlob(Make.Id(404)));
         Refused(Reason.EObjectNotFound, new BurnBlob(ObjectArgument.Created(0)));

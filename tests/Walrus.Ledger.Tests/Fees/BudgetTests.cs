@@ -15,7 +15,7 @@ namespace Walrus.Ledger.Tests.Fees;
 public sealed class BudgetTests
 {
     [Fact]
-    public void A_transaction_over_the_budget_is_omitted_and_replicas_reject_a_block_with_it()
+    public void Blocks_cannot_include_a_transaction_that_exceeds_the_block_budget()
     {
         TestLedger ledger = FeeBench.Open();
         SignedTransaction[] candidates = [.. ledger.Filling(), ledger.Sign(ledger.Developer)];
@@ -37,7 +37,7 @@ public sealed class BudgetTests
     }
 
     [Fact]
-    public void Invalid_proofs_of_possession_are_charged_and_few_fit_in_a_block()
+    public void Invalid_proofs_of_possession_pay_fees_and_count_against_the_block_budget()
     {
         TestLedger ledger = FeeBench.Open();
         RegisterNode wrong = new(Make.Profile("new"), Make.Key(9), new byte[96], 0, new(1, 1, 1, 1));
@@ -103,7 +103,7 @@ public sealed class BudgetTests
     }
 
     [Fact]
-    public void The_first_transaction_of_a_block_that_changes_a_blob_pays_for_its_copies()
+    public void The_first_change_to_a_blob_in_a_block_is_charged_for_all_copies_of_the_blob()
     {
         (TestLedger ledger, List<ObjectId> copies) = WithCopies();
         SignedTransaction[] deletions = ledger.SignAll(FeeBench.Stranger, null, [[new DeleteBlob(copies[0])], [new DeleteBlob(copies[1])]]);

@@ -78,7 +78,7 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void A_common_step_uses_the_duty_lane_only_when_it_is_due()
+    public void A_network_wide_step_uses_the_duty_lane_only_when_it_is_due()
     {
         TestLedger ledger = FeeBench.Open();
         ledger.Sync();

@@ -13,7 +13,7 @@ namespace Walrus.Ledger.Tests.Fees;
 public sealed class FeeTests
 {
     [Fact]
-    public void Without_the_feature_there_are_no_fees_and_a_maximum_fee_is_refused()
+    public void No_fees_are_charged_without_the_open_network_feature()
     {
         TestLedger ledger = FeeBench.Closed();
 
@@ -70,7 +70,7 @@ public sealed class FeeTests
     }
 
     [Fact]
-    public void A_burst_of_two_thousand_stores_keeps_the_floor_price()
+    public void Storing_two_thousand_blobs_in_a_burst_does_not_raise_the_fee_prices()
     {
         TestLedger ledger = FeeBench.Open();
 
@@ -124,7 +124,7 @@ public sealed class FeeTests
     }
 
     [Fact]
-    public void A_bid_is_limited_to_the_balance_of_the_sender()
+    public void The_maximum_fee_is_limited_to_the_balance_of_the_sender()
     {
         TestLedger ledger = FeeBench.Open();
 
@@ -186,11 +186,11 @@ public sealed class FeeTests
     [InlineData(1100, 80UL)]
     [InlineData(2000, 40UL << 10)]
     [InlineData(1_000_000, ulong.MaxValue)]
-    public void The_price_doubles_with_each_step_beyond_the_allowance(ulong excess, ulong price) =>
+    public void The_price_doubles_at_fixed_intervals_of_excess_load_beyond_the_allowance(ulong excess, ulong price) =>
         Assert.Equal(price, new Load(TargetPerDay: 1, Allowance: 1000, excess).Price(floor: 40, doubling: 100));
 
     [Fact]
-    public void Short_blocks_drain_as_much_as_one_long_block()
+    public void Excess_load_decays_at_the_same_rate_regardless_of_the_block_interval()
     {
         Load load = new(TargetPerDay: FeeBench.DayMs / 10, Allowance: 0, Excess: 500);
 

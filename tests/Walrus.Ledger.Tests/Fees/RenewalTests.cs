@@ -35,7 +35,7 @@ public sealed class RenewalTests
             iter: 8);
 
     [Fact]
-    public void A_blob_gets_one_renewal_in_its_last_quarter_and_another_after_its_original_end()
+    public void A_blob_can_use_the_renewal_lane_only_once_in_the_last_quarter_of_its_lifetime()
     {
         TestLedger ledger = FeeBench.Open();
         BlobObject blob = ledger.Store(ledger.Developer, root: 1, epochs: 12);
@@ -58,7 +58,7 @@ public sealed class RenewalTests
     }
 
     [Fact]
-    public void An_extension_that_would_abort_or_has_extra_commands_does_not_use_the_renewal()
+    public void A_failing_extension_or_one_with_extra_commands_does_not_count_as_a_renewal()
     {
         TestLedger ledger = FeeBench.Open();
         Ed25519Account owner = ledger.Funded(50, frost: 5000);

@@ -44,7 +44,7 @@ public sealed class CommitteeOrderingTests
     public void A_clock_proposal_is_rejected_on_a_network_with_a_single_orderer() => AssertRefused(new TestLedger(), Offset(5000));
 
     [Fact]
-    public void A_challenge_opens_without_the_founders_chain_and_allows_for_misdated_blocks()
+    public void Committee_ordering_opens_challenges_without_a_preimage_and_extends_the_deadline()
     {
         (ChallengeBench single, ChallengeBench committee) = (Reveal(new ChallengeBench()), Reveal(new(parameters: ByCommittee)));
         committee.Ledger.Aborts(Reason.EInvalidPreimage, committee.Ledger.Treasury, committee.Opening(0));
@@ -55,7 +55,7 @@ public sealed class CommitteeOrderingTests
     }
 
     [Fact]
-    public void Only_the_first_block_after_a_stall_accepts_late_answers()
+    public void Late_challenge_answers_are_accepted_only_in_the_first_block_after_the_deadline()
     {
         ChallengeBench bench = Reveal(new ChallengeBench(parameters: ByCommittee));
         bench.Ledger.Ok(bench.Ledger.Treasury, bench.Opening(0) with { Preimage = default });

@@ -70,7 +70,7 @@ public sealed class UpgradeTests
     }
 
     [Fact]
-    public void In_an_emergency_no_votes_are_needed_until_the_capability_is_destroyed()
+    public void The_emergency_capability_authorizes_upgrades_without_votes_until_it_is_burned()
     {
         ObjectId capability = _ledger.CapabilityOf(CapabilityRole.EmergencyUpgrade);
         _ledger.Aborts(Reason.ENotOwner, _ledger.Developer, new EmergencyUpgrade(capability, Digest));

@@ -37,7 +37,7 @@ public sealed class NodeEpochChangeTests
     }
 
     [Theory, MemberData(nameof(Plans))]
-    public void A_plan_is_the_difference_of_two_committees(string id)
+    public void A_shard_plan_is_computed_from_the_difference_between_two_committees(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         ShardIndex[] stored = Shards(vector.Given, "stored");

@@ -61,7 +61,7 @@ public sealed class NodeStatusTests
     [InlineData(NodeStatusKind.RecoverMetadata, AttestationOwner.ShardSync)]
     [InlineData(NodeStatusKind.Active, AttestationOwner.ShardSync)]
     [InlineData(NodeStatusKind.RecoveryInProgress, AttestationOwner.RecoveryTask)]
-    public void During_an_earlier_sync_the_attesting_component_depends_on_the_status(NodeStatusKind status, AttestationOwner owner)
+    public void The_node_status_decides_which_component_attests_during_an_unfinished_sync(NodeStatusKind status, AttestationOwner owner)
     {
         ImmutableArray<ShardIndex> shards = [new ShardIndex(3)];
         Assert.Equal(owner, AttestationRules.OwnerOf(status, ShardPlan.Of(shards, shards, shards), syncing: true));

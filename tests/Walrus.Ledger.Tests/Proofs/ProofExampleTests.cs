@@ -16,7 +16,7 @@ public sealed class ProofExampleTests
     private static readonly JsonElement Example = JsonDocument.Parse(File.ReadAllText(ExampleFile())).RootElement;
 
     [Fact]
-    public void The_example_verifies_from_its_genesis()
+    public void The_example_proof_verifies_against_its_genesis()
     {
         Genesis genesis = BcsFormat.FromBytes<Genesis>(Bytes("genesis"));
         Assert.Equal(Example.GetProperty("networkId").GetString(), genesis.ComputeNetworkId().ToString());
@@ -32,7 +32,7 @@ public sealed class ProofExampleTests
     }
 
     [Fact]
-    public void The_example_is_rejected_if_a_bit_is_changed()
+    public void The_example_proof_is_rejected_if_a_bit_is_changed()
     {
         Genesis genesis = BcsFormat.FromBytes<Genesis>(Bytes("genesis"));
         AvailabilityVerifier verifier = new(genesis.ComputeNetworkId(), CommitteeRoster.First(genesis), new CertificateVerifier());

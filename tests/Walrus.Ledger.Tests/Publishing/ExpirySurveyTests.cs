@@ -47,7 +47,7 @@ public sealed class ExpirySurveyTests
     }
 
     [Fact]
-    public void Each_step_examines_one_page_and_keeps_the_earliest_expiries()
+    public void Each_survey_step_examines_one_page_and_keeps_the_earliest_expiries()
     {
         ObjectId[] kept = [.. Enumerable.Range(1, 9).Select(epochs => Keep(Publish(epochs: 2), (uint)epochs))];
         ExpirySurvey survey = new(count: 4, pageSize: 3);

@@ -22,7 +22,7 @@ public sealed class OwnedReservationsTests
     }
 
     [Fact]
-    public void The_list_reflects_transfers_splits_and_destruction()
+    public void The_reservation_list_is_updated_after_transfers_splits_and_destruction()
     {
         ObjectId first = _ledger.Ok(_ledger.Developer, new ReserveSpace(100, 3)).Created.Single();
         ObjectId second = _ledger.Ok(_ledger.Developer, new ReserveSpace(200, 3)).Created.Single();

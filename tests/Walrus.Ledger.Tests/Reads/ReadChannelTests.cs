@@ -32,7 +32,7 @@ public sealed class ReadChannelTests
     }
 
     [Fact]
-    public void Nodes_are_paid_by_bytes_served_and_the_remainder_goes_to_the_epoch_bucket()
+    public void Read_payments_are_divided_among_nodes_by_the_bytes_that_they_served()
     {
         Deposit(1000);
         ulong bucket = Machine.FutureAccounting.Entries[0].Rewards;
@@ -54,7 +54,7 @@ public sealed class ReadChannelTests
     }
 
     [Fact]
-    public void Without_claims_the_entire_payment_goes_to_the_epoch_bucket()
+    public void A_read_payment_goes_to_the_epoch_rewards_if_no_serving_nodes_are_listed()
     {
         Deposit(1000);
         ulong bucket = Machine.FutureAccounting.Entries[0].Rewards;
@@ -106,7 +106,7 @@ public sealed class ReadChannelTests
     }
 
     [Fact]
-    public void Invalid_claims_are_rejected()
+    public void Invalid_claims_of_served_bytes_are_rejected()
     {
         Deposit(1000);
         ObjectId[] nodes = [.. Enumerable.Range(0, 2).Select(_ledger.NodeId).Order()];

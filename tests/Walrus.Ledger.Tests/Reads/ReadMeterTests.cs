@@ -49,7 +49,7 @@ public sealed class ReadMeterTests
     }
 
     [Fact]
-    public void The_required_voucher_covers_the_delivered_bytes_and_exceeds_the_last_voucher()
+    public void The_next_voucher_must_cover_the_delivery_and_exceed_the_previous_voucher()
     {
         ReadMeter meter = new(Network, Channel, Batch);
         Assert.Equal(1ul, meter.CoverFor(0));

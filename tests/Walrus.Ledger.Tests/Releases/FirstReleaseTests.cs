@@ -13,7 +13,7 @@ namespace Walrus.Ledger.Tests.Releases;
 public sealed class FirstReleaseTests
 {
     [Fact]
-    public void Blocks_state_and_snapshot_match_release_1_0_while_one_member_has_not_upgraded()
+    public void The_ledger_stays_identical_to_release_1_0_until_all_members_have_upgraded()
     {
         TestLedger ledger = new(shards: 100);
         for (int node = 0; node < 3; node++)

@@ -105,7 +105,7 @@ public sealed class ReleaseAgreementTests
     }
 
     [Fact]
-    public void An_accepted_proposal_is_not_blocked_by_a_new_node_or_a_withdrawn_release_statement()
+    public void An_open_proposal_still_takes_effect_if_nodes_with_an_old_release_appear()
     {
         _ledger.State("1.1", 0, 1, 2, 3);
         ObjectId proposal = _ledger.Propose(0, Opening);

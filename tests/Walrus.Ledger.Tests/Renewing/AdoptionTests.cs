@@ -17,7 +17,7 @@ public sealed class AdoptionTests
     private readonly TestLedger _ledger = TestLedger.WithFees(hasNewRules: false);
 
     [Fact]
-    public void The_feature_needs_all_members_upgraded_and_its_commands_need_it_active()
+    public void Renewal_commands_are_refused_until_upgraded_members_activate_the_feature()
     {
         ObjectId shared = _ledger.Share(root: 1, epochs: 9, funds: 100_000);
         RenewSharedBlob renewal = new(shared, _ledger.EndOf(shared));
@@ -33,7 +33,7 @@ public sealed class AdoptionTests
     }
 
     [Fact]
-    public void Adoption_counts_burned_blobs_but_not_empty_space()
+    public void Activating_assured_renewals_counts_burned_blobs_but_not_empty_space_as_live()
     {
         BlobObject burned = _ledger.Store(_ledger.Developer, root: 1, epochs: 4);
         BlobObject deleted = _ledger.Store(_ledger.Developer, root: 2, epochs: 9);
@@ -52,7 +52,7 @@ public sealed class AdoptionTests
     }
 
     [Fact]
-    public void Replicas_with_different_price_histories_agree_after_the_adoption()
+    public void Replicas_with_different_price_histories_agree_once_assured_renewals_are_active()
     {
         _ledger.VotePrice(900);
         LedgerMachine restored = Make.Restored(_ledger.Machine.Genesis, _ledger.Machine.BeginSnapshot());
@@ -67,7 +67,7 @@ public sealed class AdoptionTests
     }
 
     [Fact]
-    public void Adoption_during_a_spike_does_not_treat_the_spike_price_as_normal()
+    public void Activating_assured_renewals_during_a_price_spike_still_detects_the_spike()
     {
         for (ulong root = 1; root <= 50; root++)
             _ledger.Share(root, epochs: 20);

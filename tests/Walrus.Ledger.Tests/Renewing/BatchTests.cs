@@ -34,7 +34,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void A_padded_batch_cannot_use_the_renewal_lane_and_its_sender_pays_the_fee()
+    public void A_renewal_batch_with_too_many_extra_commands_pays_the_regular_fee()
     {
         RenewSharedBlob renewal = Due(1);
         Assert.Equal(Lane.Paid, LaneOf(renewal, FeeBench.Junk(10)));
@@ -98,7 +98,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void Only_a_permanent_copy_counts_as_kept()
+    public void Only_a_permanent_copy_qualifies_for_automatic_renewal()
     {
         BlobObject blob = _ledger.Machine.FindBlobObject(_ledger.Share(root: 1, epochs: 5, Funds, deletable: true))!;
         Assert.Null(_ledger.Machine.FindHolding(blob.BlobId, owner: null).Kept);

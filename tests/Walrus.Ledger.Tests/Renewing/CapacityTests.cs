@@ -21,7 +21,7 @@ public sealed class CapacityTests
     [Theory]
     [InlineData(true, null, "Renewal")]
     [InlineData(false, Reason.EStorageExceeded, "Paid")]
-    public void A_sold_out_epoch_blocks_an_extension_only_without_the_feature(bool hasNewRules, string? reason, string lane)
+    public void Assured_renewals_allow_extending_a_blob_into_a_sold_out_epoch(bool hasNewRules, string? reason, string lane)
     {
         var ledger = TestLedger.WithFees(hasNewRules);
         ObjectId shared = ledger.Share(root: 1, epochs: 1, funds: 100_000);

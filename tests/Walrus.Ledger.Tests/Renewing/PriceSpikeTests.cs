@@ -17,7 +17,7 @@ public sealed class PriceSpikeTests
     [InlineData(2u, 3ul)]
     [InlineData(10u, 3ul)]
     [InlineData(14u, 0ul)]
-    public void An_attacker_can_spend_only_a_few_epochs_of_funds_during_a_short_spike(uint left, ulong bought)
+    public void A_short_price_spike_can_drain_only_a_few_epochs_of_funds_from_a_shared_blob(uint left, ulong bought)
     {
         ObjectId shared = _ledger.Share(root: 1, left, Funds);
         _ledger.VotePrice(5000);
@@ -38,7 +38,7 @@ public sealed class PriceSpikeTests
     }
 
     [Fact]
-    public void A_blob_regains_its_margin_in_a_long_spike_and_the_price_is_normal_after_15_epochs()
+    public void A_lasting_price_increase_limits_renewals_for_only_15_epochs()
     {
         ObjectId shared = _ledger.Share(root: 1, epochs: 2, Funds);
         _ledger.VotePrice(200);

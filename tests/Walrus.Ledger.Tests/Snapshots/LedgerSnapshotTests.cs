@@ -86,7 +86,7 @@ public sealed class LedgerSnapshotTests
     }
 
     [Fact]
-    public void The_header_preserves_epoch_changes_with_pending_handovers()
+    public void The_snapshot_header_preserves_epoch_changes_with_pending_handovers()
     {
         _ledger.NextEpoch();
         EpochTurn[] turns = [.. _ledger.Blocks.Select(static block => block.Header.Height).Select(Turn).OfType<EpochTurn>()];

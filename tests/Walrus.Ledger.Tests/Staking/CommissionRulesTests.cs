@@ -55,7 +55,7 @@ public sealed class CommissionRulesTests
     }
 
     [Fact]
-    public void Donations_are_blocked_only_before_voting_ends()
+    public void Commission_added_before_voting_ends_is_blocked_but_later_additions_are_not()
     {
         _ledger.Aborts(Reason.EInvalidAmount, _ledger.Developer, new AddCommission(Node, 0));
         _ledger.Ok(_ledger.Developer, new AddCommission(Node, 70));

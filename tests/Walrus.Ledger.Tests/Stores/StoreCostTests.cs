@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Tests.Stores;
 public sealed class StoreCostTests
 {
     [Fact]
-    public void Opening_storing_queries_and_epoch_changes_do_not_visit_every_blob()
+    public void Store_reads_for_common_operations_barely_grow_with_the_number_of_blobs()
     {
         Dictionary<string, long> small = CountReads(blobs: 300), large = CountReads(blobs: 3000);
 

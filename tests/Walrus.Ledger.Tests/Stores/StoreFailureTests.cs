@@ -79,7 +79,7 @@ public sealed class StoreFailureTests
     }
 
     [Fact]
-    public void A_store_that_is_empty_foreign_or_newer_is_refused()
+    public void Opening_a_store_fails_if_it_is_empty_too_new_or_from_another_network()
     {
         NeedsRebuild("empty or incomplete", () => _ledger.OpenOn(new MemoryStateStore()));
         NeedsRebuild("belongs to network", () => new TestLedger(nodes: 5).OpenOn(_store));

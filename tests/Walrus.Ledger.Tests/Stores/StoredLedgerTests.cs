@@ -14,7 +14,7 @@ namespace Walrus.Ledger.Tests.Stores;
 public sealed class StoredLedgerTests
 {
     [Fact]
-    public void Random_histories_match_the_in_memory_ledger_and_cover_every_section()
+    public void A_stored_ledger_matches_the_in_memory_ledger_for_random_histories()
     {
         HashSet<Section> reached = [.. Enumerable.Range(0, 6).SelectMany(static seed => Compare(RandomHistory.Create(seed), seed))];
 
@@ -23,7 +23,7 @@ public sealed class StoredLedgerTests
 
     [Fact]
     [Suite(Suite.Simulations)]
-    public void Twenty_longer_histories_match_the_in_memory_ledger() =>
+    public void A_stored_ledger_matches_the_in_memory_ledger_for_twenty_longer_histories() =>
         Assert.All(Enumerable.Range(100, 20), static seed => Compare(RandomHistory.Create(seed, epochs: 12), seed));
 
     [Fact]

@@ -44,7 +44,7 @@ public sealed class SubsidyTests
     }
 
     [Fact]
-    public void A_pool_that_cannot_pay_in_full_pays_nothing()
+    public void A_subsidy_pool_that_cannot_pay_in_full_pays_nothing()
     {
         ObjectArgument capability = ObjectArgument.FromObjectId(_ledger.CapabilityOf(CapabilityRole.SubsidyAdmin));
         _ledger.Ok(_ledger.Treasury, new SetSubsidyRates(capability, new SubsidyRates(0, 100, 0)), new FundSubsidyPool(399));
