@@ -5,7 +5,8 @@ using Walrus.Client.Text;
 namespace Walrus.Http;
 
 /// <summary>
-/// Ends a request with an error response (HTTP API 2). Throw it where the reason is known; the route's guard sends the response.
+/// Ends a request with an error response (HTTP API 2). Throw it wherever the error is detected, and the route's exception handler sends the
+/// response.
 /// </summary>
 internal sealed class RefusalException : Exception
 {

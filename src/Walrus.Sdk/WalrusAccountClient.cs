@@ -177,7 +177,10 @@ public sealed class WalrusAccountClient
         bool IsExtended(AvailabilityProof proof) => VerifiedNetwork.Shows(proof, extended, permanent: !before.Deletable);
     }
 
-    /// <summary>Takes the later end epoch, because the caller's copy may be out of date and the gateway may understate it.</summary>
+    /// <summary>
+    /// Returns the later of the caller's and the gateway's end epochs. The caller's value may be out of date, and the gateway may report
+    /// too low a value.
+    /// </summary>
     private static Epoch EndOf(WalrusBlob blob, LedgerBlob reported) => new(Math.Max(blob.EndEpoch.Value, reported.Storage.End.Value));
 
     private async Task<(EpochCalendar Calendar, uint MaxEpochs)> GetCalendarAsync(BlobId blob, CancellationToken cancellationToken)

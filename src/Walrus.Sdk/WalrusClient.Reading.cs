@@ -143,7 +143,7 @@ public sealed partial class WalrusClient
     {
         return (await _gateway.RequestAsync(ProveAsync, cancellationToken).ConfigureAwait(false)).Statement;
 
-        // A proof that is not verified needs no hand-overs between committees.
+        // A client that does not verify the proof requests it without the committee hand-overs.
         Task<AvailabilityProof> ProveAsync(CancellationToken limit) =>
             _verified?.ProveAsync(blob, limit) ?? _gateway.Ledger.GetProofAsync(blob, new Epoch(uint.MaxValue), 0, limit);
     }

@@ -73,7 +73,7 @@ public sealed partial class WalrusClient
         PublisherUpload upload = new(source, order)
         {
             IdempotencyKey = key,
-            // A collection resumes by whole packs, so the gateway does not need to buffer each pack on disk.
+            // Packs are not resumable, which saves the gateway from buffering them on disk. An interrupted collection resends whole packs.
             IsResumable = source.Length >= MinResumableBytes && _options.MaxAttempts > 1
                 && order.File.ContentType != PublishedObjects.PartType,
             Progress = new UploadProgress(_options.Progress, source.Length),
@@ -162,7 +162,7 @@ public sealed partial class WalrusClient
             blob.BlobId == id && blob.EndEpoch >= minEnd && VerifiedNetwork.Shows(proof, blob, order.Permanent || blob.ObjectId is null);
     }
 
-    /// <summary>A repeated store keeps the name and content type of its first call.</summary>
+    /// <summary>Gets the name and content type of an earlier store, because a repeated store does not change them.</summary>
     private async Task<FileHeaders> GetFirstHeadersAsync(ObjectId earlier, CancellationToken cancellationToken)
     {
         try
@@ -176,7 +176,7 @@ public sealed partial class WalrusClient
         }
     }
 
-    /// <summary>The response to a repeated store contains the object that the first store created.</summary>
+    /// <summary>Returns the object that the first store created if this receipt is for a repeated store, and otherwise null.</summary>
     private static ObjectId? FindEarlierObject(StoreReceipt receipt) =>
         receipt.Answer.TryGetProperty("alreadyCertified", out JsonElement copy) && copy.ValueKind == JsonValueKind.Object
         && copy.TryGetProperty("object", out JsonElement name) && ObjectId.TryParse(name.ToString(), out ObjectId id) ? id : null;
@@ -203,7 +203,7 @@ public sealed partial class WalrusClient
             : throw new WalrusException(
                 WalrusError.VerificationFailed, $"The gateway reports {network.Info.Shards} shards, which no network has.");
 
-    /// <summary>The current epoch may be about to end, so it does not count towards the default lifetime.</summary>
+    /// <summary>Returns the default lifetime in epochs. It adds one epoch, because the current epoch may be about to end.</summary>
     internal static uint UsualEpochs(TimeSpan epoch, uint maxEpochs) =>
         (uint)Math.Min(1 + Math.Ceiling(StoreOrder.UsualLifetime / epoch), maxEpochs);
 
@@ -257,7 +257,9 @@ public sealed partial class WalrusClient
 
     private sealed record Store(IBlobSource Source, StoreOrder Order, StoreOptions Options, string Key, NetworkLimits Limits)
     {
-        /// <summary>An earlier call can have used the same idempotency key only if the caller supplied it.</summary>
+        /// <summary>
+        /// Whether an earlier call may have used the same idempotency key, which is possible only if the caller supplied the key.
+        /// </summary>
         public bool MayBeRepeat => Options.IdempotencyKey is not null;
 
         public StoreOrder OrderAt(EpochCalendar calendar) =>

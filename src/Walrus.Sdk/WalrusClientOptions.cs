@@ -3,7 +3,10 @@ namespace Walrus;
 /// <summary>Options for a <see cref="WalrusClient"/>, which copies them when it is created.</summary>
 public sealed record WalrusClientOptions
 {
-    /// <summary>The owner of stored blobs; by default, the gateway. With a <see cref="TrustedGenesis"/> it also pays.</summary>
+    /// <summary>
+    /// The account that owns stored blobs. If null, the gateway owns them. If <see cref="TrustedGenesis"/> is set, the account also pays
+    /// for stores.
+    /// </summary>
     public WalrusAccount? Account { get; set; }
 
     /// <summary>

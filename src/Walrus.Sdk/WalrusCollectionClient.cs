@@ -71,7 +71,9 @@ public sealed class WalrusCollectionClient
         return await _holdings.GetStatusAsync(blobs, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Lists the roots of the account's collections that have not expired. Kept collections have no owner.</summary>
+    /// <summary>
+    /// Lists the roots of the account's unexpired collections. Kept collections are not listed, because they have no owner.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The client has no account.</exception>
     public async IAsyncEnumerable<WalrusBlob> ListAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {

@@ -10,7 +10,7 @@ namespace Walrus;
 /// <param name="PreviousCollectionId">The collection that the site pointed to before its last move.</param>
 public sealed record WalrusSite(ObjectId Id, string? Name, BlobId CollectionId, BlobId? PreviousCollectionId)
 {
-    /// <summary>Set only in the result of a move or rollback from a kept collection to one that ends earlier.</summary>
+    /// <summary>Describes how a move or rollback made a kept site expire earlier. It is set only in the result of that operation.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SiteShortening? Shortened { get; init; }
 

@@ -41,7 +41,7 @@ public sealed class WalrusSiteClient
     {
         Prices prices = await Prices.GetAsync(_parts.Gateway, cancellationToken).ConfigureAwait(false);
 
-        // A random root gives each site a blob id of its own. Nothing is ever stored under it.
+        // A random Merkle root gives each site a unique blob id. No content is ever stored under that id.
         Bytes32 root = new(RandomNumberGenerator.GetBytes(Bytes32.Length));
         BlobId empty = BlobIdDerivation.Derive(EncodingType.RS2, size: 0, root);
         TransactionBuilder commands = new TransactionBuilder()
@@ -101,7 +101,7 @@ public sealed class WalrusSiteClient
     }
 
     /// <summary>
-    /// Describes how a move would shorten the site's lifetime, or returns null unless it is kept beyond <paramref name="end"/>.
+    /// Describes how a move would shorten the site's lifetime. Returns null if the site is not kept beyond <paramref name="end"/>.
     /// </summary>
     internal async Task<SiteShortening?> FindShorteningAsync(WalrusSite site, Epoch end, CancellationToken cancellationToken)
     {

@@ -40,7 +40,7 @@ namespace Walrus.Testing;
 /// </code></example>
 public sealed partial class WalrusNetwork : IAsyncDisposable
 {
-    // All silos check the same certificates, and so do networks with the same seed.
+    // The cache of verified signatures is static, because all silos, and all networks with the same seed, check the same certificates.
     private static readonly RememberingAggregateVerifier Signatures = new(new BlsAggregateVerifier());
 
     private readonly WalrusNetworkOptions _options;

@@ -32,7 +32,7 @@ public sealed class WalrusTestNode
     /// <summary>Stops the node: it refuses connections and signs nothing.</summary>
     public Task StopAsync() => Control("stop").StopAsync(Index, CancellationToken.None);
 
-    /// <summary>Starts the node again. It catches up on what it missed.</summary>
+    /// <summary>Restarts the node, which then catches up with the network.</summary>
     public Task StartAsync() => Control("start").StartAsync(Index, CancellationToken.None);
 
     /// <summary>Injects a fault into the node's stored data or its future responses.</summary>

@@ -1,2 +1,2 @@
-// MemoryNetwork moves its clock only when the whole process is idle.
+// Tests must not run in parallel, because MemoryNetwork advances its clock only when the whole process is idle.
 [assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.None)]

@@ -165,7 +165,7 @@ internal sealed class CheckedCertificates(ICertificateVerifier inner) : ICertifi
         }
         catch (InvalidCertificateException)
         {
-            // Executing the transaction finds the same fault and handles it.
+            // The invalid certificate is detected again, and handled, when its transaction is executed.
         }
     }
 

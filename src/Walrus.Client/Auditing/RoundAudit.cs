@@ -15,10 +15,10 @@ namespace Walrus.Client.Auditing;
 /// <summary>Recomputes an opened round: nonces, seed, challenged blobs, commitments and disputes (proof of storage 2 to 4).</summary>
 internal sealed class RoundAudit
 {
-    // Verifying the hash chain for this epoch (three hashes per epoch) takes seconds. No real network gets this far.
+    // The highest epoch that is audited. Verifying its hash chain (three hashes per epoch) takes seconds, and no real network reaches it.
     private const uint LastEpoch = 1 << 22;
 
-    // The upper limit of the governance parameter.
+    // The largest number of challenge windows that governance can set.
     private const uint MaxWindows = 65_536;
 
     private readonly ChallengeTranscript _transcript;

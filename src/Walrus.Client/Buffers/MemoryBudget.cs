@@ -8,10 +8,11 @@ namespace Walrus.Client.Buffers;
 /// </summary>
 public sealed class MemoryBudget
 {
-    // Smaller requests are never paced: they must not queue behind large blobs.
+    // Requests below this size are exempt from the WorkingBytes limit, so that they do not queue behind large blobs.
     private const long MinPacedBytes = 16 << 20;
 
-    // A lease that is held longer is assumed to be waiting for the network. A much shorter time would overload a slow machine.
+    // After this time, a lease stops counting towards WorkingBytes, because its holder is assumed to be waiting for the network.
+    // A much shorter time would overload a slow machine.
     private static readonly TimeSpan MaxWorkingTime = TimeSpan.FromSeconds(15);
 
     private readonly TimeProvider _time;
@@ -135,7 +136,7 @@ public sealed class MemoryBudget
         }
         catch (MemoryBudgetException)
         {
-            // The request has waited long enough, so only the total budget limits it now.
+            // The wait for WorkingBytes timed out. From now on, only the total budget limits the request.
             return null;
         }
     }
@@ -247,7 +248,7 @@ public sealed class MemoryLease : IDisposable
     /// <summary>The lease's share of <see cref="MemoryBudget.WorkingBytes"/>.</summary>
     internal MemoryBudget.WorkingShare? Share { get; set; }
 
-    /// <summary>Lets the next request start after this delay, because by then the holder is only waiting for the network.</summary>
+    /// <summary>Stops counting the lease towards the working limit after a delay, when its holder only waits for the network.</summary>
     internal void EndWorkAfter(TimeSpan grace) => Share?.EndAfter(grace);
 
     /// <inheritdoc/>

@@ -47,7 +47,7 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
         return onlyChunk.Trim(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'] ? Json : Binary;
     }
 
-    /// <summary>Finds the reusable chunks of an earlier version. Packs that contain leftovers or are too small are not reused.</summary>
+    /// <summary>Finds the reusable chunks of an earlier version. Packs that are too small or contain unneeded bytes are skipped.</summary>
     public Chunk[] FindReusable(ManifestRoot earlier, IEnumerable<Chunk> chunks, IReadOnlySet<BlobId> usable)
     {
         Dictionary<Bytes32, int> needed = Pieces().ToDictionary(static piece => piece.Hash, static piece => piece.Length);
@@ -153,7 +153,8 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
     }
 
     /// <summary>
-    /// By default, reuses only packs without stale pages, which would reveal the names, hashes and locations of removed files.
+    /// Reuses the unchanged pages of the earlier version. By default, it skips packs that also contain stale pages, because they would
+    /// reveal the names, hashes and locations of removed files.
     /// </summary>
     private void ReusePages()
     {

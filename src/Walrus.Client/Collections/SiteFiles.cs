@@ -24,16 +24,16 @@ internal static partial class SiteFiles
     public const string Redirects = "_redirects", Headers = "_headers";
     public const int MaxBytes = 256 << 10;
 
-    /// <summary>Netlify's header for a password. A collection is public, so it would only reveal the password.</summary>
+    /// <summary>The header that sets a password on Netlify. In a public collection, it would only reveal the password.</summary>
     public const string PasswordHeader = "Basic-Auth";
 
-    // Each placeholder in a target can repeat the whole path.
+    // Limits the length of an expanded target, because each placeholder can expand to the whole path.
     private const int MaxPlaceholders = 32;
 
     private static readonly SearchValues<char> NameLetters =
         SearchValues.Create("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789!#$%&'*+-.^_`|~");
 
-    // The server controls response framing. Alt-Svc and Set-Cookie could affect more than the site's own origin.
+    // The headers that a site cannot set. The server controls response framing, and Alt-Svc and Set-Cookie could affect other origins.
     private static readonly FrozenSet<string> Reserved = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
         "accept-ranges", "connection", "content-length", "content-range", "date", "etag", "keep-alive", "location", "te", "trailer",
@@ -96,7 +96,10 @@ internal static partial class SiteFiles
     public static string EscapeTarget(string target) =>
         NotVisibleAscii().Replace(target, static match => Uri.EscapeDataString(match.Value));
 
-    /// <summary>As on Netlify, <c>/* /en/:splat</c> skips the paths that start with <c>/en</c>, which would redirect forever.</summary>
+    /// <summary>
+    /// Creates the function that maps a path to a rule's target. As on Netlify, <c>/* /en/:splat</c> skips the paths that start with
+    /// <c>/en</c>, which would redirect forever.
+    /// </summary>
     private static Func<string, string?> CreateMatcher(string source, string target, int status)
     {
         PathPattern pattern = new(UrlPath.Normalize(source));

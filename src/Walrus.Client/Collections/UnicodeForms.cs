@@ -35,7 +35,7 @@ internal static class UnicodeForms
         return composed.ToString();
     }
 
-    /// <summary>Returns a base letter with its accents sorted, because keyboards produce them in different orders.</summary>
+    /// <summary>Decomposes a letter and sorts its accents, because keyboards produce accents in different orders.</summary>
     private static string PartsOf(string letter) => string.Concat(
         Decompose(letter).OrderBy(static part => char.GetUnicodeCategory(part) == UnicodeCategory.NonSpacingMark ? part : 0));
 

@@ -9,8 +9,8 @@ internal static partial class UrlPath
     public static string Escape(string path) => NotInPath().Replace(path, EscapeMatch);
 
     /// <summary>
-    /// Escapes a name for a relative link in HTML. A colon would start a scheme. Tools that scrape links stop at any quote, and do not
-    /// decode entities.
+    /// Escapes a name for a relative link in HTML. Colons are escaped because they would start a scheme. Quotes are escaped because link
+    /// scrapers stop at any quote and do not decode HTML entities.
     /// </summary>
     public static string EscapeLink(string name) => NotInLink().Replace(name, EscapeMatch);
 

@@ -5,7 +5,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Client.Files;
 
-/// <summary>The user who owns a folder in which root is about to write. That user can plant links there at any time.</summary>
+/// <summary>
+/// Transfers the files that root creates in another user's folder to that user. The code must expect that the user creates symbolic links
+/// in the folder at any time.
+/// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed partial class FolderOwner
 {
@@ -38,7 +41,7 @@ internal sealed partial class FolderOwner
     /// <exception cref="IOException">The owner of a file cannot be changed.</exception>
     public void TakeNewFiles()
     {
-        // A folder is transferred after its contents, so that its new owner cannot replace them with links first.
+        // Transfer a folder after its contents. Otherwise its new owner could replace the remaining files with links.
         foreach ((string path, _) in ListOwnedByRoot().Except(_before).OrderByDescending(static entry => entry.Path.Length))
         {
             // If the path now resolves to a different location, it contains a link and is skipped.

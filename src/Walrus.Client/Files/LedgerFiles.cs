@@ -53,7 +53,7 @@ internal static class LedgerFiles
 
     private static T ReadBcs<T>(ReadOnlyMemory<byte> file, string name) where T : IBcs<T>
     {
-        // The numbers in the ledger format always include zero bytes, and text never does.
+        // Detect text by the absence of zero bytes, which the numbers in the binary ledger format always contain.
         ReadOnlyMemory<byte> text = TextFile.ToUtf8(file);
         bool isText = !text.IsEmpty && !text.Span.Contains((byte)0);
         bool isJson = isText && text.Span.TrimStart(" \t\r\n"u8) is [(byte)'{', ..];
@@ -90,7 +90,10 @@ internal static class LedgerFiles
         }
     }
 
-    /// <summary>Creates the exception. Tools such as curl also save error responses, so the file may contain a gateway's error.</summary>
+    /// <summary>
+    /// Creates the exception for a wrong file. If the file is a gateway's error response, for example one that curl saved, the exception
+    /// reports that error.
+    /// </summary>
     private static WrongFileException Refuse(ReadOnlyMemory<byte> file, string predicate, string advice) => FindError(file) is { } message
         ? new WrongFileException($"contains a gateway error: {message}", "Correct the request, then fetch the file again.")
         : new WrongFileException(predicate, advice);

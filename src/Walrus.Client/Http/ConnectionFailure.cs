@@ -23,7 +23,7 @@ internal static class ConnectionFailure
         _ => IsRefused(failure.InnerException),
     };
 
-    /// <summary>Describes the cause, with any advice. For a TLS failure, .NET's own message only refers to the inner exception.</summary>
+    /// <summary>Describes a failure for the user. For TLS failures it uses the inner exception, which has the actual cause.</summary>
     public static string Describe(Exception failure) => failure switch
     {
         HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
@@ -38,7 +38,9 @@ internal static class ConnectionFailure
     public static string WithAdvice(string message, Exception failure) =>
         AdviseOnTls(failure) is { } advice ? $"{message.TrimEnd('.')}. {advice}" : message;
 
-    /// <summary>Also matches a timeout, which appears as a cancellation that the <paramref name="caller"/> did not request.</summary>
+    /// <summary>
+    /// Whether the connection broke or timed out. A timeout appears as a cancellation that the <paramref name="caller"/> did not request.
+    /// </summary>
     public static bool IsBrokenOrTimedOut(Exception failure, CancellationToken caller) =>
         IsBroken(failure) || failure is OperationCanceledException && !caller.IsCancellationRequested;
 }

@@ -72,7 +72,7 @@ internal static class ApiJson
             type.OnDeserialized = RejectNullItems;
         foreach (JsonPropertyInfo member in type.Properties)
         {
-            // The serializer needs a member for every constructor parameter, so an unread member gets a name that no response contains.
+            // The serializer needs a member for every constructor parameter. To skip a member, give it a name that no response contains.
             if (member.Attribute<UnreadAttribute>() is not null)
                 member.Name = $"({member.Name})";
             else if (!member.IsSetNullable)

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Json;
 
-/// <summary>The stored copies of a set of blobs. This file defines the bodies of the collection and site routes (collections 5).</summary>
+/// <summary>The response that lists the stored copies of a set of blobs (collections 5).</summary>
 internal sealed record HoldingsBody(
     uint Epoch, [Description("The most that a renewal takes from a kept blob's funds, in FROST.")] Amount RenewalFee, HoldingBody[] Blobs,
     [Description("Present while storage costs more than twice its recent price."), OmitNull] bool? PriceSpike = null,

@@ -117,7 +117,7 @@ internal sealed record BlobObjectBody(
 
 internal sealed record SharedBlobBody([Keywords("""{"const":"sharedBlob"}""")] string Type, ObjectId Id, Amount Funds, BlobObjectBody Blob);
 
-/// <summary>The schema of an event depends on its kind; the gateway derives it from the ledger's records.</summary>
+/// <summary>A ledger event. Its schema depends on its kind, and the gateway derives it from the ledger's record types.</summary>
 [Keywords("""{"$ref":"#/components/schemas/Event"}""")]
 internal sealed record LedgerEventBody(
     ulong Position, ulong Height, [Unread] uint? TxIndex, [Unread] uint EventSeq, string Kind, JsonElement Fields)

@@ -46,8 +46,8 @@ internal sealed record NetworkStatusBody(
         from process in Processes from disk in process.Disks ?? [] select (process.Name, disk);
 
     /// <summary>
-    /// Describes the disk tolerance. It mentions if the only copy of the ledger is on a local disk, because adding nodes does not protect
-    /// that disk.
+    /// Describes how many disk failures the network tolerates. If the only copy of the ledger is on a local disk, the text says that this
+    /// disk is not counted, because adding nodes does not protect it.
     /// </summary>
     public string? DescribeDiskTolerance() => DiskTolerance is { Reads: > 0 } && Ledger is { Database: "local", Proposer: null }
         ? $"{DiskTolerance.Describe("disk")} The ledger's disk is not counted."
@@ -160,7 +160,8 @@ internal sealed record ActiveProblemBody(
     public string Describe() => Reason is not null ? $"{Name}: {Reason}" : Node is null ? Name : $"{Name} ({Node})";
 
     /// <summary>
-    /// Removes the reason, except for outdated rules. That reason includes the command to run, and reveals only ledger data.
+    /// Returns a copy without the problem's reason. The reason for outdated rules is kept, because it contains the command to run and
+    /// reveals only ledger data.
     /// </summary>
     public ActiveProblemBody WithoutSecrets() => Name == "rules_outdated" ? this : this with { Reason = null };
 }

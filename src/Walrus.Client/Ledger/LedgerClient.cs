@@ -117,7 +117,10 @@ public sealed class LedgerClient(HttpClient http)
         }
     }
 
-    /// <summary>Detects other servers: a gateway's 404 has a JSON or plain-text body, and its ledger API never sends XML or HTML.</summary>
+    /// <summary>
+    /// Explains why a response cannot come from a gateway, or returns null if it can. A gateway's 404 has a JSON or plain-text body, and
+    /// its ledger API never sends XML or HTML.
+    /// </summary>
     internal static string? FindSignOfOtherServer(HttpResponseMessage answer)
     {
         bool asksForInfo = answer.RequestMessage?.RequestUri?.OriginalString.EndsWith(InfoPath, StringComparison.Ordinal) == true;

@@ -77,7 +77,7 @@ internal sealed class LedgerSource(HttpClient http)
         return await Ledger.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Falls back to polling, because gateways of earlier releases serve one block at a time and do not wait.</summary>
+    /// <summary>Gets blocks by polling. Gateways of earlier releases serve one block at a time, and do not wait for new blocks.</summary>
     private async Task<BlockRange> PollAsync(ulong from, int limit, TimeSpan wait, CancellationToken cancellationToken)
     {
         ulong head = (await Ledger.GetInfoAsync(cancellationToken).ConfigureAwait(false)).HeadHeight;

@@ -31,18 +31,19 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
             if (head.IsSuccessStatusCode)
                 return LengthOf(head);
 
-            // A response to HEAD has no body: the reason is in the response to GET.
+            // A HEAD response has no body, so send a GET request to learn the reason for the error.
             using Reply full = await GetAsync(blob, part: null, voucher: null, cancellationToken).ConfigureAwait(false);
             if (full.Response.IsSuccessStatusCode)
                 return LengthOf(full.Response);
-            // If GET only asks for payment, the earlier error has cleared, so try HEAD once more.
+            // If the GET response only demands payment, the error that failed the HEAD request is gone, so retry HEAD once.
             if (!isFirst || full.Error is not { Status: ErrorStatus.PaymentRequired })
                 throw Refusal(blob, full.Response, full.Error);
         }
     }
 
     /// <summary>
-    /// Copies a range of a blob and returns null. If the gateway rejects the voucher, copies nothing and returns the error.
+    /// Copies a range of a blob to a stream. Returns null on success, or the error if the gateway rejects the voucher, in which case
+    /// nothing is copied.
     /// </summary>
     /// <exception cref="ReadPaymentException">The gateway returned another error, or sent the wrong bytes.</exception>
     public async Task<ErrorEnvelope?> CopyAsync(
@@ -52,7 +53,8 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
         for (ReadPaymentException? interruption = null; ; part = rest)
         {
             using Reply reply = await GetAsync(blob, part, voucher, cancellationToken).ConfigureAwait(false);
-            // Resume only after a storage challenge, because a gateway also disconnects when the blob fails its consistency check.
+            // Resume only if a storage challenge caused the interruption. A gateway also disconnects when a blob fails its consistency
+            // check.
             if (interruption is not null && !reply.WasHeld)
                 throw interruption;
             HttpResponseMessage response = reply.Response;
@@ -168,7 +170,10 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
         }
     }
 
-    /// <summary>Catches only errors from reading, because writing to a full disk also throws <see cref="IOException"/>.</summary>
+    /// <summary>
+    /// Reads the next bytes of a response, and translates connection failures. Writes are handled separately, because a full disk also
+    /// throws <see cref="IOException"/>.
+    /// </summary>
     private static async ValueTask<int> ReceiveAsync(Stream body, byte[] buffer, long left, CancellationToken cancellationToken)
     {
         try

@@ -88,7 +88,10 @@ public sealed class QuiltFiles(
         VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, CancellationToken cancellation) =>
         OpenAsync(metadata, committee, columns, isPart: true, skipsRoots: false, cancellation);
 
-    /// <summary>With <paramref name="skipsRoots"/>, the file's length and bytes may be wrong: the caller must authenticate them.</summary>
+    /// <summary>
+    /// Opens a file of a quilt. If <paramref name="skipsRoots"/> is true, Merkle roots are not checked, so the caller must authenticate the
+    /// file's length and bytes.
+    /// </summary>
     internal async Task<QuiltFileRead> OpenAsync(
         VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, bool isPart, bool skipsRoots,
         CancellationToken cancellationToken)

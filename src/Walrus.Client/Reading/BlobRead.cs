@@ -19,10 +19,11 @@ public sealed class BlobRead : IAsyncDisposable
     private const int JoinedBytes = 64 << 10;
     private const int MaxUnjoinedSlivers = 8;
 
-    // Download tools request 8 MiB at a time, and keep all processors busy without read-ahead.
+    // Shorter reads do not read ahead. Download tools request 8 MiB ranges, which already keep all processors busy.
     private const int MinBytesForReadAhead = 9 << 20;
 
-    // With symbols this short, a disk page holds so many that a node would read whole secondary slivers to return a few.
+    // Up to this symbol size, a rebuild can be cheaper than recovery from symbols. A disk page holds so many symbols that a node would read
+    // whole secondary slivers to return a few of them.
     private const int MaxShortSymbol = 64;
 
     private readonly SliverFetcher _fetcher;
@@ -73,7 +74,7 @@ public sealed class BlobRead : IAsyncDisposable
     /// <summary>The whole blob, if slivers were missing and it had to be decoded. It is valid until the read is disposed.</summary>
     internal NativeBlobTarget? Rebuilt => _rebuilt?.Bytes;
 
-    /// <summary>Whether a rebuild is shared with the reads of other ranges.</summary>
+    /// <summary>Whether this read shares a rebuild of the blob with reads of other ranges.</summary>
     private bool IsShared => Length < Metadata.UnencodedLength && Metadata.UnencodedLength >= SharedRebuilds.MinBlobBytes;
 
     /// <summary>Copies the content to a stream.</summary>
@@ -133,7 +134,9 @@ public sealed class BlobRead : IAsyncDisposable
             await OpenWindowAsync(checkPadding, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Starts a read that decodes the blob from whole slivers if a row is missing. That takes the fewest requests.</summary>
+    /// <summary>
+    /// Starts a read of the whole blob. If a row is missing, it decodes the blob from whole slivers, which takes the fewest requests.
+    /// </summary>
     internal Task StartWholeAsync(CancellationToken cancellationToken) =>
         SliverIndices.Between(0, RowsOfData()).Any(row => _fetcher.IsSuspect(row, Axis.Primary))
             ? RebuildAsync(cancellationToken)
@@ -155,7 +158,7 @@ public sealed class BlobRead : IAsyncDisposable
             return;
         }
 
-        // Nodes of this process copy cached slivers on the caller's thread, so a long read gets its own thread and a second window.
+        // In-process nodes copy cached slivers on the caller's thread, so a long read prefetches a second window on a separate thread.
         _readsAhead = Length > MinBytesForReadAhead && _fetcher.IsLocal && _rowBytes <= windowBytes && isMemoryAmple;
         int rows = (_readsAhead ? 2 * width : width) + 1;
         _lease = await TakeMemoryAsync((long)_rowBytes * rows, cancellationToken).ConfigureAwait(false);

@@ -67,7 +67,7 @@ public sealed class BlobReader
         return _cache.GetOrAdd(blob, metadata);
     }
 
-    /// <summary>Starts to read a blob, or a part of it; see the other overload.</summary>
+    /// <summary>Reads a blob's metadata, and then starts to read the blob or a range of it.</summary>
     /// <exception cref="BlobUnavailableException">No node returned valid metadata, or too few slivers are available.</exception>
     /// <exception cref="InconsistentBlobException">The blob does not pass the check.</exception>
     public async Task<BlobRead> OpenAsync(
@@ -95,7 +95,8 @@ public sealed class BlobReader
         OpenAsync(metadata, committee, range, check, skipsRoots: false, cancellation);
 
     /// <summary>
-    /// Creates an unstarted read for a healing node. The bytes are not verified, because the node verifies the re-encoded slivers.
+    /// Creates a read, without starting it, for a node that is repairing its slivers. The bytes are not verified, because the node verifies
+    /// the re-encoded slivers.
     /// </summary>
     internal BlobRead CreateUnverified(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, ObjectId? healing, BoundedWork work)
     {
@@ -104,7 +105,9 @@ public sealed class BlobReader
         return new BlobRead(metadata, fetcher, _rebuilds, work, _options, _time, whole, ConsistencyCheck.Skip);
     }
 
-    /// <summary>With <paramref name="skipsRoots"/>, the bytes may be wrong: the caller must authenticate them.</summary>
+    /// <summary>
+    /// Starts a read. If <paramref name="skipsRoots"/> is true, Merkle roots are not checked, so the caller must authenticate the bytes.
+    /// </summary>
     internal async Task<BlobRead> OpenAsync(
         VerifiedBlobMetadata metadata, CommitteeSnapshot committee, ByteRange? range, ConsistencyCheck check, bool skipsRoots,
         CancellationToken cancellationToken)

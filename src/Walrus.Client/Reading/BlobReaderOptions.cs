@@ -3,7 +3,7 @@ namespace Walrus.Client.Reading;
 /// <summary>Limits for reads from the storage nodes.</summary>
 public sealed record BlobReaderOptions
 {
-    /// <summary>How long the availability probe before a read waits while no node responds to any request.</summary>
+    /// <summary>The timeout of the availability probe before a read. It elapses only while no node responds to any request.</summary>
     public TimeSpan RollCallLimit { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>The delay after which the availability probe queries all nodes instead of the minimum number.</summary>
@@ -27,10 +27,10 @@ public sealed record BlobReaderOptions
     /// <summary>The rate, in bytes per second, below which a transfer is considered slow.</summary>
     public long SlowTransfer { get; init; } = 4 << 20;
 
-    /// <summary>How long a node is tried last after it failed.</summary>
+    /// <summary>The period after a failure during which a node is queried only after the other nodes.</summary>
     public TimeSpan Suspicion { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The retry interval for an unreachable node during that time, if other nodes can replace it.</summary>
+    /// <summary>The interval at which a recently unreachable node is retried, if other nodes can replace it.</summary>
     public TimeSpan Retrial { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>How long a read waits for memory while none is released. The total wait is at most six times this.</summary>

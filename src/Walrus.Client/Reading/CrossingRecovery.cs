@@ -12,9 +12,9 @@ using Walrus.Core.Slivers;
 namespace Walrus.Client.Reading;
 
 /// <summary>
-/// The cheapest way to recover a missing systematic sliver. Every sliver of the other axis crosses it in one symbol, so recovery downloads
-/// no more than the sliver's own size. The symbols come without proofs, and the result is verified like a fetched sliver. Each read has its
-/// own instance.
+/// Recovers missing systematic slivers with the least network traffic. Every sliver of the other axis shares one symbol (a crossing) with
+/// the missing sliver, so recovery downloads no more than the sliver's own size. The symbols come without proofs, and the result is
+/// verified like a fetched sliver. Each read has its own instance.
 /// </summary>
 /// <remarks>
 /// A row needs two thirds of the shards, and a column needs one third. An invalid result does not identify the faulty node, so the read
@@ -24,7 +24,7 @@ internal sealed class CrossingRecovery(
     VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients, BoundedWork work, NodeReputation reputation,
     SliverFetcher fetcher, TimeProvider time)
 {
-    // The number of bytes recovered per batch. Each batch costs one disk read per crossing, regardless of its number of slivers.
+    // The number of bytes recovered per batch. A batch costs one disk read per source sliver, however many slivers it recovers.
     private const int BatchBytes = 8 << 20;
 
     // The approximate rate at which a whole blob is rebuilt, in bytes per second.
@@ -68,7 +68,8 @@ internal sealed class CrossingRecovery(
     }
 
     /// <summary>
-    /// Requests just enough crossings. It replaces sources that fail, and queries all remaining sources once one is slow.
+    /// Requests the minimum number of symbols. It replaces sources that fail, and queries all remaining sources as soon as a response is
+    /// slow.
     /// </summary>
     private async Task<bool> GatherAsync(SliverIndex[] lost, Axis axis, List<Answer> answers, CancellationToken cancellationToken)
     {
@@ -166,7 +167,7 @@ internal sealed class CrossingRecovery(
         return answer;
     }
 
-    /// <summary>Fetches the crossings that a node has. The result is empty if the node fails.</summary>
+    /// <summary>Fetches the requested symbols from one node. The result is empty if the node fails.</summary>
     private async Task<Answer> FetchAsync(CommitteeMember node, SymbolBundle request, CancellationToken cancellationToken)
     {
         using NodeReputation.Watch watch = reputation.Begin(node, request.Pairs.Count * request.EntryLength(metadata.SymbolSize));

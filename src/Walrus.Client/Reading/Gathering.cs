@@ -24,7 +24,7 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
     /// <summary>The errors of the candidates that failed.</summary>
     public List<StorageNodeException> Failures { get; } = [];
 
-    /// <summary>Starts initial requests before any candidate is tried. It must not start more than are needed.</summary>
+    /// <summary>A callback that starts the first requests, before any candidate is tried. It must not start more than are needed.</summary>
     public Func<CancellationToken, IEnumerable<Task<T>>> StartFirst { get; init; } = static _ => [];
 
     /// <summary>Returns the responses, or null if too few candidates succeed.</summary>
@@ -55,8 +55,8 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
     {
         if (await FindEndedAsync(cancellationToken).ConfigureAwait(false) is not { } first)
         {
-            // Running requests may still succeed. Double the hedged requests each time, because one hung node holds many consecutive
-            // candidates.
+            // Keep the running requests, because they may still succeed. Double the number of hedged requests each time, because many
+            // consecutive candidates can belong to the same hung node.
             _standIns = Math.Min(parallel, Math.Max(needed - _answers.Count, 2 * _standIns));
             Ask(waiting, _running.Count + _standIns, cancellationToken);
             return;
@@ -83,7 +83,7 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
 
     private void Watch(Task<T> request)
     {
-        // Slivers that are skipped together share one failed task.
+        // The same task can be added twice, because slivers that are skipped together share one failed task.
         if (_running.Add(request))
             _ = request.ContinueWith(_ended.Writer.TryWrite, default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }

@@ -5,13 +5,16 @@ namespace Walrus.Client.Reading;
 /// <summary>Waits for the end of a storage challenge that has paused reads of a blob. Each read has its own instance.</summary>
 internal sealed class HeldRead(TimeProvider time)
 {
-    /// <summary>The reason in a gateway's response.</summary>
+    /// <summary>The reason code that a gateway returns while reads are paused.</summary>
     public const string Reason = "READS_PAUSED";
 
-    /// <summary>A node's response has no specific reason code, so clients recognize it by this message. Do not change it.</summary>
+    /// <summary>
+    /// The message that a node returns while reads are paused. Do not change it: there is no specific reason code, so clients match this
+    /// text.
+    /// </summary>
     public const string Message = "reads are paused for a storage challenge; please try again in a moment";
 
-    // Longer than any round of a network with daily epochs. A server must not keep its client waiting forever.
+    // Keeps a server from making its client wait forever. This is longer than any challenge round of a network with daily epochs.
     private static readonly TimeSpan MaxWait = TimeSpan.FromHours(1);
     private static readonly TimeSpan MinDelay = TimeSpan.FromMilliseconds(100), MaxDelay = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan UsualDelay = TimeSpan.FromSeconds(1);

@@ -14,7 +14,7 @@ namespace Walrus.Client.Reading;
 /// <param name="capacity">The maximum size of the cache, in bytes.</param>
 internal sealed class KnownSlivers(long capacity = 16 << 20)
 {
-    // With longer symbols a root costs little more than a digest, and a first read would pay for both.
+    // Blobs with longer symbols are not cached. Their Merkle roots cost little more than digests, and a first read would compute both.
     private const int MaxSymbolSize = 64;
 
     // The overhead of a cache entry and its array header.

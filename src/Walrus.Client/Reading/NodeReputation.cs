@@ -39,8 +39,8 @@ internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider tim
         _failedAt.TryGetValue(node.Url, out long at) && time.GetElapsedTime(at) < options.Suspicion;
 
     /// <summary>
-    /// Whether to query a node that others can replace. A recently unreachable node is probed with only one request per interval, because a
-    /// failed connection costs more than reading a sliver.
+    /// Whether an optional request should be sent to this node. A recently unreachable node gets only one request per retry interval,
+    /// because a failed connection costs more than reading a sliver.
     /// </summary>
     public bool IsWorthTrying(CommitteeMember node)
     {

@@ -24,10 +24,10 @@ internal sealed class SharedRebuilds(MemoryBudget memory, TimeProvider time)
     /// <summary>How long a blob is kept after its last read.</summary>
     public static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>Smaller blobs are cheap to rebuild, so they are not shared.</summary>
+    /// <summary>The minimum blob size for sharing a rebuild. Smaller blobs are cheap to rebuild.</summary>
     public const int MinBlobBytes = 3 << 19;
 
-    // Idle blobs beyond this size are dropped, except for the latest.
+    // The maximum total size of idle blobs. The most recent blob is kept even if it exceeds this size.
     private const long MaxIdleBytes = 96 << 20;
 
     private readonly Lock _gate = new();

@@ -21,13 +21,14 @@ internal sealed class SliverFetcher(
     // The timeout is divided by this for a node that was recently slow.
     private const int SuspectTimeoutDivisor = 8;
 
-    // This is a fraction of a reader's window, so that one bundle is verified while the next is in transit.
+    // The bundle size is a fraction of a reader's window, so that one bundle is verified while the next is in transit.
     private const int BundleBytes = 1 << 20;
 
-    // An in-process request costs little more than its disk read. This is just under the sliver store's maximum read size.
+    // The bundle size for in-process nodes, where a request costs little more than its disk read. It is just under the sliver store's
+    // maximum read size.
     private const int LocalBundleBytes = 2030 << 10;
 
-    // The smallest windows at which in-process reads are still efficient. Recovery benefits more from a wide window.
+    // The smallest prefetch windows at which in-process reads are still efficient. Reads that may recover slivers need the larger one.
     private const int NarrowWindowBytes = 1 << 20, NarrowRecoveryBytes = 4 << 20;
 
     private const string Unasked = "It has entries that were not asked for.";
@@ -36,7 +37,8 @@ internal sealed class SliverFetcher(
     private readonly ConcurrentDictionary<(SliverIndex, Axis), bool> _failed = new();
 
     /// <summary>
-    /// Whether the reader authenticates the content itself. Slivers are then checked only for their shape, unless their node is suspect.
+    /// Whether Merkle root checks are skipped because the caller authenticates the content. Slivers are then checked only for their shape,
+    /// unless their node is suspect.
     /// </summary>
     public bool SkipsRoots { get; init; }
 
@@ -80,7 +82,8 @@ internal sealed class SliverFetcher(
         .SelectMany(share => share.Chunk(clients.For(share.Key).Bundles.IsOffered ? SliversPerRequest(axis) : 1));
 
     /// <summary>
-    /// Starts to fetch a <see cref="Group"/> of slivers that others can replace. A node that was recently unreachable is skipped.
+    /// Starts to fetch a <see cref="Group"/> of slivers that are not essential, because other slivers can replace them. A node that was
+    /// recently unreachable is skipped.
     /// </summary>
     /// <returns>A task for each sliver, as from <see cref="FetchAsync(SliverIndex, Axis, CancellationToken)"/>.</returns>
     public Task<FetchedSliver>[] FetchGroup(SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
@@ -102,7 +105,7 @@ internal sealed class SliverFetcher(
     public Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, CancellationToken cancellationToken) =>
         FetchAsync(index, axis, bundle: null, 0, cancellationToken);
 
-    /// <summary>Creates the recovery for this read's missing slivers.</summary>
+    /// <summary>Creates the object that recovers this read's missing slivers.</summary>
     public CrossingRecovery CreateRecovery(TimeProvider time) => new(metadata, committee, clients, work, reputation, this, time);
 
     public CommitteeMember HolderOf(SliverIndex index, Axis axis) => committee.HolderOf(Parameters.PairOf(index, axis), Blob);

@@ -43,8 +43,8 @@ internal sealed class SliverWindow : IAsyncDisposable
     private CrossingRecovery Recovery => field ??= _fetcher.CreateRecovery(_time);
 
     /// <summary>
-    /// Whether to skip recovery. With most rows of a short blob fetched, a few parity slivers cost less than symbols from two thirds of the
-    /// shards.
+    /// Whether to rebuild the blob instead of recovering missing slivers. Once most rows of a short blob are fetched, a few parity slivers
+    /// cost less than symbols from two thirds of the shards.
     /// </summary>
     public bool IsRebuildCheaper { get; init; }
 
@@ -187,7 +187,7 @@ internal sealed class SliverWindow : IAsyncDisposable
         return true;
     }
 
-    /// <summary>Adds the next slivers beyond the window while their node is down, so that one batch recovers them all.</summary>
+    /// <summary>Extends the window by the following slivers whose nodes are down, so that one batch recovers them all.</summary>
     private void AddKnownLosses(int end)
     {
         Task<FetchedSliver> skipped = Task.FromCanceled<FetchedSliver>(new CancellationToken(canceled: true));

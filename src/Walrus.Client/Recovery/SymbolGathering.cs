@@ -81,7 +81,7 @@ internal sealed class SymbolGathering(
         Ask(cancellationToken);
     }
 
-    /// <summary>A node that is down or dishonest is not asked for its other symbols either.</summary>
+    /// <summary>Removes all queued sources of a node that is down or dishonest, so that it is not queried again.</summary>
     private void GiveUp(CommitteeMember node)
     {
         LinkedListNode<SymbolSource>? next;
@@ -93,7 +93,7 @@ internal sealed class SymbolGathering(
         }
     }
 
-    /// <summary>Requests the symbols that are still needed. Pending requests count unless they are slow.</summary>
+    /// <summary>Requests the symbols that are still needed. Pending requests are assumed to succeed, unless they are slow.</summary>
     private void Ask(CancellationToken cancellationToken)
     {
         HashSet<SliverIndex> expected =

@@ -38,7 +38,8 @@ internal sealed record S3Call(HttpMethod Method, string Bucket, string? Key = nu
 internal sealed record S3Answer(byte[] Body, Dictionary<string, string> Headers);
 
 /// <summary>
-/// The calls that <c>walrus s3</c> and the dashboard make with one key. Each throws <see cref="S3ClientException"/> if it fails.
+/// The S3 client of <c>walrus s3</c> and the dashboard, which signs requests with one access key. Every method throws
+/// <see cref="S3ClientException"/> if it fails.
 /// </summary>
 internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string accessKey, string secretKey, TimeProvider time)
 {
@@ -130,7 +131,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         return ReadJson(body, S3Json.Default.S3ExtentBodyArray, static _ => true);
     }
 
-    /// <summary>The stored bytes of a file, whether or not an extent still refers to it.</summary>
+    /// <summary>Reads the stored bytes of a file, even if no extent refers to it any longer.</summary>
     public async Task<byte[]> ReadBlobAsync(S3BlobPlace place, CancellationToken cancellationToken)
     {
         Dictionary<string, string> query = new() { ["size"] = $"{place.Size}" };
@@ -259,7 +260,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         if (!key.Split('/').Any(static segment => segment is "." or ".."))
             return link;
 
-        // Browsers would resolve these segments. With escaped slashes the link has the same meaning and signature.
+        // Browsers would remove the "." and ".." segments. Escaping the slashes prevents that, and keeps the signature valid.
         int path = link.IndexOf('/', origin.Scheme.Length + "://".Length) + 1;
         return link[..path] + link[path..].Replace("/", "%2F", StringComparison.Ordinal);
     }
@@ -295,7 +296,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         }
         catch (S3ClientException unhealthy) when (unhealthy.Code is not null)
         {
-            // A server that has lost its database is unhealthy until it is restored.
+            // Ignore an unhealthy status, because a server that has lost its database reports it until the server is restored.
         }
 
         using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Post, path, body: body);
@@ -391,7 +392,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
 
 internal static class S3KeyText
 {
-    /// <summary>The rights of a key, in a few words.</summary>
+    /// <summary>Returns a short description of a key's permissions.</summary>
     public static string Rights(this S3KeyBody key) =>
         key.IsRoot ? "root" : $"{(key.ReadOnly ? "reads" : "reads and writes")} {key.Bucket ?? "its user's buckets"}";
 }

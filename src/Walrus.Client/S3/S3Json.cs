@@ -28,7 +28,7 @@ internal sealed record S3StatusBody(
     S3KeyBody Key, string Account, ulong Balance, ulong CostPerEpoch, ulong? EpochsCovered,
     DateTimeOffset? LastSnapshot, S3BucketBody[] Buckets, S3HoldBody[]? Holds = null);
 
-/// <summary>A backup's hold on quilts. Sizes are in encoded bytes, like the network's capacity.</summary>
+/// <summary>A hold, which retains the quilts that a backup needs. Sizes are in encoded bytes, like the network's capacity.</summary>
 /// <param name="Id">The number of the hold.</param>
 /// <param name="Name">The file name of the backup archive.</param>
 /// <param name="Ends">The time at which the hold ends, on the network's clock.</param>
@@ -74,11 +74,11 @@ internal sealed record S3RestoreBody(long Rows);
 internal sealed record S3LockedRestoreOrder(byte[]? OldKey = null, DateTimeOffset? Before = null, bool DiscardsSnapshot = false);
 
 /// <summary>The response to <c>POST /_walrus/restore-locked</c>. The lists are truncated to 100 lines.</summary>
-/// <param name="Buckets">The buckets with restored versions.</param>
-/// <param name="Versions">The versions that can be read again.</param>
-/// <param name="Unpaid">The restored versions that the account has not yet registered and recorded again.</param>
+/// <param name="Buckets">The number of buckets with restored versions.</param>
+/// <param name="Versions">The number of versions that can be read again.</param>
+/// <param name="Unpaid">The number of restored versions that the account has not yet registered and recorded again.</param>
 /// <param name="UnpaidReason">The reason why the first of these versions is unpaid.</param>
-/// <param name="Forgeries">The records that were ignored because they are not valid, or contradict an earlier one.</param>
+/// <param name="Forgeries">The number of records that were ignored because they are invalid or contradict an earlier record.</param>
 /// <param name="FirstForgery">The time at which the first ignored record was certified.</param>
 /// <param name="Renamed">The versions that got a new id.</param>
 /// <param name="Failed">The number of versions and quilts that could not be restored or read.</param>
@@ -104,7 +104,7 @@ internal sealed record S3ReceiptBody(
 /// </summary>
 internal sealed record S3ExtentBody(long Id, byte[]? Bytes)
 {
-    /// <summary>The limits of one request.</summary>
+    /// <summary>The maximum number of extents and of bytes in one request.</summary>
     public const int MaxCount = 500, MaxBytes = 32 << 20;
 }
 

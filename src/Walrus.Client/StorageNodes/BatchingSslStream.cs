@@ -12,7 +12,7 @@ internal sealed class BatchingSslStream(Stream connection) : SslStream(new Recor
 {
     private const int BatchBytes = 256 << 10;
 
-    /// <summary>Flushes after each write, because HTTP handlers do not flush.</summary>
+    /// <summary>Writes the bytes and flushes them, because HTTP handlers do not flush the stream.</summary>
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         await base.WriteAsync(buffer, cancellationToken).ConfigureAwait(false);
@@ -54,7 +54,7 @@ internal sealed class BatchingSslStream(Stream connection) : SslStream(new Recor
         public override async Task FlushAsync(CancellationToken cancellationToken) =>
             await _output.FlushAsync(cancellationToken).ConfigureAwait(false);
 
-        /// <summary>Synchronous writes, such as the alert that ends a failed handshake, are not buffered.</summary>
+        /// <summary>Writes directly to the connection, without buffering. TLS sends the alert for a failed handshake this way.</summary>
         public override void Write(byte[] buffer, int offset, int count) => connection.Write(buffer, offset, count);
 
         public override void Flush() => connection.Flush();

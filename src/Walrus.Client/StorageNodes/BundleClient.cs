@@ -43,7 +43,10 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
             hasBody: true);
     }
 
-    /// <summary>The timeout for an upload's first call, which must detect a hung node about as quickly as a call without slivers.</summary>
+    /// <summary>
+    /// Returns the timeout for an upload's first request. It grows with the body's size, so that a small upload detects a hung node about
+    /// as quickly as a request without slivers.
+    /// </summary>
     public TimeSpan ConfirmTimeout(ReadOnlyMemory<byte>[] body) =>
         options.RequestTimeout + options.TransferTimeout * body.Sum(static piece => piece.Length) / SliverBundle.MaxBytes;
 

@@ -14,7 +14,7 @@ internal sealed class HolderProbe(StorageNodeClients clients)
     public Task<bool> IsReadableAsync(BlobId blob, BlobPersistence persistence, CommitteeSnapshot committee, CancellationToken stop) =>
         IsReadableAsync(blob, persistence, [.. committee.Members.Select(member => new Holder(clients.For(member), member.Weight))], stop);
 
-    /// <summary>Performs the same check for a committee returned by the ledger API.</summary>
+    /// <summary>Checks whether a blob is readable, using the committee that the ledger API returned.</summary>
     public Task<bool> IsReadableAsync(BlobId blob, BlobPersistence persistence, LedgerInfo network, CancellationToken stop)
     {
         Holder[] holders = [.. network.Members.Select(node => new Holder(clients.For(node.Url, node.NetworkKey), node.Shards.Length))];

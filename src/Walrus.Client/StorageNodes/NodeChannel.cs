@@ -74,7 +74,7 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
         catch (Exception broken) when (cancellationToken.IsCancellationRequested && ConnectionFailure.IsBroken(broken))
         {
             // The connection failed just as the caller cancelled. HttpClient does not always report that as a cancellation.
-            // This clause must come second: otherwise a cancellation between the two filters would match neither.
+            // This catch clause must come second. Otherwise, a cancellation between the two filters would match neither clause.
             throw new OperationCanceledException(broken.Message, broken, cancellationToken);
         }
         finally

@@ -10,7 +10,7 @@ namespace Walrus.Client.StorageNodes;
 /// <param name="warn">Receives a warning when a server is rejected. It is not repeated until a connection has succeeded.</param>
 internal sealed class PinnedTls(ReadOnlyMemory<byte> networkKey, Action<string>? warn)
 {
-    /// <summary>A node that accepts a connection is alive, but it may be busy.</summary>
+    /// <summary>The timeout for the TLS handshake. It allows for a node that has accepted the connection but is busy.</summary>
     public static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
 
     private int _hasWarned;

@@ -14,7 +14,7 @@ public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
     private readonly TimeSpan _connectTimeout;
     private readonly SocketsHttpHandler _handler;
 
-    // One pool for each key: a connection must never serve a request that expects another key.
+    // Each network key has its own connection pool, so that a connection never serves a request that expects another key.
     private readonly ConcurrentDictionary<string, SocketsHttpHandler> _pinned = new();
 
     /// <summary>Creates a connector with its own connection pools.</summary>

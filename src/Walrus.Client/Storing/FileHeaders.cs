@@ -27,7 +27,10 @@ internal sealed record FileHeaders
 
     public string? ContentType { get; }
 
-    /// <summary>The headers, which are also the attributes. A gateway keeps a content type only if it comes with a disposition.</summary>
+    /// <summary>
+    /// The names and values to use as HTTP headers or blob attributes. A content type always comes with a <c>Content-Disposition</c>,
+    /// because a gateway would otherwise discard it.
+    /// </summary>
     public IEnumerable<(string Name, string Value)> Pairs
     {
         get
@@ -54,7 +57,10 @@ internal sealed record FileHeaders
     public static bool IsContentType(string text) =>
         text.Length <= MaxLength && IsPrintable(text) && text == text.Trim() && MediaTypeHeaderValue.TryParse(text, out _);
 
-    /// <summary>Old clients understand only the plain form, so it is used for every name that needs no escaping.</summary>
+    /// <summary>
+    /// Formats the <c>Content-Disposition</c> value. It uses the plain <c>filename</c> parameter unless the name needs escaping, because
+    /// old clients do not support <c>filename*</c>.
+    /// </summary>
     private string FormatDisposition() => Name switch
     {
         null => "inline",

@@ -29,8 +29,8 @@ public sealed class BoundedWork : IDisposable
     internal int AvailableThreads => 1 + _slots.CurrentCount;
 
     /// <summary>
-    /// Creates an instance whose slots keep their threads while work is queued. An ordinary slot goes through the thread pool's queue for
-    /// each work item, so in a saturated process it is idle most of the time.
+    /// Creates an instance whose worker threads keep running while work is queued. By default, each work item goes through the thread
+    /// pool's queue, so in a saturated process the slots are idle most of the time.
     /// </summary>
     internal static BoundedWork KeepingThreads(int slots) =>
         new(slots) { _workers = new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, slots).ConcurrentScheduler };

@@ -4,7 +4,7 @@ namespace Walrus.Client.Work;
 internal sealed class Deadline : IDisposable
 {
     /// <summary>
-    /// The deadline always expires after this many timeouts. Otherwise a trickle of progress could block a caller forever.
+    /// The maximum total wait, as a multiple of the timeout. Without this limit, very slow progress could block a caller forever.
     /// </summary>
     public const int MaxTimeouts = 6;
 

@@ -78,7 +78,8 @@ public sealed class BlobUploader(
 
         VerifiedBlobMetadata Encode()
         {
-            // Other work, such as verifying the previous blob at its last nodes, ends long before an encoding does.
+            // Use at least an equal share of all slots. Other work, such as verifying the previous blob, frees its slots long before an
+            // encoding ends.
             int threads = Math.Max(work.AvailableThreads, work.Slots / Volatile.Read(ref _encodings));
             EncodingOptions encoding = new() { MaxDegreeOfParallelism = threads, CancellationToken = cancellation };
             if (slivers is null)
@@ -157,7 +158,9 @@ public sealed class BlobUploader(
         }
     }
 
-    /// <summary>An upload can outlive its call only if all its slivers are in memory, because the caller owns the blob's source.</summary>
+    /// <summary>
+    /// Tries to continue an upload in the background. All its slivers must be in memory, because the caller may dispose the blob's source.
+    /// </summary>
     private bool TryMoveToBackground(RunningUpload upload, PreparedBlob blob)
     {
         if (_options.BackgroundTimeout <= TimeSpan.Zero || blob.Slivers is not { } slivers || !_background.TryEnter(slivers))
@@ -194,7 +197,8 @@ public sealed class BlobUploader(
 }
 
 /// <summary>
-/// Uploads to all nodes and reports to the quorum, until the nodes are done or it is disposed. It owns the job and the quorum.
+/// An upload in progress. It sends to all nodes and records their results in the quorum, until all nodes are done or it is disposed. It
+/// owns the job and the quorum.
 /// </summary>
 internal sealed class RunningUpload : IAsyncDisposable
 {
@@ -215,7 +219,7 @@ internal sealed class RunningUpload : IAsyncDisposable
     {
         NodeUpload[] nodes = [.. committee.Members.Select(
             member => new NodeUpload(_job, member.Name, committee.PairsOf(member, _job.Metadata.BlobId), clients.For(member)))];
-        // In-process nodes share the processors. Nodes beyond a quorum would slow it down, so they wait for the first response.
+        // In-process nodes compete for the same processors. To reach the quorum sooner, spare nodes start only after the first response.
         bool sharesProcess = _atOnce is not null && Array.TrueForAll(nodes, node => node.TakesDirectly(_atOnce));
         var served = new Task[nodes.Length];
         for (int member = 0, weight = 0; member < nodes.Length; weight += committee.Members[member++].Weight)

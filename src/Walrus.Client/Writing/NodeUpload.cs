@@ -13,16 +13,16 @@ namespace Walrus.Client.Writing;
 /// </summary>
 internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverPairIndex> pairs, StorageNodeClient client)
 {
-    // Small enough to stay in the processor's cache between the node's verification and its write.
+    // A bundle of this size stays in the processor's cache while the node verifies it and then writes it.
     private const int BundleBytes = 2 << 20;
 
-    // A bundle of this length ends at the first non-adjacent sliver, because an in-process node can use a contiguous buffer without
-    // copying.
+    // Once a bundle reaches this size, it ends at the first sliver that is not adjacent in memory. An in-process node can use a contiguous
+    // buffer without copying it.
     private const int ContiguousBytes = 256 << 10;
 
     private const int MaxConcurrentBundles = 4;
 
-    // An in-process node keeps its copy of a direct store until it is written to disk, even if the upload was canceled.
+    // Limits the bytes queued at an in-process node, which keeps its copy until it is written to disk, even if the upload was canceled.
     private const int MaxDirectBytesPerNode = 32 << 20;
 
     private static readonly ConditionalWeakTable<IInProcessNode, MemoryBudget> DirectBudgets = [];
@@ -113,7 +113,10 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
             await client.GetConfirmationAsync(Blob, job.Persistence, job.Options.RegistrationWait, token).ConfigureAwait(false)),
         cancellationToken);
 
-    /// <summary>Returns null if the node fails or hangs. The HTTP request that follows then reports the cause.</summary>
+    /// <summary>
+    /// Stores a bundle on an in-process node without HTTP. Returns null if the node fails or hangs, and the caller then retries over HTTP
+    /// to learn the cause.
+    /// </summary>
     private async Task<SignedMessage?> TryStoreDirectlyAsync(IInProcessNode node, ReadOnlyMemory<byte>[] body, CancellationToken stop)
     {
         MemoryBudget budget = DirectBudgets.GetOrAdd(node, static (_, time) => new MemoryBudget(MaxDirectBytesPerNode, time), job.Time);

@@ -130,8 +130,8 @@ internal sealed class SharedEncoding(
         {
             int pairsPerBatch = (int)Math.Clamp(
                 Math.Min(job.Options.BatchBytes, memory.TotalBytes) / SliverBatch.BytesPerPair(Parameters, BlobSize), 1, Parameters.Shards);
-            // Sort the pairs, because the first pairs need only the blob's rows extended, and the others only its columns. Sorting also
-            // gives every node a share of each batch.
+            // Sort the pairs, because the first pairs need only row encoding, and the remaining pairs need only column encoding. Sorting
+            // also gives every node a share of each batch.
             (SliverConsumer Consumer, SliverPairIndex Pair)[] wanted =
                 [.. consumers.SelectMany(static consumer => consumer.Pairs, static (consumer, pair) => (consumer, pair))
                     .OrderBy(static entry => entry.pair.Value)];

@@ -116,7 +116,10 @@ internal sealed class UploadQuorum : IDisposable
             Decide(() => _certified.TrySetException(new InsufficientConfirmationsException(_blob, shards, Results())));
     }
 
-    /// <summary>This is true only after the running nodes have finished, so that the error names only the stopped nodes.</summary>
+    /// <summary>
+    /// Whether a quorum is impossible without stopped nodes that the upload does not wait for. It returns false until all running nodes
+    /// have finished, so that the error names only the stopped nodes.
+    /// </summary>
     private bool OnlyStoppedNodesCouldHelp() => !_options.WaitsForStoppedNodes
         && _entries.All(static entry => entry.State is NodeUploadState.Confirmed or NodeUploadState.Failed)
         && !ShardWeights.IsQuorum(Weight(static entry => entry.MayConfirm && !entry.IsStopped), _committee.Parameters.Shards);
@@ -141,7 +144,7 @@ internal sealed class UploadQuorum : IDisposable
     private int Weight(Func<Entry, bool> counts) =>
         _committee.Members.Where((_, i) => counts(_entries[i])).Sum(member => member.Weight);
 
-    // The default entry is a node that has not finished.
+    // The state of one node. The default value represents a node that has not finished.
     private readonly record struct Entry(NodeUploadState? State, Exception? Failure, bool MayRecover, int Failures)
     {
         public bool MayConfirm => State != NodeUploadState.Failed || MayRecover;

@@ -34,7 +34,7 @@ public static class ApiPage
             DocumentPath, Reading, (RequestDelegate)(http => http.SendAsync(StatusCodes.Status200OK, "application/json", json.Value)));
         routes.MapMethods(
             PagePath, Reading, (RequestDelegate)(http => http.SendAsync(StatusCodes.Status200OK, "text/html; charset=utf-8", page.Value)));
-        // This only serves the script. Scalar's own page starts with a redirect, which API clients do not expect.
+        // Scalar is mapped only to serve its script. Its own page starts with a redirect, which API clients do not expect.
         routes.MapScalarApiReference(PagePath, Configure);
     }
 

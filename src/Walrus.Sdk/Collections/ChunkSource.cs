@@ -15,10 +15,11 @@ internal sealed class ChunkSource(ClientParts parts)
     private const int CachedPageBytes = 16 << 20;
     private const int RangesAtOnce = 4;
 
-    // Skipping a short gap costs more than reading it. The limit on the total keeps a hostile layout from inflating a download.
+    // Gaps of up to MaxGap bytes between chunks are downloaded, which is cheaper than another request. MaxGaps limits their total size, so
+    // that a malicious layout cannot inflate a download.
     private const int MaxGap = 256 << 10, MaxGaps = 16 << 20;
 
-    // Paid reads are sold as whole blobs, so each is cached in a temporary file until the collection is no longer used.
+    // Gateways sell only whole blobs, so each purchased blob is cached in a temporary file while the collection is in use.
     private readonly ConcurrentDictionary<BlobId, Lazy<Task<Stream>>> _bought = [];
 
     /// <summary>Whether to pay for a root blob if the gateway charges for reads.</summary>

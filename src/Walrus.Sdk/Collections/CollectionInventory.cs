@@ -7,12 +7,13 @@ using Walrus.Ledger.Publishing;
 namespace Walrus.Sdk;
 
 /// <summary>One of an account's collections. The lifespan is null if any of its blobs is missing.</summary>
-/// <remarks>An entry is unverified if its only link to the account is an attribute, which anyone can write.</remarks>
+/// <remarks>An entry is unverified if only an attribute associates it with the account, because anyone can write attributes.</remarks>
 internal sealed record InventoryEntry(BlobId Id, string? Name, Lifespan? Lifespan, bool IsUnverified);
 
 /// <summary>
-/// Lists the collections that an account owns or has kept. A kept collection has no owner, so it is included if an attribute names the
-/// account, if the account once published it, or if it is the current or previous version of one of the account's sites.
+/// Lists the collections that an account owns or has kept (funded for renewal). A kept collection has no owner, so it is included if an
+/// attribute names the account, if the account once published it, or if it is the current or previous version of one of the account's
+/// sites.
 /// </summary>
 internal sealed class CollectionInventory(ClientParts parts)
 {
@@ -27,7 +28,7 @@ internal sealed class CollectionInventory(ClientParts parts)
 
     private Address Account => parts.Client.Account.Address;
 
-    /// <summary>If the list may be incomplete, <paramref name="onPartial"/> receives the reason.</summary>
+    /// <summary>Lists the account's collections. If the list may be incomplete, <paramref name="onPartial"/> receives the reason.</summary>
     public async Task<List<InventoryEntry>> ListAsync(Action<string> onPartial, CancellationToken cancellationToken)
     {
         List<Candidate> found = await FindOwnAsync(cancellationToken).ConfigureAwait(false);

@@ -5,7 +5,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Sdk;
 
-/// <summary>The first pass over the files to publish. It keeps only hashes, and the second pass checks each chunk against them.</summary>
+/// <summary>
+/// Hashes the files to publish, without keeping their content. When the files are read again for upload, each chunk is checked against its
+/// hash.
+/// </summary>
 internal static class FileHashing
 {
     /// <summary>Validates the files and sorts them by path.</summary>

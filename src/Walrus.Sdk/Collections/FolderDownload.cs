@@ -13,7 +13,7 @@ namespace Walrus.Sdk;
 internal sealed class FolderDownload(
     Manifest manifest, ChunkSource source, string folder, IProgress<TransferProgress>? progress, Action<string>? warn)
 {
-    // A batch ends at a blob boundary if possible, because with nodes down, the gateway decodes the blob again for each request.
+    // A batch ends at a blob boundary if possible. While nodes are down, the gateway decodes the whole blob for each request.
     private const int MinBatchBytes = 8 << 20, MaxBatchBytes = 24 << 20, MaxBatchSteps = 50_000;
     private const string PartPrefix = ".walrus-part-";
 
@@ -119,7 +119,8 @@ internal sealed class FolderDownload(
     }
 
     /// <summary>
-    /// Creates a file's folders. Manifest paths are relative and have no '..', but links and Windows names could still escape.
+    /// Creates a file's folders and returns its full path. It rejects links and invalid Windows names, which could lead outside the
+    /// download folder even though manifest paths are relative and contain no '..'.
     /// </summary>
     private string PrepareTarget(string path)
     {
@@ -148,7 +149,8 @@ internal sealed class FolderDownload(
     }
 
     /// <summary>
-    /// Each large file has its own partial file, because one is checked while another is being written. Small files share one.
+    /// Returns the path of the temporary file for a download. Small files share one path. Each large file has its own, because one file is
+    /// checked while another is being written.
     /// </summary>
     private string PartPathOf(ManifestFile file)
     {

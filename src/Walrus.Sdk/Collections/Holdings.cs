@@ -41,7 +41,7 @@ internal sealed record Prices(LedgerInfo Info, RedStuffParameters Encoding, Epoc
 {
     private const uint MaxKeptEpochs = 1_000_000_000;
 
-    /// <summary>The approximate transaction fees of one store. Keeping one blob costs no more in fees.</summary>
+    /// <summary>The approximate transaction fees of one store. This is also an upper bound for the fees of keeping one blob.</summary>
     public ulong StoreFee => Info.Fees?.StoreFee.Value ?? 0;
 
     public static async Task<Prices> GetAsync(GatewayConnection gateway, CancellationToken cancellationToken)
@@ -78,7 +78,7 @@ internal sealed class Holdings(ClientParts parts)
 {
     private const int ProofsAtOnce = 8;
 
-    /// <summary>Gets the holding of each blob, in the given order.</summary>
+    /// <summary>Gets the stored copies of each blob, in the given order.</summary>
     public async Task<HoldingsBody> GetAsync(IEnumerable<BlobId> blobs, CancellationToken cancellationToken)
     {
         string owner = parts.Account is { } account ? $"&owner={account.Address}" : "";

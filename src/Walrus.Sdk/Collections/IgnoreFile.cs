@@ -27,7 +27,10 @@ internal sealed partial class IgnoreFile
 
     public string[] Lines { get; }
 
-    /// <summary>Throws if a rule could match a published path in another code page, because Windows-1252 is only a guess.</summary>
+    /// <summary>
+    /// Throws if the file is not Unicode, and a rule could match a published path when decoded with another code page. Such a file is
+    /// decoded as Windows-1252, which may be wrong.
+    /// </summary>
     public void RequireUnambiguous(IEnumerable<string> published)
     {
         if (_isUnicode)
@@ -50,11 +53,12 @@ internal sealed partial class IgnoreFile
     }
 
     /// <summary>
-    /// Detects a wrong encoding. UTF-16 read as UTF-8 has NULs. UTF-8 read as UTF-16 has half a character, or a line break inside one.
+    /// Matches text that was decoded with the wrong encoding. UTF-16 decoded as UTF-8 contains NUL characters. UTF-8 decoded as UTF-16
+    /// contains an incomplete character, or a character with a line break as one of its bytes.
     /// </summary>
     /// <remarks>
-    /// Such a line break looks like a Gurmukhi or Gujarati letter that follows an unrelated script, or that is alone at the start of a
-    /// line.
+    /// A character that contains a line break looks like a Gurmukhi or Gujarati letter that follows an unrelated script, or that is alone
+    /// at the start of a line.
     /// </remarks>
     [GeneratedRegex(@"[\0\ufffd\u0a0d]|[^\0-\u0aff\u2000-\u201f][\u0a00-\u0aff]|\n[\u0a00-\u0aff](?![\u0a00-\u0aff])")]
     private static partial Regex MisreadText();

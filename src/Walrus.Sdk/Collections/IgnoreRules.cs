@@ -25,11 +25,13 @@ internal sealed partial class IgnoreRules(IEnumerable<string> lines)
     }
 
     /// <summary>
-    /// Adds each rule in composed Unicode form and with normalized slashes, because a rule that fails to match publishes its file.
+    /// Returns each rule as written, in composed Unicode form, and with normalized slashes. Without these variants, a rule could fail to
+    /// match, and its file would be published.
     /// </summary>
     private static IEnumerable<string> WithOtherSpellings(string[] lines)
     {
-        // Negated patterns are normalized only if an ignore pattern is too. Otherwise, an unchanged folder would publish more files.
+        // Normalize slashes only if an ignore pattern needs it. Normalizing only negated patterns would publish more files from an
+        // unchanged folder.
         bool isSloppy = lines.Any(static line => line is not ['!' or '#', ..] && SloppySlash().IsMatch(line));
         return lines.SelectMany(line =>
         {

@@ -32,7 +32,7 @@ internal sealed class KeepPlan
     /// <summary>The work for one blob.</summary>
     /// <param name="Blob">The blob.</param>
     /// <param name="Holding">The blob's stored copies.</param>
-    /// <param name="Owned">The account's permanent object to share; null if the blob is kept already, or has to be stored.</param>
+    /// <param name="Owned">The account's permanent object to share, or null if the blob is already kept or must be stored again.</param>
     /// <param name="Epochs">The number of epochs by which that object is extended first.</param>
     /// <param name="Funds">The funds to add, in FROST.</param>
     private sealed record Step(SizedBlob Blob, HoldingBody? Holding, ObjectId? Owned, uint Epochs, UInt128 Funds)
@@ -133,7 +133,8 @@ internal sealed class KeepPlan
     }
 
     /// <summary>
-    /// Plans to share a blob. It is first extended as far as needed and allowed, so gateways have time for the first renewal.
+    /// Creates the step that shares a blob. The blob is first extended towards the target epoch, up to the network's limit, so that
+    /// gateways have time for the first renewal.
     /// </summary>
     private static Step Share(SizedBlob blob, HoldingBody? holding, ObjectId? owned, Epoch end, Epoch until, Prices prices, Keeping keeping)
     {
@@ -145,7 +146,9 @@ internal sealed class KeepPlan
 
     private static uint EpochsBetween(Epoch start, Epoch end) => end > start ? end.Value - start.Value : 0;
 
-    /// <summary>A new copy only has to last until the transaction that keeps it, even if the upload is slow.</summary>
+    /// <summary>
+    /// Returns the lifetime of a new copy in epochs. It only needs to cover a slow upload and the transaction that keeps the copy.
+    /// </summary>
     private static uint CopyEpochs(Prices prices) => WalrusClient.UsualEpochs(prices.Calendar.Duration, prices.Info.MaxEpochsAhead);
 
     private void AddCommands(TransactionBuilder commands, Step step)

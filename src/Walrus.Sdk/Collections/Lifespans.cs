@@ -51,7 +51,7 @@ internal sealed class Lifespans(ClientParts parts)
     public async Task<bool> IsPriceSpikeAsync(BlobId collection, CancellationToken cancellationToken) =>
         (await _holdings.GetAsync([collection], cancellationToken).ConfigureAwait(false)).PriceSpike is true;
 
-    /// <summary>The epoch until which a collection is kept; null if it is not kept.</summary>
+    /// <summary>Gets the epoch until which a collection is kept, or null if it is not kept.</summary>
     private async Task<Epoch?> FindKeptEndAsync(BlobId collection, CancellationToken cancellationToken)
     {
         HoldingBody root = await _holdings.GetAsync(collection, cancellationToken).ConfigureAwait(false);

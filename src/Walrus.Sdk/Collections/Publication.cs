@@ -168,7 +168,8 @@ internal sealed class Publication
             HashSet<BlobId> usable = [.. _usable.Keys];
             Chunk[] reusable = _layout.FindReusable(earlier.Root, chunks, usable);
 
-            // An untrusted manifest may list a known hash for different bytes, and anyone can send the account a collection or a site.
+            // Verify the chunks unless the state file records this collection. Anyone can send the account a collection or a site, and its
+            // manifest may list a known hash for different bytes.
             if (previous != _state.Collection)
                 await VerifyAsync(source, reusable, cancellationToken).ConfigureAwait(false);
             _layout.Reuse(earlier.Root, reusable, usable);
@@ -201,7 +202,10 @@ internal sealed class Publication
     private BlobId? FindStored(Pack pack) =>
         _state.Packs.TryGetValue(pack.Digest, out BlobId blob) && _usable.ContainsKey(blob) ? blob : null;
 
-    /// <summary>The account needs its own copy of the root, because deletion protects only the blobs of collections that it owns.</summary>
+    /// <summary>
+    /// Whether an existing root can be reused. An account needs its own copy or a kept copy, because deleting a collection spares shared
+    /// blobs only for the account's other collections.
+    /// </summary>
     private bool IsUsableRoot(HoldingBody root) =>
         _need.IsUsable(root) && (!_need.HasAccount || _need.FindOwned(root) is not null || root.Kept is not null);
 
@@ -256,7 +260,8 @@ internal sealed class Publication
         if (IsUsable())
             return id;
 
-        // The key is derived from the content, so an interrupted store is not paid for again. It must not match an unusable copy.
+        // Derive the idempotency key from the content, so that an interrupted store is not paid for twice. The key must differ from that of
+        // an earlier copy that cannot be reused.
         string owner = _parts.Account?.Address.ToString() ?? "gateway", kind = _need.IsPermanent ? "permanent" : "deletable";
         StoreOptions options = new()
         {
@@ -328,7 +333,8 @@ internal sealed record GatewayLimits(long Accepted, long Served)
     public void RequireAccepted(long[] sizes) => Require(sizes.Max(), Accepted, "--max-body-size");
 
     /// <summary>
-    /// Throws if a blob is too large to serve. Smaller packs would fit, but would change the collection's id at this gateway.
+    /// Throws if a blob is too large for the gateway to serve. Packs are not made smaller to fit, because the collection's id would then
+    /// depend on the gateway.
     /// </summary>
     public void RequireServed(long[] sizes) => Require(sizes.Max(), Served, "--max-blob-size");
 

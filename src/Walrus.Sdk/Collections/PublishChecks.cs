@@ -42,7 +42,8 @@ internal static partial class PublishChecks
     }
 
     /// <summary>
-    /// Also checks misplaced files, which are just as public. Removing NULs makes ASCII readable in any mix of encodings.
+    /// Throws if a <c>_headers</c> file contains a password. Misplaced files are checked too, because they are also public. NUL characters
+    /// are removed first, so that ASCII text is found in any mix of encodings.
     /// </summary>
     private static void RequireNoPassword(CollectionFile file)
     {
@@ -106,7 +107,10 @@ internal static partial class PublishChecks
         || Utf8.ToUtf16(start, new char[start.Length], out _, out _, replaceInvalidSequences: false, isFinalBlock: isWhole)
             == OperationStatus.NeedMoreData;
 
-    /// <summary>A gateway serves <c>app.js.gz</c> in place of <c>app.js</c>, so a stale compressed file hides an update.</summary>
+    /// <summary>
+    /// Returns a warning if a compressed file differs from its original. A gateway serves <c>app.js.gz</c> in place of <c>app.js</c>, so a
+    /// stale compressed file would hide an update.
+    /// </summary>
     private static string? CheckCompressed(CollectionFile file, Dictionary<string, CollectionFile> byPath)
     {
         string extension = Path.GetExtension(file.Path);
@@ -148,7 +152,7 @@ internal static partial class PublishChecks
         return start.AsSpan(0, content.ReadAtLeast(start, start.Length, throwOnEndOfStream: false));
     }
 
-    /// <summary>Also matches inside comments, because the file itself is public.</summary>
+    /// <summary>Matches a <c>Basic-Auth</c> header, even inside a comment, because the whole file is public.</summary>
     [GeneratedRegex(@"(^|[^\w-])Basic-Auth\s*:", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Password();
 }

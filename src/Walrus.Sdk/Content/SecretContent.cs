@@ -36,14 +36,18 @@ internal static partial class SecretContent
         return Convert.TryFromBase64String(text, key, out int length) && length == KeyLength && key[0] is AccountFlag or ProtocolFlag;
     }
 
-    /// <summary>Requires a line of key data, so that documents and programs that only mention a key do not match.</summary>
+    /// <summary>
+    /// Matches a PEM private key. The header must be followed by key data, so that text that only mentions a key does not match.
+    /// </summary>
     [GeneratedRegex(@"^-----BEGIN [A-Z ]*PRIVATE KEY-----\r?\n([A-Za-z0-9+/]{40}|Proc-Type:)", RegexOptions.Multiline)]
     private static partial Regex PrivatePem();
 
     [GeneratedRegex("""^(export |set |\$env:)?AWS_SECRET_ACCESS_KEY ?= ?['"]?[^\s$<'"]{8}""", RegexOptions.Multiline)]
     private static partial Regex S3Secret();
 
-    /// <summary>A ZIP archive ends with the names of its entries. In a backup, these two entries come last.</summary>
+    /// <summary>
+    /// Whether a ZIP archive is a backup. It searches the directory at the archive's end for a backup's last two entries.
+    /// </summary>
     private static bool IsBackup(IBlobSource archive)
     {
         string end = Encoding.Latin1.GetString(ReadSample(archive, Math.Max(0, archive.Length - SampleBytes)));

@@ -13,13 +13,16 @@ internal sealed record EpochCalendar(DateTimeOffset Now, Epoch Current, DateTime
 {
     public static EpochCalendar Of(NetworkDetails network)
     {
-        // A ledger has no time before its first block.
+        // Before its first block, a ledger has no timestamp, so use the system clock.
         DateTimeOffset now = network.Time == DateTimeOffset.UnixEpoch ? TimeProvider.System.GetUtcNow() : network.Time;
         DateTimeOffset due = Add(network.EpochStart ?? now, 1, network.EpochDuration);
         return new EpochCalendar(now, network.Info.Epoch, due > now ? due : now, network.EpochDuration);
     }
 
-    /// <summary>A proof does not include the start time of its epoch, so this assumes that the epoch may end immediately.</summary>
+    /// <summary>
+    /// Creates a calendar from a proof. It assumes that the epoch may end immediately, because a proof does not include the epoch's start
+    /// time.
+    /// </summary>
     public static EpochCalendar Of(AvailabilityStatement proven, TimeSpan duration) =>
         new(proven.Time, proven.Epoch, proven.Time, duration);
 

@@ -137,7 +137,7 @@ public sealed class ManifestTests
             for (int edits = random.Next(1, 4); edits > 0; edits--)
                 Edit(random.Next(files.Count));
 
-            // Some versions are laid out as in release 1.1, and the next one has to clean up after them.
+            // Some versions use the layout of release 1.1, which leaves unused bytes that the next version must remove.
             network.AllowsLeftovers = update % 5 == 4;
             version = network.Publish([.. files], version);
             if (network.AllowsLeftovers)
@@ -147,7 +147,7 @@ public sealed class ManifestTests
             Assert.Equal(version.Id, network.Publish([.. files], version).Id);
         }
 
-        // Long names push the pages out of the root.
+        // Long names make the pages too large to be stored inline in the root.
         HashedFile Draw() => Hashed($"{random.NextInt64()}{new string('n', 300)}", random.Next(1, 400_000));
 
         void Edit(int index)

@@ -95,14 +95,16 @@ internal sealed class MemoryNetwork : IStorageNodeConnector, IInProcessNodes, IA
         Work.Dispose();
     }
 
-    /// <summary>These nodes have no sockets and no files, so all their work is on the thread pool.</summary>
+    /// <summary>
+    /// Waits until the thread pool is idle. The nodes use no sockets or files, so all their work runs on the thread pool.
+    /// </summary>
     private static void WaitUntilIdle() =>
         Assert.True(SpinWait.SpinUntil(IsPoolIdle, TimeSpan.FromMinutes(2)), "The thread pool has been busy or blocked for two minutes.");
 
     private static bool IsPoolIdle()
     {
         long completed = ThreadPool.CompletedWorkItemCount;
-        // The counters are not read atomically. Work that one read misses shows up in the other reads.
+        // The counters cannot be read atomically, so check repeatedly to catch work that starts or ends between two reads.
         return !IsPoolWorking() && ThreadPool.PendingWorkItemCount == 0 && !IsPoolWorking()
             && ThreadPool.CompletedWorkItemCount == completed;
     }

@@ -25,7 +25,7 @@ internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key
     private readonly ConcurrentDictionary<(BlobId, SliverPairIndex, Axis), byte[]> _slivers = new();
     private int _unregistered;
 
-    /// <summary>Set once the committee is known.</summary>
+    /// <summary>Returns the committee. It can be called only after the committee has been created.</summary>
     public required Func<CommitteeSnapshot> Committee { get; init; }
 
     public required int Index { get; init; }
@@ -120,7 +120,9 @@ internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key
         return StoreOutcome.Stored;
     }
 
-    /// <summary>False for a node of release 1.0, or one whose store reads only whole slivers.</summary>
+    /// <summary>
+    /// Whether the node serves symbol bundles. Nodes of release 1.0, and nodes whose store reads only whole slivers, do not.
+    /// </summary>
     public bool ServesSymbolBundles { get; set; } = true;
 
     public ValueTask<IMemoryOwner<byte>> GetBundleAsync(

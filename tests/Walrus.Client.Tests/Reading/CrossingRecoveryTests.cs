@@ -6,7 +6,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Tests.Reading;
 
-/// <summary>Uses a blob of 34 rows on ten nodes. With up to three nodes down, recovering a row costs no more than its size.</summary>
+/// <summary>
+/// Tests row recovery with a blob of 34 rows on ten nodes. With up to three nodes down, recovering a row downloads no more than the row's
+/// size.
+/// </summary>
 public sealed class CrossingRecoveryTests : ReadingNetwork
 {
     private const int Length = 200_001;

@@ -19,7 +19,7 @@ public sealed class PassedOverNodesTests : ReadingNetwork
         await ReadWithOneDownAsync(length);
         for (int tries = 1; tries < 4; tries++)
         {
-            // Slivers of another shard of the same node would count as well.
+            // Within one interval, repeated reads must not contact the unreachable node again, for any of its shards.
             for (int read = 0; read < 3; read++)
             {
                 Assert.Equal(_blob.Bytes, await ReadAsync(_blob));
@@ -50,7 +50,7 @@ public sealed class PassedOverNodesTests : ReadingNetwork
     {
         await ReadWithOneDownAsync();
         Network.Break(NodeFault.None, _down);
-        // With six other nodes down too, its sliver is one of the four that remain.
+        // Stop six other nodes, so that the skipped node holds one of the only four available slivers.
         Network.Break(NodeFault.Refuse, Enumerable.Range(0, 10).Where(node => node != _down).Take(6));
         Assert.Equal(_blob.Bytes, await ReadAsync(_blob));
     }

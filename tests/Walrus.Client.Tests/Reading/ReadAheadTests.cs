@@ -108,7 +108,9 @@ public sealed class ReadAheadTests : ReadingNetwork
         return (blob, await Reader.OpenAsync(blob.Metadata, Network.Committee, range: null, ConsistencyCheck.Default, Test));
     }
 
-    /// <summary>Makes reads count as local, while their requests still go through the fault-injecting handlers.</summary>
+    /// <summary>
+    /// A fake in-process node that returns no data. Reads count as local, but still go through the fault-injecting handlers.
+    /// </summary>
     private sealed class NodeThatLendsNothing : IInProcessNode
     {
         /// <summary>The missing rows of each request for symbols.</summary>

@@ -5,7 +5,10 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Client.Tests.Reading;
 
-/// <summary>Six nodes are down, including the holders of the first three rows, so any range in these rows needs a full rebuild.</summary>
+/// <summary>
+/// Tests shared rebuilds. Six nodes are down, including the holders of the first three rows, so any range in these rows needs a full
+/// rebuild.
+/// </summary>
 public sealed class SharedRebuildsTests : ReadingNetwork
 {
     private static readonly ByteRange First = new(10, 1000), Second = new(1_000_000, 1000);

@@ -46,7 +46,7 @@ public sealed partial class ValueTypeTests
         Assert.Equal(network, JsonSerializer.Deserialize<NetworkId>($"\"{network}\""));
     }
 
-    /// <summary>Orleans stores grain state with Json.NET, including the shards that a node has lost.</summary>
+    /// <summary>The Json.NET format must not change, because Orleans uses it for grain state, such as a node's lost shards.</summary>
     [Fact]
     public void Json_NET_round_trips_ids_and_preserves_the_stored_format_of_epochs()
     {

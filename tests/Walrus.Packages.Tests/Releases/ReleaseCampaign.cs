@@ -11,7 +11,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
 {
     private const string Wine = "/usr/lib/wine/wine64", WineServer = "/usr/lib/wine/wineserver64";
 
-    // Neither Wine nor qemu can run code that the runtime maps twice.
+    // Disable W^X, which maps code into memory twice. Neither Wine nor qemu can run such code.
     private const string SingleMapping = "DOTNET_EnableWriteXorExecute=0";
 
     // The name is not ASCII, to check that paths and messages are not corrupted by a Windows code page.
