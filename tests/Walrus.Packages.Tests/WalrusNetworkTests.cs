@@ -78,7 +78,7 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
 
     [Fact]
     [Suite(Suite.Epochs)]
-    public async Task Starts_stores_and_reads_are_timed()
+    public async Task Latency_of_network_startup_stores_and_reads_is_reported()
     {
         List<WalrusNetwork> networks = [];
         List<BlobId> blobs = [];

@@ -11,7 +11,7 @@ public sealed class MemoryBudgetTests
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(5);
 
     [Fact]
-    public async Task Large_requests_beyond_the_working_limit_wait_until_a_lease_is_released_or_times_out()
+    public async Task Large_requests_wait_while_other_leases_fill_the_working_limit()
     {
         const long large = 100 << 20;
         MemoryBudget budget = new(10 * large, _time) { WorkingBytes = large };

@@ -41,7 +41,7 @@ public sealed class ManifestTests
     }
 
     [Fact]
-    public void Fuzzed_manifests_are_rejected_or_canonical_and_allocate_little_memory()
+    public void Parsing_fuzzed_manifests_accepts_only_canonical_input_and_uses_bounded_memory()
     {
         byte[][] seeds = [.. Known.Valid.Concat(Known.Invalid).Select(static vector => Convert.FromHexString(vector.Root))];
         Gen<(int At, int Kind, byte Value)> change = Gen.Select(Gen.Int[0, 400], Gen.Int[0, 2], Gen.OneOf(Gen.Byte, Gen.Byte[0, 3]));
@@ -110,7 +110,7 @@ public sealed class ManifestTests
     }
 
     [Fact]
-    public void Updates_drop_small_or_mostly_unused_packs_and_an_unchanged_folder_keeps_its_id()
+    public void Republishing_replaces_small_or_mostly_unused_packs_only_if_the_folder_changed()
     {
         Network network = new() { AllowsLeftovers = true };
         HashedFile[] files = [.. Enumerable.Range(0, 8).Select(static i => Hashed($"{i}", length: MiB))];
@@ -160,7 +160,7 @@ public sealed class ManifestTests
     }
 
     [Fact]
-    public void Changing_one_of_3000_files_of_1_MB_sends_under_one_percent()
+    public void Changing_one_of_3000_files_uploads_under_one_percent_of_the_collection()
     {
         HashedFile[] files = [.. Enumerable.Range(0, 3000).Select(static i => Hashed($"images/original/{i}.png", length: 1_000_000))];
         Network network = new();

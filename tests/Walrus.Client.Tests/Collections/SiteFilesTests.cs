@@ -27,7 +27,7 @@ public sealed class SiteFilesTests
     }
 
     [Fact]
-    public void A_rule_that_Netlify_ignores_applies_with_a_warning()
+    public void Redirect_rule_that_Netlify_would_ignore_is_applied_with_a_warning()
     {
         List<string> warnings = [];
         Assert.Equal("/a/b.html", Assert.Single(SiteFiles.ReadRedirects("/*.php /:splat.html", warnings.Add)).FindTarget("a/b.php"));

@@ -21,7 +21,7 @@ public sealed class MigrationRoutesTests : ApiFixture
         SignedMessage.Sign(Key, new Epoch(3), new SyncShardRequest(Shard, Axis.Secondary, Blob, 7, new Epoch(3)));
 
     [Fact]
-    public async Task Attestation_is_returned_without_the_signed_wrapper()
+    public async Task Posting_an_inconsistency_proof_returns_an_unwrapped_attestation()
     {
         using ByteArrayContent proof = new([9, 8]);
         using HttpResponseMessage response = await Host.Http.PostAsync(

@@ -47,7 +47,7 @@ public sealed class StorageNodeAnswersTests : ApiFixture
     [InlineData(StoredStatus.Stored, "stored")]
     [InlineData(StoredStatus.Buffered, "buffered")]
     [InlineData(StoredStatus.Nonexistent, "nonexistent")]
-    public async Task Statuses_are_lower_case(StoredStatus status, string name)
+    public async Task Stored_status_is_serialized_in_lower_case(StoredStatus status, string name)
     {
         Node.Stored = status;
         foreach (string path in new[] { $"/v1/blobs/{Blob}/metadata/status", Sliver("/status") })
@@ -58,7 +58,7 @@ public sealed class StorageNodeAnswersTests : ApiFixture
     }
 
     [Fact]
-    public async Task Confirmations_are_padded_base64()
+    public async Task Confirmation_fields_are_encoded_as_padded_Base64()
     {
         using HttpResponseMessage permanent = await GetAsync($"/v1/blobs/{Blob}/confirmation/permanent");
         Assert.Equal(

@@ -21,7 +21,7 @@ public sealed class PaymentFormTests
     }, iter: 20);
 
     [Fact]
-    public void Random_strings_are_not_vouchers() => Gen.String[0, 400].ForAll(text => Assert.False(VoucherHeader.TryParse(text, out _)));
+    public void Random_strings_fail_to_parse() => Gen.String[0, 400].ForAll(text => Assert.False(VoucherHeader.TryParse(text, out _)));
 
     [Fact]
     public void Voucher_must_be_exactly_140_bytes()

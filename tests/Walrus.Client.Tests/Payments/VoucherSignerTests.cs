@@ -18,7 +18,7 @@ public sealed class VoucherSignerTests
     private static readonly PaymentTerms Terms = new(default, Price, new Epoch(2), 0, null);
 
     [Fact]
-    public void Repeated_voucher_is_counted_once_and_a_larger_voucher_adds_the_difference()
+    public void Promised_total_grows_only_by_the_bytes_that_a_voucher_newly_covers()
     {
         VoucherSigner signer = new(Reader, limit: 50);
         Assert.Equal(MiB, Sign(signer, At(0, 0), MiB).Voucher.CumulativeBytes);

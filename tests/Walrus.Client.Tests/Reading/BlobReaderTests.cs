@@ -28,7 +28,7 @@ public sealed class BlobReaderTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Reads_any_range()
+    public async Task Any_byte_range_of_a_blob_can_be_read()
     {
         EncodedBlob blob = Stored(20_001);
         Gen<(int Offset, int Length)> ranges =
@@ -63,7 +63,7 @@ public sealed class BlobReaderTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Writes_to_pipes()
+    public async Task Blob_can_be_copied_to_a_PipeWriter()
     {
         EncodedBlob blob = Stored(5000);
         await using BlobRead read = await Reader.OpenAsync(blob.Id, Network.Committee, null, ConsistencyCheck.Default, Test);
@@ -103,7 +103,7 @@ public sealed class BlobReaderTests : ReadingNetwork
 
     [Theory]
     [MemberData(nameof(Faults))]
-    public async Task Four_correct_shards_of_ten_are_enough_and_three_are_not(int fault, int firstRow)
+    public async Task Read_needs_at_least_four_healthy_shards_out_of_ten(int fault, int firstRow)
     {
         EncodedBlob blob = Stored(20_000);
         await Reader.ReadMetadataAsync(blob.Id, Network.Committee, Test);

@@ -23,7 +23,7 @@ public sealed class BundledReadTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Windows_of_any_width_fetch_each_sliver_once()
+    public async Task Each_sliver_is_fetched_once_for_any_prefetch_window_size()
     {
         EncodedBlob blob = Stored(Length);
         foreach (int width in (int[])[1, 3, 22, 33, 34])

@@ -21,7 +21,7 @@ public sealed class CrossingRecoveryTests : ReadingNetwork
     protected override int Shards => 100;
 
     [Fact]
-    public async Task Range_in_a_missing_row_downloads_only_the_size_of_that_row()
+    public async Task Reading_a_range_in_a_missing_row_downloads_only_one_row_of_data()
     {
         Network.Break(NodeFault.Refuse, HoldersOf(5, 6, 7));
         Assert.Equal((RowBytes, false), await CostOfAsync(new ByteRange(6 * RowBytes + 10, 100)));
@@ -81,7 +81,7 @@ public sealed class CrossingRecoveryTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Corrupt_helper_node_is_the_only_node_reported_and_the_read_succeeds()
+    public async Task Read_succeeds_and_reports_only_the_node_that_sent_corrupt_symbols()
     {
         Network.Break(NodeFault.Refuse, HoldersOf(6));
         Network.Break(NodeFault.Lie, HoldersOf(9));

@@ -34,7 +34,7 @@ public sealed class GatheringTests
     };
 
     [Fact]
-    public async Task Sends_only_as_many_requests_as_needed()
+    public async Task Gathering_sends_only_as_many_requests_as_needed()
     {
         Assert.Equal([1, 2], (await Gathering(2, 5).RunAsync([Answer(1), Answer(2), Answer(3)], Test))!.Order());
         Assert.Equal(2, _asked);
@@ -50,7 +50,7 @@ public sealed class GatheringTests
     }
 
     [Fact]
-    public async Task Returns_null_when_too_few_requests_succeed()
+    public async Task Gathering_returns_null_when_too_few_requests_succeed()
     {
         Assert.Null(await Gathering(2, 2).RunAsync([Failure(), Answer(1), Failure()], Test));
         Assert.Equal([1], _discarded);
@@ -71,7 +71,7 @@ public sealed class GatheringTests
     }
 
     [Theory, InlineData(32, 5), InlineData(4, 9), InlineData(1, 28)]
-    public async Task Hedging_doubles_until_it_gets_past_consecutive_hanging_candidates(int parallel, int waits)
+    public async Task Number_of_hedged_requests_doubles_while_candidates_keep_hanging(int parallel, int waits)
     {
         ImpatientTime time = new();
         Gathering<int> gathering = new(needed: 1, parallel, Slow, time, _discarded.Add);

@@ -25,7 +25,7 @@ public sealed class LongBlobTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Too_many_failures_midway_throw_after_a_correct_prefix()
+    public async Task Read_throws_after_writing_only_correct_bytes_if_too_many_nodes_fail_midway()
     {
         EncodedBlob blob = Stored(100_000);
         await using BlobRead read = await Reader.OpenAsync(blob.Id, Network.Committee, null, ConsistencyCheck.Default, Test);

@@ -58,7 +58,7 @@ public sealed class ReadAheadTests : ReadingNetwork
     [InlineData(0, true, 15)]
     [InlineData(32, false, 8)]
     [InlineData(32, true, 4)]
-    public async Task A_read_holds_fewer_rows_when_half_of_the_memory_is_taken(int takenMiB, bool skipsRoots, int rows)
+    public async Task A_read_prefetches_fewer_rows_when_half_of_the_memory_budget_is_in_use(int takenMiB, bool skipsRoots, int rows)
     {
         (EncodedBlob blob, BlobRead first) = await StartAsync();
         await first.DisposeAsync();

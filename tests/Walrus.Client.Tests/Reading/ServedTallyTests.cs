@@ -21,7 +21,7 @@ public sealed class ServedTallyTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Failed_write_counts_as_delivered_but_later_bytes_do_not()
+    public async Task Delivered_byte_count_includes_the_write_that_failed()
     {
         EncodedBlob blob = Stored(28_000);
         await using BlobRead read = await Reader.OpenAsync(blob.Id, Network.Committee, null, ConsistencyCheck.Default, Test);
@@ -31,7 +31,7 @@ public sealed class ServedTallyTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Rebuilt_blob_is_counted()
+    public async Task Bytes_of_a_rebuilt_blob_count_as_served_and_delivered()
     {
         EncodedBlob blob = Stored(28_000);
         await using BlobRead read = await Reader.OpenAsync(blob.Id, Network.Committee, null, ConsistencyCheck.Strict, Test);

@@ -14,7 +14,7 @@ public sealed class SlowIsNotDownTests : ReadingNetwork
     protected override int Shards => 31;
 
     [Fact]
-    public async Task When_all_nodes_are_slow_none_is_reported_and_the_next_read_waits_for_them()
+    public async Task Nodes_are_not_treated_as_faulty_when_all_of_them_are_slow()
     {
         EncodedBlob blob = Stored(100_000);
         Network.Ways.ForEach(way => way.Latency = TimeSpan.FromSeconds(2));
@@ -63,7 +63,7 @@ public sealed class SlowIsNotDownTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Opening_a_read_fails_when_no_memory_is_released()
+    public async Task Opening_a_read_times_out_when_the_memory_budget_stays_full()
     {
         EncodedBlob blob = Stored(100_000);
         using MemoryLease all = Memory.TryTake(Memory.TotalBytes)!;

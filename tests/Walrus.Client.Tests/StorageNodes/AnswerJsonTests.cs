@@ -57,7 +57,7 @@ public sealed class AnswerJsonTests
     [InlineData("""{"uptime":{"secs":1,"nanos":0},"epoch":1,"publicKey":"","nodeStatus":"Active","eventProgress":{"persisted":0,"pending":0},"shardSummary":{"owned":-1,"ownedShardStatus":{"unknown":0,"ready":0,"inTransfer":0,"inRecovery":0},"readOnly":0}}""", false)]
     [InlineData("""{"uptime":{"secs":1,"nanos":0},"epoch":1,"publicKey":"","nodeStatus":"Active","eventProgress":{"persisted":0,"pending":0},"shardSummary":{"owned":0,"ownedShardStatus":{"unknown":0,"ready":0,"inTransfer":0,"inRecovery":0},"readOnly":0},"shardDetail":{"owned":[{"shard":70000,"status":"ready"}],"other":[]}}""", false)]
     [InlineData("""{"uptime":{"secs":1,"nanos":0},"epoch":1,"publicKey":"","nodeStatus":"Active","eventProgress":{"persisted":0,"pending":0},"shardSummary":{"owned":0,"ownedShardStatus":{"unknown":0,"ready":0,"inTransfer":0,"inRecovery":0},"readOnly":0},"shardDetail":{"owned":7,"other":[]}}""", false)]
-    public void Untrusted_health_JSON_is_parsed_or_rejected(string json, bool isGood)
+    public void Health_JSON_is_parsed_if_valid_and_otherwise_throws_FormatException(string json, bool isGood)
     {
         using JsonDocument document = JsonDocument.Parse(Encoding.UTF8.GetBytes(json));
         if (isGood)

@@ -39,7 +39,7 @@ public sealed class BatchingSslStreamTests : IAsyncLifetime
     [InlineData(1, 1)]
     [InlineData(200_000, 1)]
     [InlineData(1_000_000, 5)]
-    public async Task Write_is_sent_in_few_calls_without_a_flush_while_a_read_is_pending(int length, int maxSends)
+    public async Task Write_is_batched_and_flushed_automatically_while_a_read_is_pending(int length, int maxSends)
     {
         byte[] sent = RandomNumberGenerator.GetBytes(length), received = new byte[length], echoed = new byte[length];
         Task echo = _client.ReadExactlyAsync(echoed, Cancel).AsTask();

@@ -20,7 +20,7 @@ public sealed class BlobStatusSurveyTests
     public async Task Unreachable_nodes_are_ignored() => Assert.Equal(Stored, await AskAsync(null, Stored, Stored, null));
 
     [Fact]
-    public async Task Returns_null_when_too_few_nodes_respond()
+    public async Task Survey_returns_null_when_too_few_nodes_respond()
     {
         Assert.Null(await AskAsync(null, null, Stored, null));
         Assert.Null(await AskAsync(null, null, null, null));

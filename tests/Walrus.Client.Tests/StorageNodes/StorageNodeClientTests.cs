@@ -16,7 +16,7 @@ public sealed class StorageNodeClientTests : ApiFixture
     private StorageNodeClient Client => Host.Client(Node, Time);
 
     [Fact]
-    public async Task Reads_metadata_and_slivers()
+    public async Task Client_reads_metadata_and_slivers()
     {
         using PooledBytes metadata = await Client.GetMetadataAsync(Blob, Test);
         Assert.Equal(Node.Bytes, metadata.Memory.ToArray());
@@ -26,7 +26,7 @@ public sealed class StorageNodeClientTests : ApiFixture
     }
 
     [Fact]
-    public async Task Writes_metadata_and_slivers()
+    public async Task Client_writes_metadata_and_slivers()
     {
         Node.Outcome = StoreOutcome.AlreadyStored;
         Assert.Equal(StoreOutcome.AlreadyStored, await Client.PutMetadataAsync(Blob, "abc"u8.ToArray(), Test));
@@ -41,7 +41,7 @@ public sealed class StorageNodeClientTests : ApiFixture
     [InlineData(StoredStatus.Stored)]
     [InlineData(StoredStatus.Buffered)]
     [InlineData(StoredStatus.Nonexistent)]
-    public async Task Reads_statuses(StoredStatus status)
+    public async Task Client_reads_the_stored_status_of_metadata_and_slivers(StoredStatus status)
     {
         Node.Stored = status;
         Assert.Equal(status, await Client.GetMetadataStatusAsync(Blob, Test));
@@ -50,7 +50,7 @@ public sealed class StorageNodeClientTests : ApiFixture
 
     [Theory]
     [MemberData(nameof(StorageNodeAnswersTests.Statuses), MemberType = typeof(StorageNodeAnswersTests), DisableDiscoveryEnumeration = true)]
-    public async Task Reads_blob_statuses(BlobStatus status, string json)
+    public async Task Client_reads_every_kind_of_blob_status(BlobStatus status, string json)
     {
         Node.Status = status;
         Assert.NotEmpty(json);
@@ -71,7 +71,7 @@ public sealed class StorageNodeClientTests : ApiFixture
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Reads_health(bool detailed)
+    public async Task Client_reads_the_health_report(bool detailed)
     {
         Node.Health = new NodeHealth(
             TimeSpan.FromSeconds(77), new Epoch(5), new byte[48], "Active", new(3, 1, detailed ? 2ul : null), new(4, 0, 3, 1, 0, 2),

@@ -24,5 +24,5 @@ public sealed class TextFileTests
     [InlineData("4100A7C39F55")]
     [InlineData("FFFE410000D84100")]
     [InlineData("4142C3")]
-    public void Binary_data_is_not_text(string hex) => Assert.Null(TextFile.TryDecodeStart(Convert.FromHexString(hex), isWhole: true));
+    public void Binary_data_has_no_preview(string hex) => Assert.Null(TextFile.TryDecodeStart(Convert.FromHexString(hex), isWhole: true));
 }

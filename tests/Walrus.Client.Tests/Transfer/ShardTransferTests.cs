@@ -74,7 +74,7 @@ public sealed class ShardTransferTests : IAsyncLifetime, IStorageNodeConnector, 
     }
 
     [Fact]
-    public async Task Last_blob_is_null_only_for_an_empty_response()
+    public async Task Fetch_returns_null_only_when_the_response_has_no_slivers()
     {
         await GiveAsync(Axis.Primary, []);
         Assert.Null(await FetchAsync(Axis.Primary, 10));

@@ -24,7 +24,7 @@ public sealed class BoundedWorkTests
     }
 
     [Fact]
-    public async Task A_slot_can_keep_its_thread_while_work_is_waiting()
+    public async Task KeepingThreads_runs_queued_work_on_the_same_thread()
     {
         using BoundedWork work = BoundedWork.KeepingThreads(1);
         using ManualResetEventSlim go = new();

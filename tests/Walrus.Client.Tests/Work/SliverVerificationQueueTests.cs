@@ -39,7 +39,7 @@ public sealed class SliverVerificationQueueTests
     }
 
     [Fact]
-    public async Task Disposed_worker_fails_each_verification_without_crashing()
+    public async Task Verification_throws_after_the_worker_is_disposed()
     {
         BoundedWork work = new(1);
         work.Dispose();

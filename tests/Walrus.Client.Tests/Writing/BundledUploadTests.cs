@@ -131,7 +131,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_in_process_spare_node_is_called_after_the_first_response_and_replaces_a_hung_node()
+    public async Task An_in_process_upload_starts_a_spare_node_after_the_first_response()
     {
         RefusingNode[] nodes = [new(), new(), new(), new()];
         _network.InProcess = nodes;

@@ -85,7 +85,7 @@ public sealed class RegistrationTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Theory, InlineData("Encryption"), InlineData("Account"), InlineData("TrustedGenesis")]
-    public void Setting_a_key_option_in_configuration_throws(string option)
+    public void Setting_Encryption_Account_or_TrustedGenesis_in_configuration_throws(string option)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration["ConnectionStrings:storage"] = "Endpoint=http://gateway.test";

@@ -100,7 +100,7 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public async Task Up_to_f_dishonest_nodes_are_tolerated_and_more_cause_an_error_instead_of_wrong_data()
+    public async Task A_read_tolerates_three_dishonest_nodes_and_throws_when_all_are_dishonest()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync();
         using WalrusAccount account = await network.CreateAccountAsync();
