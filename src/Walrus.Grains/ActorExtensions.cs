@@ -42,7 +42,7 @@ public sealed record ActorParts
     /// <summary>The folder for the ledger's state, or null to keep the state in memory. The caller must close it.</summary>
     internal IStateFolder? State { get; init; }
 
-    /// <summary>Why the state is in memory although the process has a data folder.</summary>
+    /// <summary>The reason why the state is kept in memory even though the process has a data folder.</summary>
     internal string? StateObstacle { get; init; }
 
     /// <summary>Persists the progress of the journal scrub.</summary>
@@ -172,7 +172,7 @@ public static class ActorExtensions
     private static LedgerReplica CreateReplica(IServiceProvider services, ActorParts parts)
     {
         LedgerReplica replica = ActivatorUtilities.CreateInstance<LedgerReplica>(services);
-        // Only a process that can both make a block and sign it needs the replay.
+        // Replaying is needed only in a process that both produces blocks and signs them.
         replica.ReplaysOwnBlocks = parts is { ReplayBeforeSigning: true, RemoteLedger: null, Following: null, Nodes.Count: > 0 };
         if (parts is { State: { } folder, Snapshots: not null })
             replica.UseStore(folder);

@@ -60,7 +60,7 @@ public interface IStorageNode
         BlobId blob, SliverPairIndex pair, Axis axis, ReadOnlyMemory<byte> sliver, CancellationToken cancellation) =>
         PutSliverAsync(blob, pair, axis, sliver, cancellation);
 
-    /// <summary>Whether the sliver is held.</summary>
+    /// <summary>Returns whether the node holds the sliver.</summary>
     /// <exception cref="StorageNodeRefusalException">ShardNotAssigned.</exception>
     ValueTask<StoredStatus> SliverStatusAsync(BlobId blob, SliverPairIndex pair, Axis axis, CancellationToken cancellation);
 
@@ -74,7 +74,7 @@ public interface IStorageNode
     /// </exception>
     ValueTask<SignedMessage> ConfirmAsync(BlobId blob, BlobPersistence persistence, TimeSpan wait, CancellationToken cancellation);
 
-    /// <summary>The status of the blob in the node's view of the ledger.</summary>
+    /// <summary>Returns the status of the blob in the node's view of the ledger.</summary>
     ValueTask<BlobStatus> BlobStatusAsync(BlobId blob, CancellationToken cancellation);
 
     /// <summary>
@@ -106,7 +106,7 @@ public interface IStorageNode
     /// </exception>
     ValueTask<ShardAnswer> SyncShardAsync(SignedMessage request, BlsPublicKey sender, CancellationToken cancellation);
 
-    /// <summary>The node's report on its own health.</summary>
+    /// <summary>Returns the node's health report.</summary>
     /// <param name="detailed">Whether to list the shards one by one.</param>
     /// <param name="cancellation">Cancels the call.</param>
     ValueTask<NodeHealth> HealthAsync(bool detailed, CancellationToken cancellation);

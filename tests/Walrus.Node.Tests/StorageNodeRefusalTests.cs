@@ -191,7 +191,9 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
             $"this node does not have all of its slivers of blob {blob.Id} yet");
     }
 
-    /// <summary>An empty query is rejected before it reaches the service, so only in-process callers can get this reason.</summary>
+    /// <summary>
+    /// Triggers NO_SYMBOLS_SPECIFIED with an in-process call, because the HTTP API rejects an empty query before it reaches the service.
+    /// </summary>
     private async Task NoSymbolsSpecifiedAsync()
     {
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member));

@@ -17,8 +17,8 @@ public interface IBlobGrain : IGrainWithStringKey
     const string LostAfter = "00:00:08";
 
     /// <summary>
-    /// Plans a store operation. If a sufficient permanent copy is already certified, there is nothing to do. Otherwise, the caller
-    /// registers the blob and sends the nodes their missing slivers.
+    /// Decides how to store the blob. Nothing needs to be done if a certified permanent copy already satisfies the request. Otherwise, the
+    /// caller must register the blob and send the nodes their missing slivers.
     /// </summary>
     [Alias("plan"), ResponseTimeout(LostAfter)]
     Task<StorePlan> PlanAsync(StoreIntent intent);

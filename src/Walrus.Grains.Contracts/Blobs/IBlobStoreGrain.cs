@@ -9,8 +9,8 @@ namespace Walrus.Grains.Contracts.Blobs;
 /// its result. Every call is idempotent. The blob's content never passes through this grain.
 /// </summary>
 /// <remarks>
-/// In some releases, the blob grain implements only <see cref="IBlobGrain"/>. The interface version keeps activations off the silos of
-/// those releases, and <see cref="KeyPrefix"/> keeps calls away from the activations that their gateways create.
+/// In some releases, the blob grain implements only <see cref="IBlobGrain"/>. The interface version prevents this grain from being
+/// activated on silos that run such a release. <see cref="KeyPrefix"/> prevents calls from reaching grains that an older gateway activated.
 /// </remarks>
 [Alias("walrus.blob-store"), Version(1)]
 public interface IBlobStoreGrain : IGrainWithStringKey

@@ -11,8 +11,8 @@ namespace Walrus.Grains.Contracts.Checkpoints;
 public interface ICheckpointGrain : IGrainWithIntegerKey
 {
     /// <summary>
-    /// A call can be lost when its target process dies, so it is retried after this time (h:m:s), which is a little
-    /// longer than gathering the signatures takes.
+    /// The response timeout (h:m:s), which is a little longer than collecting the signatures takes. A call can be lost when its target
+    /// process dies, so the call is retried after this time.
     /// </summary>
     const string LostAfter = "00:00:10";
 

@@ -33,8 +33,8 @@ public interface INodeGrain : IGrainWithStringKey
     Task WakeAsync();
 
     /// <summary>
-    /// Performs the storage challenge steps that are due at this journal position. Completes when further progress depends on the clock or
-    /// the ledger, and returns whether the node is waiting for the clock. Used on development networks, whose clock can be advanced.
+    /// Performs the storage challenge steps that are due at this journal position, until the node has to wait for the clock or the ledger.
+    /// Returns true if the node is waiting for the clock. Development networks call this method when they advance their clock.
     /// </summary>
     [Alias("settle-challenge"), AlwaysInterleave]
     Task<bool> SettleChallengeAsync(long position);

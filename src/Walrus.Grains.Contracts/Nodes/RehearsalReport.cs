@@ -14,7 +14,7 @@ public sealed record RehearsalReport(
     [property: Id(2)] ShardIndex[] Failing,
     [property: Id(3)] BlobId[] Lacking)
 {
-    /// <summary>How long the node took; null if it runs a release before 1.2.</summary>
+    /// <summary>The time that the node needed, or null if it runs a release before 1.2.</summary>
     [Id(4)]
     public long? NeededMs { get; init; }
 

@@ -12,9 +12,9 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>Refills S3's account from the founder's treasury, in installments, up to a cap for each calendar year.</summary>
 /// <remarks>
-/// The ledger is the only record, so the cap applies across restarts and processes. Each installment's transaction also sends 1 FROST to a
-/// receipt, which is an address derived from the treasury's key, the year and the installment's number. An installment has been paid if its
-/// receipt exists. Nobody else can predict these addresses or remove the receipts.
+/// Installments are recorded only on the ledger, so the cap applies across restarts and processes. Each installment also sends 1 FROST to a
+/// receipt address, which is derived from the treasury's key, the year and the installment's number. An installment has been paid if its
+/// receipt address exists on the ledger. Nobody else can predict or remove these addresses.
 /// </remarks>
 internal sealed partial class AccountRefill(
     SpendingParts parts, LedgerReplica replica, AccountSubmitters submitters, ILogger<AccountRefill> logger)
@@ -27,7 +27,7 @@ internal sealed partial class AccountRefill(
     // `walrus node add` needs 100,000 WAL in the treasury. The extra WAL pays for receipts and ordinary fees.
     private const ulong TreasuryReserve = 100_001 * SpendingParts.Wal;
 
-    // Avoids looking up the same receipts again.
+    // Caches the number of installments paid this year, so that their receipts are not looked up again.
     private volatile Tally _known = new(Year: 0, Paid: 0);
 
     /// <summary>
@@ -53,7 +53,7 @@ internal sealed partial class AccountRefill(
         {
             try
             {
-                // The nonce comes from the same state as the plan, so the ledger rejects the plan if another process got there first.
+                // The nonce was read together with the plan, so the ledger rejects this transfer if another process refilled first.
                 await submitters.For(parts.Treasury!).SubmitWithNonceAsync(refill.Commands, refill.Nonce, cancellationToken);
                 LogRefilled(refill.Installments * InstallmentWal, account, refill.LeftAfter * InstallmentWal);
             }
@@ -107,7 +107,7 @@ internal sealed partial class AccountRefill(
     private Allowance ReadAllowance(LedgerMachine machine)
     {
         DateTimeOffset now = EpochDeadlines.At(machine.Head.Header.TimestampMs);
-        // When the committee orders the ledger, storage is bought from other operators, so the founder must opt in.
+        // Refills are off by default when the committee orders the ledger, because storage is then bought from other operators.
         int cap = parts.RefillWalPerYear ?? (machine.OrdersByCommittee ? 0 : SpendingParts.DefaultRefillWalPerYear);
         if (parts.Treasury is not { } treasury || cap == 0)
             return new Allowance(now, PerYear: 0, Paid: 0, Funded: 0);

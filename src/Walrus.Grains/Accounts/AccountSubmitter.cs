@@ -26,7 +26,7 @@ public sealed class AccountSubmitter
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
-    // A process that exits is replaced within this time, but a frozen process is not.
+    // The longest normal wait for the orderer. An orderer whose process exits is replaced within this time, but a frozen orderer is not.
     private static readonly TimeSpan NormalPause = TimeSpan.FromSeconds(3);
 
     // A grain that takes longer than this to respond is assumed to be on a distant host.
@@ -40,7 +40,7 @@ public sealed class AccountSubmitter
     private readonly Lock _lock = new();
     private readonly HashSet<TransactionDigest> _inFlight = [];
 
-    // Used while the grain cannot be reached.
+    // Allocates nonces locally while the account's grain is unreachable.
     private readonly NonceLeases _localNonces;
     private int _submitting;
     private long? _guessedWrongAt;
@@ -82,13 +82,13 @@ public sealed class AccountSubmitter
         SubmitAsync(commands, by, isStore: false, cancellation);
 
     /// <summary>
-    /// Submits commands that should be applied only once even if another process submits identical ones, such as the commands that store a
-    /// blob. This makes it safe to guess the nonce, which saves the round trip to a distant grain.
+    /// Submits commands that should be applied only once even if another process submits identical commands, such as those that store a
+    /// blob. Such commands can safely use a guessed nonce, which saves the round trip to a remote grain.
     /// </summary>
     /// <remarks>A client is waiting for the result, so the call fails early if the ledger is known to have halted.</remarks>
     internal async Task<TransactionEffects> SubmitOnceAsync(TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by)
     {
-        // Wait briefly, because the missing members may have just come back online.
+        // If the ledger is halted, wait briefly before failing, because the missing committee members may have just come back online.
         for (long started = _time.GetTimestamp(); _replica.Contact?.Halt is not null && _time.GetElapsedTime(started) < NormalPause;)
             await Task.Delay(RetryPause, _time);
         return await SubmitAsync(commands, SendUnlessHaltedAsync, isStore: true, CancellationToken.None);
@@ -186,7 +186,8 @@ public sealed class AccountSubmitter
     }
 
     /// <summary>
-    /// Waits for the next block if the competing transaction with this nonce may still be in the pool. An earlier retry would fail again.
+    /// Waits for the next block if a competing transaction with this nonce may still be in the pool. Retrying before that block would fail
+    /// again.
     /// </summary>
     private async Task WaitForRivalAsync(ulong nonce, CancellationToken cancellationToken)
     {
@@ -258,7 +259,7 @@ public sealed class AccountSubmitter
         await ((Task)leasing).WaitAsync(NearbyAnswer, _time).ConfigureAwait(Quietly);
         if (leasing.IsCompleted)
             return await leasing;
-        // Failures can be ignored, because a lost grain also loses its leases.
+        // Ignore failures, because a grain that has crashed has also forgotten its leases.
         CheckGuessAsync().Ignore();
         return guess;
 
@@ -313,7 +314,7 @@ public sealed class AccountSubmitter
             }
             catch (Exception unknown) when (unknown is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
             {
-                // A call to a former orderer may fail long after its successor has started.
+                // Restart the outage timer if the ledger has advanced. A call to an old orderer can fail long after a new one starts.
                 if (_replica.Position != still.Position)
                     still = (_replica.Position, _time.GetTimestamp());
                 if (_time.GetElapsedTime(still.Since) > NormalPause)
@@ -345,8 +346,9 @@ public sealed class AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrd
     public AccountSubmitter Operator => For(operatorAccount.Account);
 
     /// <summary>
-    /// The submitter for epoch and challenge steps. If the network charges fees, these steps need no balance and use a separate key.
-    /// Otherwise, a step could wait behind an underpriced store, and a step that loses a race would block stores with its unused nonce.
+    /// The submitter for epoch and challenge steps. If the network charges fees, these steps need no balance and use a separate account.
+    /// With a shared account, a step could be stuck behind a store whose fee is too low, and a step that loses a race would leave a nonce
+    /// gap that blocks stores.
     /// </summary>
     internal AccountSubmitter Steps => replica.Read(static machine => machine.Fees.IsCharged) ? For(StepAccount) : Operator;
 

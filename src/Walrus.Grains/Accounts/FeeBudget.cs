@@ -19,7 +19,8 @@ internal enum FeePriority
 internal sealed record FeeQuote(ulong Fee, ulong FloorFee, ulong Ceiling)
 {
     /// <summary>
-    /// The time that the transaction's use of expensive resources takes at the ledger's target rate, or zero if no resource is expensive.
+    /// How long the ledger needs, at its target rate, to absorb the transaction's use of the currently expensive resources. It is zero if
+    /// no resource is expensive.
     /// </summary>
     public TimeSpan TargetTime { get; init; }
 
@@ -39,12 +40,13 @@ internal sealed record FeeOffer(ulong Exempt, ulong Reserved, TimeSpan Delay)
 }
 
 /// <summary>
-/// Decides how much a process offers in fees. Any amount above 100 times the floor comes from a token bucket. The bucket holds a quarter of
-/// the daily budget and refills three times a day, so spending in any 24 hours stays within the budget. This class is thread-safe.
+/// Decides how much a process offers in fees. Any amount above 100 times the minimum fee is taken from a token bucket. The bucket holds a
+/// quarter of the daily budget and refills three times a day, so spending in any 24 hours stays within the budget. This class is
+/// thread-safe.
 /// </summary>
 /// <remarks>
-/// Prices rise for as long as use exceeds the ledger's target, so no budget can buy a higher rate for long. Expensive transactions are
-/// therefore also paced to that target: a bulk upload slows down, and stops raising its own price.
+/// Prices keep rising while the ledger's load exceeds its target, so no budget can sustain a higher rate for long. Expensive transactions
+/// are therefore also throttled to the target rate. This slows down a bulk upload so that it stops raising its own price.
 /// </remarks>
 internal sealed class FeeBudget(ulong frostPerDay, TimeProvider time)
 {
@@ -91,7 +93,7 @@ internal sealed class FeeBudget(ulong frostPerDay, TimeProvider time)
         }
     }
 
-    /// <summary>Makes an offer, which must be settled. Returns null if the fee is too high, or the delay would be too long.</summary>
+    /// <summary>Creates a fee offer, which the caller must settle. Returns null if the fee is too high or the delay too long.</summary>
     public FeeOffer? TryOffer(FeeQuote quote, TimeSpan maxDelay)
     {
         if (quote.Fee > quote.Ceiling || quote.Next?.Fee > quote.Ceiling)

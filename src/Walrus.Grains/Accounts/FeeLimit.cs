@@ -143,6 +143,6 @@ internal sealed class FeeLimit(SpendingParts parts, LedgerReplica replica, Healt
             + $"walrus node set-parameter {target} {2 * load.TargetPerDay} --propose";
     }
 
-    /// <summary>The last time that a transaction had to wait, and the prices then.</summary>
+    /// <summary>Records when a transaction last had to wait for a lower fee, and the prices at that time.</summary>
     private sealed record Holdup(long Timestamp, FeeStatus Fees);
 }

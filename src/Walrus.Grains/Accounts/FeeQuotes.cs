@@ -9,7 +9,7 @@ namespace Walrus.Grains.Ledger;
 /// <summary>Calculates expected and actual transaction fees from the ledger's state.</summary>
 internal static class FeeQuotes
 {
-    // Pacing starts early enough that a single bulk upload never needs the budget.
+    // Throttling starts at this multiple of the minimum fee, which is low enough that a single bulk upload never needs the budget.
     private const ulong PacedFloors = FeeBudget.ExemptFloors / 4;
 
     // The approximate number of units needed to certify a blob without attributes.

@@ -56,7 +56,7 @@ internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, Ne
 
     public Task FinishAsync(StoreClaim claim, SharedResult? result)
     {
-        // A replaced leader may still report an object, but its failure is ignored because its successor may succeed.
+        // Accept a success even from a leader that was replaced. Ignore its failure, because the new leader may still succeed.
         if (result is not null && (result.Created is not null || _leader == claim.Operation))
             _finished.Add(new FinishedStore(claim.Fingerprint, result, _time.GetTimestamp()));
         if (_finished.Count > MaxResults)
@@ -71,7 +71,8 @@ internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, Ne
     private SharedResult? FindResult(StoreClaim claim, long joinedAt) => _finished.FindLast(store =>
     {
         TimeSpan ago = _time.GetElapsedTime(store.FinishedAt, joinedAt);
-        // A created object is also shared with a client that was still uploading. A failure is shared only with waiting requests.
+        // A success is also shared with a client that was still uploading at the time. A failure is shared only with requests that were
+        // already waiting.
         return store.Fingerprint == claim.Fingerprint
             && (store.Result.Created is null ? ago < claim.Age && ago < MaxWait : ago < claim.Age || claim.HasKey);
     })?.Result;

@@ -13,8 +13,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Grains.Challenges;
 
 /// <summary>
-/// Opens the rounds of storage challenges once a quorum has revealed its nonces (proof of storage 2). It runs in every process, because
-/// only the one whose account founded the network can make the hash chain. The last round may be opened by all of them.
+/// Opens each storage challenge round once a quorum has revealed its nonces (proof of storage 2). This service runs in every process. Only
+/// the process whose account founded the network can compute the hash chain, but any process may open the last round.
 /// </summary>
 internal sealed partial class ChallengeOpener(
     LedgerReplica replica, ProcessAccount process, AccountSubmitters submitters, ChallengePace pace,

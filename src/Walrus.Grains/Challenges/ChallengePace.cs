@@ -14,15 +14,16 @@ public sealed class ChallengePace(
 {
     private const ulong SecondMs = 1000;
 
-    // User traffic may never stop, so the nodes also count as finished after this many passes that leave the challenge unchanged.
+    // User traffic may keep the ledger busy forever, so stop waiting for the nodes after this many passes without a change to the
+    // challenge.
     private const int QuietPasses = 3;
 
-    // The clock must advance even if other processes are down. Other operators also need time to compute their answers.
+    // These timeouts let the clock advance even if other processes are down, while giving other operators time to compute their answers.
     private static readonly TimeSpan OpeningLimit = TimeSpan.FromSeconds(5), AnswerLimit = TimeSpan.FromSeconds(15);
 
     private bool _isWaiting;
 
-    /// <summary>Whether this process is about to open the next round, however long that takes.</summary>
+    /// <summary>Whether this process is about to open the next round. If so, the clock waits for it without a timeout.</summary>
     internal bool OpensHere { get; set; }
 
     /// <summary>Returns the time of the next challenge event after <paramref name="now"/>, or null if there is none.</summary>

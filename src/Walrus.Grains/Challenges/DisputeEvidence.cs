@@ -10,10 +10,13 @@ using Walrus.Grains.Ledger;
 
 namespace Walrus.Grains.Challenges;
 
-/// <summary>Requests the values behind the answers from both sides of a dispute, and the proofs from the disputed node.</summary>
+/// <summary>Collects the evidence for a dispute, which consists of both nodes' challenge values and the disputed node's proofs.</summary>
 public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients)
 {
-    /// <summary>Returns the compared values, or null if the disputing node's shards now agree or the node provides no values.</summary>
+    /// <summary>
+    /// Fetches the values that the two nodes disagree about. Returns null if the disputing node's answers now match the disputed answers,
+    /// or if the disputing node provides no values.
+    /// </summary>
     /// <param name="question">The challenge question.</param>
     /// <param name="answers">The answers that the nodes revealed.</param>
     /// <param name="by">The disputing node.</param>

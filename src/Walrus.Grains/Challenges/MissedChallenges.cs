@@ -5,16 +5,18 @@ using Walrus.Ledger;
 namespace Walrus.Grains.Challenges;
 
 /// <summary>
-/// Detects a storage challenge that was due but was not held. No node is blamed or loses its reward, but no data was proven. The ledger
-/// discards this information when the epoch ends, so this class remembers it until a challenge is held. Callers must hold the replica's
-/// lock.
+/// Detects a storage challenge that was due but did not take place. In that case no node loses its reward, but no data was proven either.
+/// The ledger forgets the missed challenge when the epoch ends, so this class remembers it until the next challenge takes place. Callers
+/// must hold the replica's lock.
 /// </summary>
 internal sealed class MissedChallenges(NetworkClock clock)
 {
     private Epoch? _missed;
     private bool _lackedRoom;
 
-    /// <summary>Whether members with half of the shards have answered in this epoch. With fewer, the ledger ignores the result.</summary>
+    /// <summary>
+    /// Returns whether members with half of the shards have answered in this epoch. If fewer have, the ledger ignores the challenge.
+    /// </summary>
     public static bool IsHeld(LedgerMachine machine) =>
         2 * machine.Challenge.Answered.Keys.Sum(node => machine.CurrentCommittee.Find(node)?.Weight ?? 0) >= machine.Genesis.Shards;
 

@@ -79,7 +79,8 @@ public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
     {
         if (machine.ChallengeSchedule is not { } schedule)
             return (null, 0);
-        // A stalled ledger pauses reads only once: for the round that was running at its last block, or else for the next round due.
+        // If the ledger stalls, reads are paused for only one round. That is the round that was running at the last block, or else the next
+        // round that is due.
         if ((machine.RunningRound ?? FindDueRound(machine, schedule, nowMs)) is { } round)
             return (nowMs < LatestEndMs(round, schedule) ? round : null, 0);
         int next = schedule.RoundAt(nowMs) + 1 ?? 0;

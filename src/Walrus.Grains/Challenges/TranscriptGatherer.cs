@@ -53,7 +53,7 @@ public sealed class TranscriptGatherer(
         _ => null,
     };
 
-    /// <summary>The questions of the current epoch's opened rounds.</summary>
+    /// <summary>Returns the question of each round that has been opened in the current epoch.</summary>
     private static ImmutableArray<OpenedQuestion> OpenedQuestions(LedgerMachine machine) =>
     [
         .. machine.Challenge.Rounds.Where(static round => round.Opening is not null).Select(round => new OpenedQuestion(

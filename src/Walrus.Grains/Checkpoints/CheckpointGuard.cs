@@ -75,7 +75,8 @@ public sealed class CheckpointGuard(ICheckpointStore store, LedgerReplica replic
     private async Task CheckAsync(BlockHeader signed, string signer)
     {
         await replica.CatchUpAsync();
-        // A follower downloads its journal again after losing it, and when it first starts on a release that keeps a journal.
+        // Wait for a follower to download the signed block. A follower downloads its journal again after losing it, and after upgrading
+        // from a release that kept no journal.
         for (Task moved = replica.NextMove(); replica.IsRefilled && Height < signed.Height; moved = replica.NextMove())
             await moved;
         ulong head = Height;

@@ -25,10 +25,10 @@ public sealed partial class CheckpointKeeper(
     private readonly Dictionary<Epoch, int> _refusals = [];
     private volatile Checkpoint? _newest;
 
-    /// <summary>The newest checkpoint of this run; null before the first.</summary>
+    /// <summary>The newest checkpoint obtained since this process started, or null if there is none yet.</summary>
     public Checkpoint? Newest => _newest;
 
-    /// <summary>The newest checkpoint of earlier runs.</summary>
+    /// <summary>The newest checkpoint that was stored before this process started.</summary>
     internal Checkpoint? Earlier { get; private set; }
 
     /// <summary>Whether the journal differs from the one that the committee signed, or is damaged at the block being compared.</summary>

@@ -23,7 +23,7 @@ public sealed class ExecutedHeaders
 
     private sealed record OpenTurn(EpochTurn Turn, TaskCompletionSource Settled);
 
-    /// <summary>The header at a height, if it is recent or changed the epoch.</summary>
+    /// <summary>Returns the header at a height, or null if its block is not recent and did not change the epoch.</summary>
     public BlockHeader? Find(ulong height)
     {
         lock (_lock)
@@ -77,9 +77,7 @@ public sealed class ExecutedHeaders
         }
     }
 
-    /// <summary>
-    /// Restores what this process executed in an earlier run: its snapshot's head, and the epoch changes that still lack a hand-over.
-    /// </summary>
+    /// <summary>Restores the head header and the epoch changes that still lack a hand-over from a snapshot of an earlier run.</summary>
     internal void Restore(BlockHeader head, IEnumerable<EpochTurn> turns)
     {
         lock (_lock)

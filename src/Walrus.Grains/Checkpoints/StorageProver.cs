@@ -27,7 +27,7 @@ internal sealed partial class StorageProver(
     private const int RememberedProofs = 1000;
     private const ulong ReuseMs = 5000;
 
-    // Each missing signer costs gas, so keep waiting after reaching a quorum as long as responses are still arriving.
+    // Each missing signer increases the gas cost of the proof, so keep collecting after a quorum while responses are still arriving.
     private static readonly TimeSpan Lull = TimeSpan.FromMilliseconds(500), Limit = TimeSpan.FromSeconds(10);
 
     private readonly LruCache<Bytes32, Recent> _recent = new(RememberedProofs);

@@ -128,7 +128,7 @@ internal sealed class ConsensusLoop(
         forwarder.SendDue(Context.Validators);
         if (!pool.HasReady && heights.UntilEmptyBlock(atMost: Second) > TimeSpan.Zero)
             return false;
-        // A node that is catching up would start a round at every old height.
+        // Do not start a round while catching up, because the node would otherwise start one at every old height.
         foreach (Voter voter in voters.Members.Where(voter => voter.Validator!.Status.IsIdle && !fetcher.IsBehind))
             voter.Handle(new Input.WorkPending(), Now);
         return true;
@@ -179,7 +179,7 @@ internal sealed class ConsensusLoop(
                 Fetch(voter, to);
                 break;
             case Output.Send(_, Request { Round: int round }) when FindExecution(voter, round) is not null:
-                // The block has already arrived.
+                // Drop the request, because the requested block has already arrived and is being executed.
                 break;
             case Output.Send(NodeId to, Message message):
                 Send(voter, [to], message);
@@ -188,7 +188,7 @@ internal sealed class ConsensusLoop(
                 Send(voter, Context.Validators.Members.Select(static member => member.Id), message);
                 break;
             case Output.SendDecisions(NodeId to, _, _):
-                // The peer fetches the decisions when it sees this height.
+                // Send only the current height. The peer then sees that it is behind, and fetches the decisions itself.
                 Send(voter, [to], new Request(Context.Height, Request.DecisionsOnly));
                 break;
             case Output.BuildBlock request when request.Height == Context.Height:

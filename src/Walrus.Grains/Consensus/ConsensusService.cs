@@ -25,7 +25,7 @@ internal sealed class ConsensusService(
         await loop.StartAsync(stoppingToken);
         replica.WaitForOthers = WaitForDecisionAsync;
         io.Run(() => WakeOnBlocksAsync(stoppingToken));
-        // A former follower has no writer for its journal yet.
+        // Start the orderer, because a process that followed another operator until now has no journal writer yet.
         io.Run(() => orderer.StartAsync(stoppingToken));
         await using ITimer alarm = _time.CreateTimer(_ => events.Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         try

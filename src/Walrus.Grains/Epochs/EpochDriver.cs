@@ -44,7 +44,7 @@ internal sealed partial class EpochDriver(
             EpochReport report = await grains.GetGrain<IEpochGrain>(current.Value).WakeAsync();
             (_failingSince, _isLogged) = (null, false);
             TimeSpan wait = report.Due is { } due ? due - clock.GetUtcNow() : MaxWait;
-            // If a step is still due, it was rejected. The grain backs off no matter how often it is woken.
+            // A step that is still due was rejected by the ledger. Waking the grain again is harmless, because it applies its own backoff.
             return wait <= TimeSpan.Zero
                 ? null
                 : TimeSpan.FromTicks(Math.Clamp(wait.Ticks, TimeSpan.TicksPerMillisecond, MaxWait.Ticks));

@@ -41,7 +41,7 @@ internal sealed partial class EpochGrain(
         }
         catch (LedgerRefusedException)
         {
-            // Either another process submitted the step first, which the next read shows, or this clock is ahead of the orderer's.
+            // Either another process submitted the step first, or this clock is ahead of the orderer's. Catch up to find out which.
             _backoff.NoteRefusal();
             await replica.CatchUpAsync();
         }

@@ -9,9 +9,9 @@ namespace Walrus.Grains.Epochs;
 public sealed class ReadingCommittees(LedgerReplica replica, CommitteeDirectory committees)
 {
     /// <summary>
-    /// Returns the previous committee for blobs that it certified, until a quorum has received its new shards. Otherwise, returns the
-    /// current committee. Each falls back to the other, because shards arrive one by one and some may still be in transit after a forced
-    /// end of sync.
+    /// Returns the committee to read a blob from. For a blob that the previous committee certified, that committee is used until a quorum
+    /// has received its new shards. In all other cases, the current committee is used. The other committee is the fallback, because shards
+    /// arrive one by one and may still be in transit after a sync was forced to end.
     /// </summary>
     public CommitteeSnapshot For(BlobId blob)
     {

@@ -4,13 +4,14 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Grains.Health;
 
-/// <summary>How many more nodes or disks may fail, in the worst case.</summary>
+/// <summary>Calculates how many more nodes or disks can fail in the worst case.</summary>
 internal static class FailureTolerance
 {
     public static ToleranceBody OfNodes(NodeStatusBody[] nodes, int shards) => OfDisks(nodes, shards, []);
 
     /// <summary>
-    /// Assumes that a disk failure loses all shards of the nodes on that disk. A node with unknown disks counts as one disk.
+    /// Calculates how many more disks can fail before writes and reads fail. A disk failure is assumed to lose all shards of the nodes on
+    /// that disk. A node whose disks are unknown counts as one disk.
     /// </summary>
     public static ToleranceBody OfDisks(NodeStatusBody[] nodes, int shards, NodeDeviceBody[] devices)
     {
@@ -33,7 +34,8 @@ internal static class FailureTolerance
     }
 
     /// <summary>
-    /// Returns the sets of nodes that fail together. A subset of another disk's nodes is omitted, because it is never the worst case.
+    /// Groups the nodes that fail together because they share a disk. A group that is a subset of another group is omitted, because it is
+    /// never the worst case.
     /// </summary>
     private static List<HashSet<string>> GroupByDisk(NodeStatusBody[] nodes, NodeDeviceBody[] devices)
     {
@@ -49,7 +51,10 @@ internal static class FailureTolerance
         return groups;
     }
 
-    /// <summary>How many groups may fail, the largest first, before fewer than the needed shards remain. Overlaps count twice.</summary>
+    /// <summary>
+    /// Returns how many groups can fail, largest first, while the needed number of shards remains. A node that is in two groups is counted
+    /// twice.
+    /// </summary>
     private static int Count(IEnumerable<NodeStatusBody> working, List<HashSet<string>> groups, int needed)
     {
         Dictionary<string, int> weights = working.ToDictionary(static node => node.Name, static node => node.Shards);
@@ -60,7 +65,10 @@ internal static class FailureTolerance
         return failures;
     }
 
-    /// <summary>A node whose journal is stalled does not know which blobs it lacks.</summary>
+    /// <summary>
+    /// Returns whether a node is up and can serve reads. A node that is stalled behind the ledger does not count, because it does not know
+    /// which blobs it lacks.
+    /// </summary>
     private static bool IsUpToDate(NodeStatusBody node) => node.State == NodeStatusBody.Up
         && !(node.Problems ?? []).Any(
             name => NodeHandicaps.StopsReads(name) || (name == NodeHandicaps.Stalled && node.BlocksBehind > 0));

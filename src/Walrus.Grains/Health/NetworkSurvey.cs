@@ -22,7 +22,8 @@ internal sealed class NetworkSurvey(
     IGrainFactory grains, NetworkClock clock, ConsensusWatch consensus, ILogger<NetworkSurvey> logger)
 {
     /// <summary>
-    /// A process has found unreadable blobs. The grace period covers startup, when nodes briefly cannot reach each other.
+    /// The problem that is reported when a process has found unreadable blobs. The grace period covers startup, when nodes briefly cannot
+    /// reach each other.
     /// </summary>
     public static readonly Problem BlobsUnreadable = new("blobs_unreadable") { Grace = TimeSpan.FromSeconds(10) };
 
@@ -78,7 +79,8 @@ internal sealed class NetworkSurvey(
     }
 
     /// <summary>
-    /// Sets the read tolerance to -1 if a blob is known to be unreadable. Otherwise, healing nodes count as a last resort for reads.
+    /// Sets the read tolerance to -1 if any process reports an unreadable blob. The normal calculation would miss this, because it assumes
+    /// that nodes under repair can still serve reads.
     /// </summary>
     private static NetworkStatusBody DiscountUnreadable(NetworkStatusBody status)
     {
@@ -123,7 +125,7 @@ internal sealed class NetworkSurvey(
     {
         if (tolerance.Writes < 0 || ledger.IsStalled || !ledger.DatabaseAnswers)
             return NetworkStatusBody.Unhealthy;
-        // A node that is down and has no shards does not affect the status, because the others rebuild the data that it does not hand over.
+        // Ignore a node that is down if it has no shards, because other nodes rebuild any data that it fails to hand over.
         bool isWell = nodes.All(static node => node is { State: NodeStatusBody.Up, Problems: null } or { Shards: 0, PlannedShards: 0 })
             && processes.All(static process => process is { Answers: true, Problems: [] });
         return isWell ? NetworkStatusBody.Healthy : NetworkStatusBody.Degraded;
@@ -155,7 +157,10 @@ internal sealed class NetworkSurvey(
         return [.. withDuties.UnionBy(sources, static result => result.Node.Id)];
     }
 
-    /// <summary>The nodes that left before the previous epoch, if some member has not attested since then.</summary>
+    /// <summary>
+    /// Returns the former members that may still hold shards for a current member. These nodes left before the previous epoch, and at least
+    /// one current member has not attested since then.
+    /// </summary>
     private static IEnumerable<ObjectId> PossibleSources(LedgerMachine machine)
     {
         uint? oldest = machine.CurrentCommittee.Members.Min(member => (uint?)machine.FindNode(member.Node)!.LastSyncDone.Value);

@@ -50,7 +50,7 @@ internal sealed class JobBoard
     public JobStatus[] List() =>
         [.. _runners.Select(static runner => runner.Status).OrderBy(static job => job.Name, StringComparer.Ordinal)];
 
-    /// <summary>The runner of a job that has been started.</summary>
+    /// <summary>Returns the runner of a job that has been started.</summary>
     public JobRunner RunnerOf<TJob>() where TJob : IJob => _runners.Single(static runner => runner.Job is TJob);
 
     public void Add(JobRunner runner)

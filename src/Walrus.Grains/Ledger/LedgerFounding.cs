@@ -34,7 +34,7 @@ public sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signatur
         }
     }
 
-    /// <summary>The genesis that a journal was founded with; null when it is empty.</summary>
+    /// <summary>Returns the genesis that a journal was founded with, or null if the journal is empty.</summary>
     public static async Task<Genesis?> FindAsync(ILedgerJournal journal, CancellationToken cancellation)
     {
         return await journal.FindAsync(0, cancellation) is { } first

@@ -46,7 +46,7 @@ public sealed class LocalNode
     /// <summary>The store for the node's slivers.</summary>
     public required ISliverStore Store { get; init; }
 
-    /// <summary>Remembers which ledger the slivers belong to.</summary>
+    /// <summary>Records which ledger the node's slivers belong to.</summary>
     public ILedgerBookmark Bookmark { get; init; } = new MemoryLedgerBookmark();
 
     /// <summary>Whether this process was started with a restored ledger, which lacks blocks that the node had already processed.</summary>
@@ -61,7 +61,7 @@ public sealed class LocalNode
     /// <summary>Called after each save of the node's state, which includes the grace period of a restore.</summary>
     internal Action? OnStateSaved { get; set; }
 
-    /// <summary>Returns the correct block for a bookmark that a restore could not rewind on disk.</summary>
+    /// <summary>Maps a saved bookmark to the correct block if a ledger restore could not rewind the bookmark on disk.</summary>
     internal Func<BlockHeader, BlockHeader> CorrectBookmark { get; set; } = static block => block;
 
     /// <summary>The state of the node's shards, as written by their grains.</summary>
@@ -88,7 +88,7 @@ public sealed class LocalNode
     /// <summary>Whether one of the node's disks is unresponsive. This is detected only in a process with <c>--disks</c>.</summary>
     internal bool IsDiskHung => Store is MultiDiskStore spread && spread.Disks.InService.Any(static disk => disk.Monitor.IsHung);
 
-    /// <summary>Whether its slivers belong to another ledger.</summary>
+    /// <summary>Whether the node's slivers belong to another ledger.</summary>
     internal bool HasForeignSlivers { get; set; }
 
     /// <summary>The node's behavior in storage challenges. This is a development control.</summary>
@@ -104,7 +104,9 @@ public sealed class LocalNode
         set => _stopped = value;
     }
 
-    /// <summary>Call this right before signing: the node may have been stopped since the work began.</summary>
+    /// <summary>
+    /// Throws if the node is stopped. Call this right before signing, because the node may have been stopped in the meantime.
+    /// </summary>
     internal void ThrowIfStopped()
     {
         if (Stopped)

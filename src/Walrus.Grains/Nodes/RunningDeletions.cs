@@ -4,8 +4,8 @@ namespace Walrus.Grains.Nodes;
 
 /// <summary>
 /// Tracks the blobs that a node is currently deleting. A blob can be registered again during its deletion, and must not be confirmed then.
-/// A deletion is therefore added here before it checks the ledger, and a confirmation checks this list after checking the ledger and before
-/// checking the store.
+/// To ensure this, a deletion adds its blob here before it checks the ledger. A confirmation checks the ledger first, then this list, and
+/// then the store.
 /// </summary>
 internal sealed class RunningDeletions
 {

@@ -21,14 +21,14 @@ internal sealed class ShardTable(LocalNode node)
         set => Volatile.Write(ref field, value);
     } = new([], [], 0);
 
-    /// <summary>Whether the committee assigns the shard to this node, and a sliver written now would be kept.</summary>
+    /// <summary>Returns whether the shard is assigned to this node and currently accepts writes.</summary>
     public bool TakesWrites(ShardIndex shard, CommitteeSnapshot committee) =>
         committee.HolderOf(shard).Name == node.Name && Find(shard)?.Phase != ShardPhase.Deleting;
 
-    /// <summary>The shards that are known to lack a sliver of the blob.</summary>
+    /// <summary>Returns the shards that are known to lack a sliver of the blob.</summary>
     public ShardIndex[] Lacking(BlobId blob) => [.. _rows.Where(row => row.Value.Lacks(blob)).Select(static row => row.Key)];
 
-    /// <summary>The row of a shard, or null if its grain has had nothing to do.</summary>
+    /// <summary>Returns the row of a shard, or null if the shard's grain has not created one.</summary>
     public ShardRow? Find(ShardIndex shard) => _rows.GetValueOrDefault(shard);
 
     /// <summary>Returns the row that the shard's grain writes to. The row outlives the grain's activation.</summary>
@@ -68,7 +68,7 @@ internal sealed class ShardRow
         set => Interlocked.Exchange(ref _phase, value);
     }
 
-    /// <summary>How many blobs in the healer's bounded queue this shard lacks.</summary>
+    /// <summary>The number of blobs that this shard lacks, counting only the blobs in the healer's bounded queue.</summary>
     public int MissingCount
     {
         get

@@ -38,7 +38,10 @@ internal static class ClusterOutlook
             Remedy: "Start the nodes that are down, and let repairs finish before you stop another.");
     }
 
-    /// <summary>Data may be at risk if a process without an outlook is the only one with a role that renews.</summary>
+    /// <summary>
+    /// Creates an entry for each process that reported no outlook. The entry warns of data loss if no reporting process has the same role
+    /// that renews blobs.
+    /// </summary>
     private static IEnumerable<OutlookBody> DescribeUnreported(ProcessStatusBody[] processes)
     {
         HashSet<string> covered = [.. from process in processes where process.Outlook is [_, ..] from role in process.Roles select role];

@@ -12,7 +12,7 @@ internal static class Forecast
     /// <summary>Readings older than this are not needed.</summary>
     public static readonly TimeSpan LongestWindow = TimeSpan.FromDays(35);
 
-    // A burst touches at most two slices, so it cannot move the median of five.
+    // The number of slices per window. A burst affects at most two slices, so it cannot change the median of five.
     private const int Slices = 5;
     private const double HorizonDays = 36_525;
 
@@ -31,7 +31,7 @@ internal static class Forecast
         return days <= HorizonDays ? now.AddDays(days) : null;
     }
 
-    /// <summary>The highest daily use that was sustained in any window; null if there is too little history.</summary>
+    /// <summary>Returns the highest daily use that was sustained in any window, or null if the history is too short.</summary>
     /// <param name="history">Readings at distinct times, oldest first.</param>
     public static double? DailyUse(IReadOnlyList<Reading> history)
     {

@@ -5,7 +5,10 @@ namespace Walrus.Grains.Outlook;
 /// <summary>A component with a resource that can run out. Register it as a singleton of this interface.</summary>
 internal interface IOutlookSource
 {
-    /// <summary>A job calls this periodically, once the ledger has caught up. An exception shows as a failure of that job.</summary>
+    /// <summary>
+    /// Returns the component's outlook entries. A job calls this periodically once the ledger has caught up, and reports any exception as
+    /// its own failure.
+    /// </summary>
     ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken);
 }
 

@@ -29,7 +29,7 @@ internal sealed class OutlookJob(
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        // Prices and capacity are unknown before the first committee, and a process that catches up sees only the past.
+        // Skip the forecast before the first committee, when prices and capacity are unknown, and while the replica is behind.
         if (replica.IsBehind || replica.Read(static machine => machine.Epoch.Value == 0))
             return StepResult.Done;
 
@@ -75,7 +75,7 @@ internal sealed class OutlookJob(
             amount = _balances[series] = before - await spending.MeasureAsync(account, cancellationToken);
         }
 
-        // Other programs fill a disk in real time, however fast a development clock runs.
+        // Forecast disks in real time, because other programs fill a disk regardless of how fast a development clock runs.
         TimeProvider time = entry.Kind == OutlookKind.Disk ? clock.Underlying : clock;
         IReadOnlyList<Reading> readings = history.Add(series, new Reading(time.GetUtcNow(), amount));
         bool isBalance = entry.Kind is OutlookKind.Account or OutlookKind.Gas;

@@ -53,7 +53,10 @@ internal sealed class SpendingMeter(LedgerReplica replica, LedgerHistory history
         return moved;
     }
 
-    /// <summary>The amount is negative for a transfer to the account. Funding a shared blob pays for storage, so it is spending.</summary>
+    /// <summary>
+    /// Returns the amount that an event moved out of the account, which is negative for an incoming transfer. Funding a shared blob is
+    /// excluded, because it pays for storage and so counts as spending.
+    /// </summary>
     private Int128 MovedOut(Address account, EventBody body) => body switch
     {
         WalTransferred transfer when transfer.Sender == transfer.Recipient => 0,

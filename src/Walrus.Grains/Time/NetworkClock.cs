@@ -43,18 +43,21 @@ public sealed class NetworkClock : TimeProvider
     public TimeProvider Underlying => _machine;
 
     /// <summary>
-    /// The network's time without its offset. This is the machine's clock, also guarded against being ahead of the ledger at startup.
+    /// The network's time without its offset. It follows the machine's clock, but ignores jumps and does not immediately trust a clock that
+    /// is ahead of the ledger at startup.
     /// </summary>
     internal GuardedClock Confirmed => _confirmed;
 
-    /// <summary>How far the machine's clock is behind the ledger's last block; negative if it is ahead, as it should be.</summary>
+    /// <summary>Returns how far the machine's clock is behind the ledger's last block. The result is normally negative.</summary>
     internal TimeSpan BehindLedger(LedgerReplica replica) => Behind(replica.Read(static machine => machine.Head.Header.TimestampMs));
 
-    /// <summary>How far the machine's clock, with the offset, is behind the date of a block, in whole milliseconds.</summary>
+    /// <summary>Returns how far the machine's clock plus the offset is behind a block's timestamp, in whole milliseconds.</summary>
     internal TimeSpan Behind(ulong timestampMs) => TimeSpan.FromMilliseconds(
         (long)Math.Min(timestampMs, LatestMs) - ((_frozenAt ?? _machine.GetUtcNow()) + Offset).ToUnixTimeMilliseconds());
 
-    /// <summary>The machine's clock, without the offset and without the wait after a start. Consensus dates blocks by it.</summary>
+    /// <summary>
+    /// The machine's time, without the offset or the probation period after startup. Consensus uses it for block timestamps.
+    /// </summary>
     internal long WallMilliseconds => (_frozenAt ?? _machine.GetUtcNow()).ToUnixTimeMilliseconds();
 
     /// <summary>The offset that this operator's nodes vote for while the committee orders the ledger.</summary>

@@ -18,7 +18,7 @@ public sealed class AnswerComparison(
     private const int MembersAtOnce = 4;
     private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(5);
 
-    // The shards that agree or are already disputed, and this node's shards whose slivers turned out to be damaged.
+    // The first set holds the shards that agree or are already disputed. The second holds this node's shards with damaged slivers.
     private readonly HashSet<ShardIndex> _settled = [];
     private readonly HashSet<ShardIndex> _distrusted = [];
     private readonly Lock _lock = new();
@@ -110,7 +110,7 @@ public sealed class AnswerComparison(
         }
         catch (StorageNodeException)
         {
-            // The node may recover before its silence counts as a wrong answer.
+            // Retry later. The node may come back before its lack of a response is treated as a wrong answer.
             return null;
         }
     }

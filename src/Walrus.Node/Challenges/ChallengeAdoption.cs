@@ -11,8 +11,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Node.Challenges;
 
 /// <summary>
-/// Makes the nodes of a development network vote for storage challenges if it was founded before there were any, or if its epochs are too
-/// short for the usual ones. Other networks get them when their operators vote (docs/run/governance.md).
+/// Makes the nodes of a development network vote to enable storage challenges. This applies if the network predates challenges, or if its
+/// epochs are too short for the usual schedule. On other networks, the operators vote themselves (docs/run/governance.md).
 /// </summary>
 internal sealed partial class ChallengeAdoption(
     LocalNodes nodes, LedgerReplica replica, AccountSubmitters accounts, ILogger<ChallengeAdoption> logger) : BackgroundService
@@ -51,7 +51,7 @@ internal sealed partial class ChallengeAdoption(
         return voters.Count < machine.CurrentCommittee.Members.Count ? null : voters;
     }
 
-    /// <summary>The changes that the network needs for challenges, and that no node has proposed yet.</summary>
+    /// <summary>Returns the changes that the network needs for challenges and that no node has proposed yet.</summary>
     private static List<GovernedChange> FindChanges(LedgerMachine machine)
     {
         GovernedChange[] pending =

@@ -34,7 +34,8 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
     /// <param name="question">The challenge to answer.</param>
     /// <param name="shards">The node's shards.</param>
     /// <param name="isExcused">
-    /// Whether a blob's missing slivers count as zeros: it is on the node's certified deny list, or cannot be recovered.
+    /// Returns whether a blob's missing slivers count as zeros. This applies to blobs that are on the node's certified deny list or cannot
+    /// be recovered.
     /// </param>
     /// <param name="cancellation">Stops reading and computing.</param>
     public Task<NodeAnswers> AnswerAsync(

@@ -145,7 +145,10 @@ public sealed partial class ChallengeMember(
         return await TryDutyAsync(duty, now) is { } wait ? (wait, clock) : null;
     }
 
-    /// <summary>Reads the clock under the ledger's lock. An earlier reading could be from before the clock was moved.</summary>
+    /// <summary>
+    /// Returns the node's current duty and the time. The clock is read under the ledger's lock, because an earlier reading could miss a
+    /// clock advance.
+    /// </summary>
     private (ChallengeDuty? Duty, ulong NowMs) FindDuty(LedgerMachine machine)
     {
         ulong now = (ulong)(clock.GetUtcNow() + node.ClockError).ToUnixTimeMilliseconds();

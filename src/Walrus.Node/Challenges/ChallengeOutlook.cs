@@ -13,7 +13,7 @@ internal sealed class ChallengeOutlook(LocalNodes nodes, ChallengeMembers member
 {
     private const double RiskyShare = 0.75;
 
-    // Shorter times reflect CPU load more than disk speed.
+    // Shorter durations are not meaningful, because they reflect CPU load more than disk speed.
     private static readonly TimeSpan MinTellingTime = TimeSpan.FromSeconds(4);
 
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken)

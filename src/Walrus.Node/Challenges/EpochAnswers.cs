@@ -33,7 +33,7 @@ public sealed class EpochAnswers(
     private readonly ConcurrentDictionary<(Epoch, byte), RoundQuestion> _questions = new();
     private Epoch _epoch;
 
-    /// <summary>How long the latest round or rehearsal took; null before the first.</summary>
+    /// <summary>The timing of the latest round or rehearsal, or null if there has been none.</summary>
     internal ChallengeTiming? LastTiming { get; private set; }
 
     /// <summary>Returns the answers to a round of the current epoch, or null if the round was not opened or was superseded.</summary>
@@ -90,7 +90,7 @@ public sealed class EpochAnswers(
             await answers.DisposeAsync();
     }
 
-    /// <summary>The question of a round, once the node has read its blobs; null until then.</summary>
+    /// <summary>Returns the question of a round, or null if the node has not read the round's blobs yet.</summary>
     internal RoundQuestion? FindQuestion(Epoch epoch, byte round) => _questions.GetValueOrDefault((epoch, round));
 
     /// <summary>Reads a round's blobs once for all shards. Returns null if the round was not opened or was superseded.</summary>
@@ -115,7 +115,7 @@ public sealed class EpochAnswers(
         if (answering.IsCompleted)
             return _questions[(epoch, round)] = new RoundQuestion(question, await answering);
 
-        // The node must not miss the next round too.
+        // Abandon this superseded round, so that the node does not miss the next round too.
         await overtaken.CancelAsync();
         answering.Ignore();
         return null;
@@ -155,7 +155,7 @@ public sealed class EpochAnswers(
     private ChallengeQuestion Ask(Bytes32 seed, IEnumerable<BlobId> blobs) =>
         _answerer.Ask(seed, blobs, blob => replica.Read(machine => machine.LengthOf(blob)));
 
-    /// <summary>An inconsistent blob cannot be recovered, so no node has to hold it.</summary>
+    /// <summary>Returns whether the blob is marked as invalid. Such a blob cannot be recovered, so no node has to hold it.</summary>
     private bool IsExcused(BlobId blob) => replica.Read(machine => machine.FindBlob(blob)?.Invalid is not null);
 }
 

@@ -96,7 +96,9 @@ public sealed class PairInquiry(LocalNode node, LedgerReplica replica, StorageNo
         return VerifiedBlobMetadata.Verify(blob, BcsFormat.FromBytes<BlobMetadata>(theirs.Memory.Span[Bytes32.Length..]), parameters);
     }
 
-    /// <summary>Recovery yields either the correct sliver or a proof that the blob is inconsistent.</summary>
+    /// <summary>
+    /// Deletes a wrong sliver and queues its blob for recovery, which yields either the correct sliver or an inconsistency proof.
+    /// </summary>
     private async Task DropAsync(SliverKey sliver)
     {
         await node.Store.DeleteSliverAsync(sliver);

@@ -4,7 +4,7 @@ using static Walrus.Node.Documents.Calls;
 
 namespace Walrus.Node.Documents;
 
-/// <summary>Metadata, slivers, confirmations and the status of blobs (HTTP API 7.1 to 7.4).</summary>
+/// <summary>Describes the operations for metadata, slivers, confirmations and blob status (HTTP API 7.1 to 7.4).</summary>
 internal static class BlobCalls
 {
     private const string Metadata = "/v1/blobs/{blob_id}/metadata";

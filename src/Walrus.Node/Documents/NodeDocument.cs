@@ -31,7 +31,7 @@ public static class NodeDocument
             .AddTo(ApiDocument.ReadSchemas(typeof(NodeDocument).Assembly)));
 }
 
-/// <summary>Recovery, proofs of inconsistency and shard synchronisation (HTTP API 7.5, 7.6, 7.8).</summary>
+/// <summary>Describes the operations for recovery, inconsistency proofs and shard synchronisation (HTTP API 7.5, 7.6, 7.8).</summary>
 internal static class RecoveryCalls
 {
     private static readonly Schema AxisSchema = Schema.Of("Axis");
@@ -86,7 +86,9 @@ internal static class RecoveryCalls
     ];
 }
 
-/// <summary>Health (HTTP API 7.7), and the node-to-node operations that Walrus.Cloud adds to the Walrus protocol.</summary>
+/// <summary>
+/// Describes the health operation (HTTP API 7.7), and the node-to-node operations that Walrus.Cloud adds to the protocol.
+/// </summary>
 internal static class ServiceCalls
 {
     private static readonly Parameter Epoch = Parameter.InPath("epoch", "The epoch.", 5, Schema.Number),

@@ -7,9 +7,9 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Expiry;
 
 /// <summary>
-/// Decides whether to delete nominated blobs (control plane 5.6). The index, an event or the audit only nominates a blob, and each deletion
-/// is confirmed against an up-to-date ledger. A blob that is unknown to the ledger is kept for two epochs, because a newer ledger that
-/// contains it may be restored.
+/// Decides whether to delete candidate blobs (control plane 5.6). The index, events and the audit only nominate candidates, and each
+/// deletion is confirmed against an up-to-date ledger. A blob that is unknown to the ledger is kept for two epochs, because a newer ledger
+/// that contains it may be restored.
 /// </summary>
 internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, ILogger logger)
 {
@@ -29,7 +29,10 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
     /// </summary>
     public Epoch Restored { get; set; }
 
-    /// <summary>The network time at which the grace period after the restore ends. The restored epoch itself may end immediately.</summary>
+    /// <summary>
+    /// The network time at which the grace period after a restore ends. Counting epochs is not enough, because the restored epoch may end
+    /// immediately.
+    /// </summary>
     public ulong GraceEndMs { get; set; }
 
     /// <summary>Whether a full or read-only disk has refused a change, which was skipped.</summary>
@@ -39,7 +42,7 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
     public bool IsFull => node.Ended.Count >= MaxWaiting;
 
     /// <summary>Deletes the nominated blobs that have ended, and corrects the recorded end epochs of the others.</summary>
-    /// <param name="store">The node's store, or the part of it that holds them.</param>
+    /// <param name="store">The node's store, or the part of it that holds the blobs.</param>
     /// <param name="blobs">The nominated blobs.</param>
     /// <param name="wereClosed">Whether the blobs come from events, which proves that the ledger once contained them.</param>
     /// <param name="cancellationToken">Stops waiting for the ledger.</param>
@@ -100,7 +103,7 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
         if (replica.Read(machine => (machine.FindEnd(blob), machine.Epoch)) is not ({ } end, var now))
             return false;
         node.Ended.TryRemove(blob, out _);
-        // An early end epoch is harmless, so a renewal is recorded only when the old end epoch is reached.
+        // Record a renewal only once the old end epoch is reached. A recorded end epoch that is too early does no harm.
         Epoch? noted = store.FindEnd(blob);
         if (noted is null || noted <= now || noted > end)
             await WriteAsync(() => store.SetEndAsync(blob, end));

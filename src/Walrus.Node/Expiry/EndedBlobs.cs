@@ -50,13 +50,14 @@ internal static class EndedBlobs
         }
     }
 
-    /// <summary>Whether a blob that the ledger no longer has is still served, because its epoch ended early.</summary>
+    /// <summary>Returns whether the node must keep serving an expired blob because the ledger ended its epoch too early.</summary>
     public static bool IsOwed(this LocalNode node, LedgerReplica replica, BlobId blob) =>
         replica.Retention is { } retention && replica.Read(machine => !IsBanned(machine, blob)
             && retention.IsEarly(node.Ended.TryGetValue(blob, out var ended) ? ended.Epoch : machine.Epoch));
 
     /// <summary>
-    /// Whether the blob is invalid or denied. Such a blob is deleted regardless of the time, because the committee signed for it.
+    /// Returns whether the blob is invalid or denied. Such a blob is deleted regardless of the time, because the committee signed that
+    /// decision.
     /// </summary>
     public static bool IsBanned(LedgerMachine machine, BlobId blob) => machine.FindBlob(blob)?.IsClosed == true;
 }

@@ -45,7 +45,7 @@ internal sealed class NodeUpkeep : IDisposable
 
     public bool IsAuditing => _audit.IsRunning;
 
-    /// <summary>Whether the ledger was restored so recently that a newer one may still come back.</summary>
+    /// <summary>Whether the ledger was restored so recently that a newer copy of it may still be restored.</summary>
     public bool IsInGrace => _replica.Read(static machine => machine.Head.Header.TimestampMs) < _review.GraceEndMs;
 
     /// <summary>
@@ -57,7 +57,7 @@ internal sealed class NodeUpkeep : IDisposable
     public Task ResumeAsync(UpkeepCursor? saved, Epoch restored, ulong graceEndMs = 0) => ChangeAsync(() =>
     {
         (ulong head, Epoch now) = _replica.Read(static machine => (machine.NextEventPosition, machine.Epoch));
-        // Without a saved cursor, the repair already checks for missing blobs, so that half of the audit can wait.
+        // Without a saved cursor, the repair already checks for missing blobs, so postpone the audit pass that does the same.
         AuditCursor later = new(now.Plus(StoreAudit.EpochsBetweenPasses));
         (_closed.Cursor, _audit.Held, _audit.Owed) = saved ?? new UpkeepCursor(head, Held: new(now), Owed: later);
         (_review.Restored, _review.GraceEndMs) = (restored, graceEndMs);
@@ -86,7 +86,7 @@ internal sealed class NodeUpkeep : IDisposable
             }
             catch (LedgerBehindException)
             {
-                // The health checks of the ledger report why. The next step repeats this page.
+                // The ledger's health checks report the cause. The next step retries this page.
                 HasMore = false;
             }
             catch

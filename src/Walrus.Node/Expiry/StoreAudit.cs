@@ -4,7 +4,7 @@ using Walrus.Grains.Nodes;
 
 namespace Walrus.Node.Expiry;
 
-/// <summary>The position of one direction of an audit.</summary>
+/// <summary>The position of one of the audit's two passes.</summary>
 /// <param name="Due">The epoch in which its next pass begins.</param>
 /// <param name="After">The last blob that the running pass has checked; null between passes.</param>
 internal sealed record AuditCursor(Epoch Due, BlobId? After = null);
@@ -63,7 +63,9 @@ internal sealed class StoreAudit(LocalNode node, LedgerReplica replica, NodeHeal
         Owed = Advance(Owed, now, page.Count < PageSize ? null : page[^1]);
     }
 
-    /// <summary>The next pass is scheduled when this one begins, so that a request during it is not lost.</summary>
+    /// <summary>
+    /// Advances a cursor. The next pass is scheduled when a pass begins, so that an audit requested during the pass is not lost.
+    /// </summary>
     private static AuditCursor Advance(AuditCursor cursor, Epoch now, BlobId? after) =>
         new(cursor.After is null ? now.Plus(EpochsBetweenPasses) : cursor.Due, after);
 }

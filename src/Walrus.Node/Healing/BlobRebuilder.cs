@@ -31,8 +31,8 @@ public sealed partial class BlobRebuilder(
 {
     private const int Rounds = 3;
 
-    // In-process transfers are free, but each proof requires reading and hashing a whole sliver. Symbols are cheaper only if few slivers
-    // are lost.
+    // Weights the cost of recovery symbols from nodes in this process. Their transfer is free, but each proof requires reading and hashing
+    // a whole sliver, so symbols are cheaper only if few slivers are lost.
     private const int LocalProofFactor = 16;
 
     private static readonly TimeSpan DiskRetry = TimeSpan.FromSeconds(5);
@@ -105,8 +105,9 @@ public sealed partial class BlobRebuilder(
     internal long CountHealed(LocalNode node) => _healed.GetValueOrDefault(node);
 
     /// <summary>
-    /// Whether the blob is older than a restore of the ledger or an accepted loss of disks, and a quorum of its holders lacks it. Otherwise
-    /// their disks may only be unmounted. A holder that has not attested does not count: it knows nothing about the old copies.
+    /// Returns whether a failed read shows that the blob is permanently lost. A quorum of its holders must lack it, and it must predate a
+    /// ledger restore or an accepted disk loss, because the disks could otherwise just be unmounted. Holders that have not attested do not
+    /// count, because they know nothing about the old copies.
     /// </summary>
     internal bool ShowsLoss(Exception failure, Epoch restored, LocalNode? healing = null)
     {
@@ -117,7 +118,7 @@ public sealed partial class BlobRebuilder(
         bool wasOnReplacedDisks = certified <= DisksReplacedIn;
         if (wasOnReplacedDisks)
         {
-            // One surviving disk is enough to give every node the metadata again.
+            // Also count nodes that lack only slivers, because one surviving disk can restore the metadata on every node.
             lacking.UnionWith(unavailable.NodesRefusing(StorageNodeReason.SliverNotFound));
             if (healing is not null && committees.Find(healing.Name) is { } self)
                 lacking.Add(self.Url);

@@ -102,7 +102,8 @@ public sealed partial class NodeHealer(
     }
 
     /// <summary>
-    /// Counts a read as user traffic if this node is under repair. Reads at other local nodes may come from the repair itself.
+    /// Counts a read as user traffic, but only if this node is under repair. Reads on other nodes in this process may come from the repair
+    /// itself.
     /// </summary>
     internal void NoteRead()
     {
@@ -243,7 +244,7 @@ public sealed partial class NodeHealer(
         }
         finally
         {
-            // Shards are notified of the outcome only if the table and the store disagree.
+            // Notify a shard's grain only if the shard table and the store disagree about this blob.
             ShardIndex[] listed = node.Shards.Lacking(blob);
             ShardIndex[] lacking = replica.Read(machine => machine.IsCertified(blob))
                 ? node.Store.WithoutPair(blob, committees.ShardsOf(node.Name))

@@ -22,7 +22,7 @@ internal sealed partial class NodeRepair(
 {
     private static readonly TimeSpan WakeInterval = TimeSpan.FromSeconds(1), StallTime = TimeSpan.FromMinutes(15);
 
-    // Blobs that keep failing may have millions of complete ones between them.
+    // The pause after a pass, for each complete blob that it checked. Millions of complete blobs may lie between blobs that keep failing.
     private static readonly TimeSpan RestPerCompleteBlob = TimeSpan.FromMilliseconds(1);
 
     private readonly Lock _lock = new();
@@ -170,7 +170,10 @@ internal sealed partial class NodeRepair(
         ? 0
         : replica.ListCertified(_cursor.Followed, ulong.MaxValue).Take(RepairPass.Window).Count();
 
-    /// <summary>A restored ledger may certify blobs that all nodes have erased. Waiting for those would stop the epochs.</summary>
+    /// <summary>
+    /// Returns whether the store holds fewer than half of the certified blobs. Returns false after a ledger restore, because that ledger
+    /// may list blobs that all nodes have erased, and waiting for them would block epoch changes.
+    /// </summary>
     private bool LacksMostBlobs() =>
         !node.LedgerWasRestored && 2 * node.Store.GetStatistics().Blobs < replica.Read(static machine => machine.CertifiedCount);
 
@@ -206,7 +209,7 @@ internal sealed partial class NodeRepair(
         Volatile.Read(ref _newWork).TrySetResult();
     }
 
-    /// <summary>Changes the cursor in a way that ends the running pass.</summary>
+    /// <summary>Updates the cursor and ends the running pass.</summary>
     private void Replace(Func<RepairCursor, RepairCursor> change)
     {
         lock (_lock)
@@ -278,7 +281,7 @@ internal sealed partial class NodeRepair(
         }
     }
 
-    /// <summary>Returns the last failure, if any.</summary>
+    /// <summary>Runs a repair pass, and returns its last failure, if any.</summary>
     private async Task<Exception?> RunAsync(RepairPass pass)
     {
         try

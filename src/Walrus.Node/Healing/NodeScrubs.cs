@@ -36,12 +36,12 @@ internal sealed partial class NodeScrubs(
 
     private IEnumerable<ScrubbedPart> Parts => nodes.All.Where(static node => !node.Stopped).SelectMany(node => Of(node).Parts);
 
-    /// <summary>The scrub of a node of this process.</summary>
+    /// <summary>Gets or creates the scrub for a node of this process.</summary>
     public NodeScrub Of(LocalNode node) => _scrubs.GetOrAdd(node, _ => new NodeScrub(node, plan, clock.Underlying));
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        // The counter would otherwise be missing for up to a month after a start.
+        // Publish a zero for each node. The metric would otherwise be missing for up to a month after startup.
         foreach (LocalNode node in nodes.All)
             CountRead(node, bytes: 0);
         foreach (IDiskStore store in nodes.All.SelectMany(static node => node.Store.ListParts()).OfType<IDiskStore>())

@@ -20,7 +20,7 @@ internal sealed class RepairBudget(Func<bool> isPaused, TimeProvider time) : IDi
     private readonly Lock _lock = new();
     private readonly Queue<(long Bytes, TaskCompletionSource Turn)> _waiting = new();
 
-    // Repairs do not use the pool of the process, so that no request queues behind them.
+    // Repairs have their own work pool, so that user requests never queue behind them.
     private readonly BoundedWork _allCores = new();
     private readonly BoundedWork _halfTheCores = BoundedWork.KeepingThreads(Math.Max(1, Environment.ProcessorCount / 2));
     private ITimer? _timer;

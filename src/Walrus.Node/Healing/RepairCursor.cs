@@ -35,7 +35,7 @@ internal sealed record RepairCursor
     /// <summary>The ranges for later passes. They contain blobs that failed, were missed, or did not fit in the healer's queue.</summary>
     public ImmutableList<RepairRange> Later { get; init; } = [];
 
-    /// <summary>The node attests only when it holds all blobs before this position. Zero once it does.</summary>
+    /// <summary>The node must hold all blobs before this position before it attests. The value is zero once it holds them.</summary>
     public ulong OwedUntil { get; init; }
 
     /// <summary>The number of blobs that this repair has processed.</summary>
@@ -139,7 +139,7 @@ internal sealed record RepairRange(ulong From, ulong Until, long Blobs, bool IsS
 
     public static RepairRange Of(ulong position) => new(position, position + 1, Blobs: 1);
 
-    /// <summary>The smallest range that contains both.</summary>
+    /// <summary>Returns the smallest range that contains both ranges.</summary>
     public RepairRange Join(RepairRange other) =>
         new(Math.Min(From, other.From), Math.Max(Until, other.Until), Blobs + other.Blobs, IsSparse: true)
         {

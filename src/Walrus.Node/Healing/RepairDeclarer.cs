@@ -12,8 +12,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Declares the long repairs of this process's nodes on the ledger, once an epoch, so that they keep their shards (control plane 4.10).
-/// A declaration costs the epoch's pay, so a repair that may end within its first epoch gets that chance.
+/// Declares the long repairs of this process's nodes on the ledger once per epoch, so that the nodes keep their shards (control plane
+/// 4.10). A declaration forfeits the epoch's reward, so it is delayed while a repair may still finish within its first epoch.
 /// </summary>
 internal sealed partial class RepairDeclarer(
     LocalNodes nodes, NodeHealers healers, LedgerReplica replica, AccountSubmitters accounts, NetworkClock clock,
@@ -61,7 +61,7 @@ internal sealed partial class RepairDeclarer(
 
         _starts.TryAdd(node, new RepairStart(cursor.Epoch, clock.Underlying.GetTimestamp()));
 
-        // If a node cannot fill its shards, they should move to other nodes.
+        // Declare nothing for a node that cannot fill its shards, so that the shards move to other nodes.
         if (node.Stopped || node.HasForeignSlivers || node.DiskFailure is not null || replica.IsBehind)
             return null;
         return replica.Read(machine =>
@@ -75,7 +75,8 @@ internal sealed partial class RepairDeclarer(
     }
 
     /// <summary>
-    /// Whether a declaration is due, which is in the last quarter of a repair's first epoch and the second half of each later epoch.
+    /// Returns whether a declaration is due. It is due in the last quarter of a repair's first epoch, and in the second half of each later
+    /// epoch.
     /// </summary>
     private bool IsTime(LedgerMachine machine, StorageNode node, RepairStart start)
     {

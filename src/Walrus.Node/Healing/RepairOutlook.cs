@@ -10,7 +10,7 @@ using Walrus.Ledger.Nodes;
 
 namespace Walrus.Node.Healing;
 
-/// <summary>The repairs of this process's nodes, and the shards that they still keep for later owners.</summary>
+/// <summary>Reports the repairs of this process's nodes, and the shards that they still keep for new owners.</summary>
 internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, LedgerReplica replica, NetworkClock clock) : IOutlookSource
 {
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken)

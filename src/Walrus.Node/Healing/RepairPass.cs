@@ -31,7 +31,7 @@ internal sealed partial class RepairPass(
 
     public void Abandon() => _isAbandoned = true;
 
-    /// <summary>Returns whether every blob of the range was reported.</summary>
+    /// <summary>Heals the blobs of the range, and returns whether an outcome was reported for every blob.</summary>
     public async Task<bool> RunAsync(Action<BlobOutcome> report)
     {
         Queue<Task<BlobOutcome>> started = new();
@@ -117,7 +117,7 @@ internal static class CertifiedPages
 {
     private const int PageSize = 256;
 
-    /// <summary>The blobs that were certified between two event positions. The replica is locked for one page at a time.</summary>
+    /// <summary>Lists the blobs that were certified between two event positions. The replica is locked for one page at a time.</summary>
     public static IEnumerable<CertifiedBlob> ListCertified(this LedgerReplica replica, ulong from, ulong until)
     {
         while (from < until && replica.Read(machine => machine.CertifiedBlobs(from, PageSize)) is [.., var last] page)

@@ -40,7 +40,9 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
     /// <summary>Starts the next pass now, or as soon as the current one is done.</summary>
     public void Request() => _isRequested = true;
 
-    /// <summary>Returns the totals of the pass if this step completed it. A failed step is repeated a minute later.</summary>
+    /// <summary>
+    /// Runs one step, and returns the totals of the pass if the step completed it. A failed step is retried a minute later.
+    /// </summary>
     public async Task<ScrubReport?> StepAsync(ScrubCallbacks callbacks, CancellationToken cancellationToken)
     {
         try
@@ -89,7 +91,8 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // A full or read-only disk has a health check of its own, and must still be scrubbed. A restart only repeats some work.
+            // Keep scrubbing if the cursor cannot be saved, since a restart then only repeats some work. A separate health check reports a
+            // full or read-only disk.
             return false;
         }
     }

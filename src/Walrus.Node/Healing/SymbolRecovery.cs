@@ -56,8 +56,8 @@ public sealed class SymbolRecovery(SliverRecoverer recoverer, CommitteeDirectory
     }
 
     /// <summary>
-    /// Returns the amount that a recovery is charged against the <see cref="RepairBudget"/>. It exceeds the memory used, because the other
-    /// nodes are also a limit: each serves 64 requests at a time, and caches a quarter of that budget in expanded slivers.
+    /// Returns the cost of a recovery in the <see cref="RepairBudget"/>. The cost exceeds the memory used, in order to avoid overloading
+    /// the other nodes. Each of them serves 64 requests at a time, and its cache of expanded slivers is a quarter of that budget.
     /// </summary>
     internal static long CostOf(VerifiedBlobMetadata metadata, int shards)
     {
@@ -96,7 +96,7 @@ internal sealed class OwnSymbols
         return new OwnSymbols(sources);
     }
 
-    /// <summary>The symbols of one lost sliver.</summary>
+    /// <summary>Returns the symbols for one lost sliver.</summary>
     public IReadOnlyList<GeneralRecoverySymbol> Of(SliverIndex lost) => [.. _sources.Select(source => source.RecoverySymbol(lost))];
 
     private static async Task<SliverExpansion?> ExpandAsync(
@@ -113,7 +113,7 @@ internal sealed class OwnSymbols
         }
         catch (SliverCorruptedException)
         {
-            // The store has dropped it, and the rebuilder's next round recovers it.
+            // The store has dropped the corrupted sliver, and the rebuilder recovers it in its next round.
             return null;
         }
     }

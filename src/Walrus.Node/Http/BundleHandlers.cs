@@ -32,7 +32,7 @@ internal interface IBundleNode : IStorageNode
     ValueTask<IMemoryOwner<byte>?> GetSymbolsAsync(SymbolBundle request, CancellationToken cancellationToken);
 }
 
-/// <summary>A feature of connections that start in this process. Only a transport can set it; a client cannot.</summary>
+/// <summary>Marks a connection that comes from this process. Only a transport can set this feature, so a client cannot forge it.</summary>
 internal interface IInProcessConnection;
 
 /// <summary>Handles requests that transfer several slivers of a blob at once.</summary>

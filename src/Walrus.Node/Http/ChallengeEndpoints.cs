@@ -14,7 +14,7 @@ namespace Walrus.Node.Http;
 /// </summary>
 public static class ChallengeEndpoints
 {
-    // Values are computed and written to disk when they are first asked for.
+    // Limits concurrent requests, because the first request for values computes them and writes them to disk.
     private const int AnsweredAtOnce = 16;
     private static readonly string[] Methods = [HttpMethods.Get];
 

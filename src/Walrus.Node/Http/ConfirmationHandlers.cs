@@ -5,7 +5,7 @@ using Walrus.Core.Messages;
 
 namespace Walrus.Node.Http;
 
-/// <summary>Storage confirmations, with a bounded number of requests that wait for a registration (HTTP API 7.3).</summary>
+/// <summary>Handles storage confirmation requests, and limits how many may wait for a registration (HTTP API 7.3).</summary>
 internal sealed class ConfirmationHandlers(IStorageNode node, StorageNodeApiOptions options)
 {
     private int _waiting;

@@ -24,7 +24,7 @@ internal static class ConsensusEndpoints
     // An honest member has four requests in flight on a route, and a few more that it has abandoned.
     private const int PerMemberAtOnce = 8;
 
-    // A response can have up to 3 MiB, and costs the client nothing.
+    // Limits concurrent reads, because a response can be up to 3 MiB and costs the client nothing.
     private const int ReadsAtOnce = 4;
 
     // A follower polls once per block. All waiting requests complete when a block is decided, which is when the node is busiest.
@@ -62,7 +62,9 @@ internal static class ConsensusEndpoints
         }
     }
 
-    /// <summary>Responds only after the messages are handled, which slows down a member that sends too many.</summary>
+    /// <summary>
+    /// Receives a batch of consensus messages. It responds only after they are handled, which slows down a member that sends too many.
+    /// </summary>
     private static async Task ReceiveMessagesAsync(HttpContext context, Caller caller)
     {
         PeerCredential member = caller.Member ?? throw new RefusalException(

@@ -6,7 +6,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Node.Http;
 
-/// <summary>Blob metadata (HTTP API 7.1).</summary>
+/// <summary>Handles requests for blob metadata (HTTP API 7.1).</summary>
 internal sealed class MetadataHandlers(IStorageNode node, RequestBodies bodies)
 {
     private static readonly StoreAnswers PutAnswers =

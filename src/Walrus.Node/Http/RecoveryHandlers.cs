@@ -12,7 +12,7 @@ using Walrus.Node.Migration;
 
 namespace Walrus.Node.Http;
 
-/// <summary>Recovery and decoding symbols (HTTP API 7.5).</summary>
+/// <summary>Handles requests for recovery and decoding symbols (HTTP API 7.5).</summary>
 internal sealed class SymbolHandlers(IStorageNode node, RequestSlots slots)
 {
     public Task RecoveryAsync(HttpContext context)
@@ -53,7 +53,7 @@ internal sealed class SymbolHandlers(IStorageNode node, RequestSlots slots)
         : throw RefusalException.Malformed("Failed to deserialize query string: id is not two indices joined by a hyphen");
 }
 
-/// <summary>Proofs that a blob is inconsistent (HTTP API 7.6).</summary>
+/// <summary>Handles proofs that a blob is inconsistent (HTTP API 7.6).</summary>
 internal sealed class InconsistencyHandlers(IStorageNode node, RequestBodies bodies, RequestSlots slots)
 {
     public Task JudgeAsync(HttpContext context)
@@ -70,7 +70,7 @@ internal sealed class InconsistencyHandlers(IStorageNode node, RequestBodies bod
     }
 }
 
-/// <summary>Shard synchronisation between nodes (HTTP API 7.8).</summary>
+/// <summary>Handles shard synchronisation requests from other nodes (HTTP API 7.8).</summary>
 internal sealed class MigrationHandlers(IStorageNode node, RequestBodies bodies, RequestSlots slots)
 {
     public Task SyncShardAsync(HttpContext context)

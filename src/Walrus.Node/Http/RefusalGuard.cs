@@ -71,9 +71,7 @@ internal sealed partial class RefusalGuard(ILogger logger)
         }
     }
 
-    /// <summary>
-    /// Whether the store, the ledger or the node's grain is temporarily unavailable, in which case the request is not at fault.
-    /// </summary>
+    /// <summary>Returns whether a failure means that the store, the ledger or the node's grain is temporarily unavailable.</summary>
     private static bool IsSilence(Exception failure) =>
         failure is StoreUnreachableException or NodeUnavailableException or LedgerSilentException || LostActor.IsLost(failure);
 

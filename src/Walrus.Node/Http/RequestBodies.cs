@@ -47,7 +47,8 @@ internal sealed class RequestBodies(MemoryBudget budget, TimeSpan budgetWait)
     }
 
     /// <summary>
-    /// Copies into the native pool, which has a process-wide limit. The array pool would retain dozens of buffers of every size.
+    /// Copies a large body into the native buffer pool, which has a process-wide limit. The array pool is avoided because it would retain
+    /// dozens of buffers of every size.
     /// </summary>
     private static async Task<T> CopyLargeAndUseAsync<T>(
         HttpContext context, ReadResult first, int declared, Func<ReadOnlyMemory<byte>, ValueTask<T>> use)

@@ -37,7 +37,7 @@ internal static class RequestValues
                 StorageNodeReason.IndexOutOfRange, $"sliver pair {pair} is out of range: the network has {parameters.Shards} shards");
     }
 
-    /// <summary>An axis in the query, or null when absent.</summary>
+    /// <summary>Parses an axis from the query, or returns null if the parameter is absent.</summary>
     public static Axis? AxisOf(this HttpContext context, string name) => Query(context, name) switch
     {
         null => null,
@@ -52,7 +52,7 @@ internal static class RequestValues
             ? new SliverIndex(index)
             : throw RefusalException.Malformed($"Failed to deserialize query string: {name} is not a 16-bit number"));
 
-    /// <summary>A boolean that is false when absent.</summary>
+    /// <summary>Parses a Boolean from the query, or returns false if the parameter is absent.</summary>
     public static bool Flag(this HttpContext context, string name) => Query(context, name) switch
     {
         null or "false" => false,
@@ -60,7 +60,7 @@ internal static class RequestValues
         _ => throw RefusalException.Malformed($"Failed to deserialize query string: {name} is neither true nor false"),
     };
 
-    /// <summary>A number of milliseconds, or null when absent.</summary>
+    /// <summary>Parses a number of milliseconds from the query, or returns null if the parameter is absent.</summary>
     public static TimeSpan? Milliseconds(this HttpContext context, string name)
     {
         if (Query(context, name) is not { } text)

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Node.Http;
 
-/// <summary>Slivers (HTTP API 7.2).</summary>
+/// <summary>Handles sliver uploads and downloads (HTTP API 7.2).</summary>
 internal sealed class SliverHandlers(IStorageNode node, RequestBodies bodies)
 {
     private static readonly StoreAnswers PutAnswers =

@@ -8,8 +8,8 @@ using Walrus.Ledger.Blocks;
 namespace Walrus.Node.Lifecycle;
 
 /// <summary>
-/// Verifies that the ledger is the one that a node's slivers belong to before the node deletes anything, and advances the bookmark that
-/// records the node's position. The server makes the same check at startup. This class covers a ledger that was unreadable then.
+/// Verifies that a node's slivers belong to this ledger before the node deletes anything, and advances the bookmark that records the node's
+/// position. The server makes the same check at startup. This class handles the case where the ledger was unreadable at that time.
 /// </summary>
 internal sealed partial class FollowedLedger(
     LocalNode node, LedgerReplica replica, LedgerArchive archive, TimeProvider time, ILogger logger)
@@ -22,7 +22,8 @@ internal sealed partial class FollowedLedger(
     private bool _isStuck;
 
     /// <summary>
-    /// Whether the ledger contains the bookmarked block. The replica first catches up with the journal, because it lacks blobs until then.
+    /// Returns whether the ledger contains the bookmarked block. The replica first catches up with the journal, because it lacks blobs
+    /// until then.
     /// </summary>
     /// <exception cref="IOException">The journal cannot be read now.</exception>
     public async Task<bool> IsOursAsync()
@@ -34,7 +35,7 @@ internal sealed partial class FollowedLedger(
             ? node.CorrectBookmark(BcsFormat.FromBytes<BlockHeader>(place.Span))
             : null;
         BlockHeader head = replica.Read(static machine => machine.Head.Header);
-        // A follower's journal may still be filling.
+        // A follower may still be downloading its journal.
         if (replica.IsRefilled && last?.Network == head.Network && head.Height < last.Height)
             return false;
         _isOurs = last is null || await HasAsync(last);
@@ -44,7 +45,7 @@ internal sealed partial class FollowedLedger(
         return _isOurs.Value;
     }
 
-    /// <summary>Whether the ledger has this block, or has started from a snapshot after it.</summary>
+    /// <summary>Returns whether the ledger contains this block, or was started from a later snapshot.</summary>
     public async Task<bool> HasAsync(BlockHeader block) => await archive.FindHeaderAsync(block.Height) == block
         || (block.Network == replica.Read(static machine => machine.Head.Header.Network) && await archive.IsSkippedAsync(block.Height));
 

@@ -2,7 +2,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Lifecycle;
 
-/// <summary>Detects, at startup or at run time, that a node's disks no longer match the ones that its cursors were saved for.</summary>
+/// <summary>Detects, at startup or at run time, that a node's disks have changed since its cursors were saved.</summary>
 internal sealed class KnownStores(ISliverStore store)
 {
     private volatile StoreMark[]? _marks;

@@ -71,8 +71,8 @@ internal sealed class NodeCursors(
     }
 
     /// <summary>
-    /// Computes the end of the grace period from the machine's clock, because the network's clock resumes at the backup's time and then
-    /// jumps.
+    /// Returns the end of the grace period after a restore. It uses the machine's clock, because the network's clock resumes at the
+    /// backup's time and then jumps forward.
     /// </summary>
     private ulong FindGraceEnd()
     {

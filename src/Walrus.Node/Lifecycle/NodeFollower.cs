@@ -29,7 +29,7 @@ internal sealed partial class NodeFollower(
     private readonly NodeAttester _attester = new(node, replica, committees, submitters, logger);
     private readonly NodeStanding _standing = new(() => memory.State);
     private NodeEpoch _epoch = NodeEpoch.None;
-    // Still set after a failure, so that the next wake enters the epoch again.
+    // Stays set if entering an epoch fails, so that the next wake-up tries again.
     private bool _isEntering;
     // The height at which the node entered the epoch. It is set while old shards are waiting to be released.
     private ulong? _releaseAt;
@@ -78,7 +78,10 @@ internal sealed partial class NodeFollower(
         await ledger.KeepAsync();
     }
 
-    /// <summary>The status changes first, so a node that has attested never reports that it is still recovering.</summary>
+    /// <summary>
+    /// Updates the node's status, and attests if its shards are complete. The status is updated first, so that a node never reports that it
+    /// is recovering after it has attested.
+    /// </summary>
     private async Task AnnounceCompletionAsync()
     {
         if (_standing.HaveMetadata() || _standing.Recover())
@@ -111,7 +114,10 @@ internal sealed partial class NodeFollower(
         _isEntering = false;
     }
 
-    /// <summary>This can take long for a shard of which the store has only a few blobs, so it runs outside the grain.</summary>
+    /// <summary>
+    /// Lists the shards for which the store holds any sliver. This runs outside the grain, because it can be slow for a shard with only a
+    /// few blobs.
+    /// </summary>
     private ShardIndex[] ListHeldShards() => [.. Enumerable.Range(0, committees.Current.Parameters.Shards)
         .Select(static index => new ShardIndex(index)).Where(node.Store.HoldsAnyOf)];
 
@@ -149,10 +155,10 @@ internal sealed partial class NodeFollower(
         _signedHeight = signed;
     }
 
-    /// <summary>Old shards are those that the node holds, but owns in neither this committee nor the previous one.</summary>
+    /// <summary>Releases the shards that the node still holds but does not own in the current or the previous committee.</summary>
     private async Task ReleaseOldShardsAsync()
     {
-        // After a restore, a newer ledger may come back in which the node owns them. The next epoch tries again.
+        // Keep the shards after a restore, because the node may own them in a newer copy of the ledger. The next epoch tries again.
         if (replica.Read(static machine => machine.Head.Header.TimestampMs) < memory.State.GraceEndMs)
             return;
         bool hasDeleted = false;
@@ -164,7 +170,7 @@ internal sealed partial class NodeFollower(
 
     private IOwnShard Shard(ShardIndex shard) => grains.GetGrain<IOwnShard>(SliverGrainKey.Of(node.Name, shard));
 
-    /// <summary>Whether the node holds all data of its newly assigned shards, and all data that it was missing before.</summary>
+    /// <summary>Returns whether the node holds all data of its newly assigned shards, and all data that it was missing before.</summary>
     private bool IsHere() => _repair.IsComplete && !HasOtherStore();
 
     private static partial class Log
@@ -182,7 +188,8 @@ internal sealed partial class NodeFollower(
 internal sealed partial class NodeAttester(
     LocalNode node, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, ILogger logger)
 {
-    // With the wrong keys, every attestation would abort, and its block would wake the node for the next one.
+    // The epoch in which an attestation was rejected. Without it, a node with the wrong keys would retry forever, because each aborted
+    // attestation produces a block that wakes the node.
     private Epoch? _refusedIn;
 
     /// <summary>Submits the attestation. Nothing happens when it is not due, or the node is stopped.</summary>

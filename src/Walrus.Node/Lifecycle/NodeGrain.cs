@@ -86,7 +86,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
             signing = SignAsync(epoch, confirmation);
             await flush;
         }
-        // The check holds for the shards of one epoch, and only as long as no disk is lost.
+        // Check again if the epoch changed or a disk was lost in the meantime, because the earlier check is then no longer valid.
         while (_replica.Read(static machine => machine.Epoch) != epoch || _node.Store.StoreId != store);
         if (_replica.Retention is { } retention)
         {
@@ -152,7 +152,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
             });
     }
 
-    /// <summary>Signs on the global queue, behind other work, so that the disk syncs start first.</summary>
+    /// <summary>Signs a confirmation. The work is queued behind other thread pool work, so that the disk syncs start first.</summary>
     private Task<SignedMessage> SignAsync(Epoch epoch, StorageConfirmation confirmation) => Task.Factory.StartNew(
         () => SignedMessage.Sign(_node.KeyIn(_replica, epoch), epoch, confirmation), CancellationToken.None,
         TaskCreationOptions.PreferFairness, TaskScheduler.Default);
@@ -208,7 +208,7 @@ internal sealed partial class NodeDriver(
 
     private async Task FollowAsync(LocalNode node, CancellationToken cancellationToken)
     {
-        // Making a reference reads attributes by reflection, which costs more than the call.
+        // Cache the grain reference, because creating one uses reflection and costs more than the call.
         INodeGrain? grain = null;
         while (!cancellationToken.IsCancellationRequested)
         {

@@ -96,8 +96,9 @@ internal sealed partial class NodeStatements(
     }
 
     /// <summary>
-    /// Takes the nonce from the same state as the profile. If the operator changes the profile meanwhile, the ledger refuses this
-    /// transaction, whereas an <see cref="AccountSubmitter"/> would sign it again and undo that change.
+    /// Creates the transaction that corrects a node's record, or returns null if none is needed. The nonce is read together with the
+    /// profile, so the ledger rejects the transaction if the operator changes the profile in the meantime. An
+    /// <see cref="AccountSubmitter"/> would instead sign it again and undo that change.
     /// </summary>
     private Transaction? Draft(LedgerMachine machine, LocalNode local, ObjectId id)
     {
@@ -117,7 +118,7 @@ internal sealed partial class NodeStatements(
         if (!isMember && machine.IsAbsent(id))
             return local is { DiskFailure: null, FollowingFailure: null } && !node.IsRetired ? new TryJoinActiveSet(id) : null;
 
-        // The epoch waits for the attestation, which needs the same nonce.
+        // Let the node's attestation go first, because the epoch is waiting for it and it needs the same nonce.
         bool isAwaited = isMember && node.LastSyncDone < machine.Epoch && machine.EpochStatus.StartMs is null;
         if (!statesRelease || isAwaited || machine.ReleaseOf(node) == Release.Current)
             return null;

@@ -81,7 +81,7 @@ internal sealed class SliverExpansions(ISliverSource held, BoundedWork work, lon
 /// <summary>Provides the slivers to expand.</summary>
 internal interface ISliverSource
 {
-    /// <summary>Whether the sliver is held.</summary>
+    /// <summary>Returns whether the node holds the sliver.</summary>
     bool Contains(SliverKey key);
 
     /// <summary>Reads a sliver. Returns null if the node does not hold it.</summary>

@@ -52,7 +52,7 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
         return writer.ToArray();
     }
 
-    /// <summary>Symbols without proofs, for systematic slivers: the receiver verifies the recovered sliver as a whole.</summary>
+    /// <summary>Returns symbols without proofs for systematic slivers. The receiver verifies the recovered sliver as a whole.</summary>
     /// <exception cref="StorageNodeRefusalException">
     /// NoTargetSliversSpecified, RecoverySymbolOutOfRange, InvalidFilter, SliverNotFound.
     /// </exception>

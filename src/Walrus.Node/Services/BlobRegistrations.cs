@@ -37,7 +37,8 @@ internal sealed class BlobRegistrations(LocalNode node, LedgerReplica replica, P
         && node.IsOwed(replica, blob) && node.Store.ContainsMetadata(blob);
 
     /// <summary>
-    /// Returns whether the blob may be written. Uploads often arrive before their registration, so this queries no other node.
+    /// Returns whether the blob is registered and may be written. This does not query other nodes, because uploads often arrive before
+    /// their registration.
     /// </summary>
     public ValueTask<bool> IsRegisteredAsync(BlobId blob, CancellationToken cancellationToken) =>
         IsRegisteredAsync(blob, replica.RequireKnownBlocksAsync, cancellationToken);

@@ -24,7 +24,7 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
 
     public bool ContainsMetadata(BlobId blob) => node.Store.ContainsMetadata(blob);
 
-    /// <summary>The slivers held of a blob, ordered by shard and axis.</summary>
+    /// <summary>Lists the slivers of a blob that the node holds, ordered by shard and axis.</summary>
     public IReadOnlyList<SliverKey> Of(BlobId blob) => node.Store.ListSlivers(blob);
 
     /// <inheritdoc/>

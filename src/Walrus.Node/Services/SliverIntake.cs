@@ -143,7 +143,7 @@ internal sealed partial class SliverIntake
             throw NotAssigned(shard);
     }
 
-    /// <summary>The slivers of a bundle that the store lacks, for the verifier and for the store.</summary>
+    /// <summary>Returns the slivers of a bundle that the store lacks, both parsed for verification and as payloads to store.</summary>
     private (List<Sliver> Slivers, List<SliverPayload> Payloads) Lacking(BlobId blob, SliverBundle bundle)
     {
         CommitteeSnapshot committee = _committees.Current;
@@ -174,7 +174,10 @@ internal sealed partial class SliverIntake
         return isNew ? StoreOutcome.Stored : StoreOutcome.AlreadyStored;
     }
 
-    /// <summary>Whether buffering is enabled and the blob is unregistered but can still be registered.</summary>
+    /// <summary>
+    /// Returns whether an upload may be buffered, which requires that buffering is enabled and the blob is unregistered but can still be
+    /// registered.
+    /// </summary>
     private async ValueTask<bool> MayWaitAsync(BlobId blob, CancellationToken cancellationToken) =>
         Pending.Retention > TimeSpan.Zero
         && !await Registrations.IsRegisteredAsync(blob, cancellationToken)
@@ -249,7 +252,7 @@ internal sealed partial class SliverIntake
         }
     }
 
-    /// <summary>Whether the metadata specifies an unsupported encoding in the byte after the version.</summary>
+    /// <summary>Returns whether the metadata specifies an unsupported encoding in the byte after the version.</summary>
     private static bool IsOtherEncoding(ReadOnlySpan<byte> metadata) =>
         metadata.Length > 1 && metadata[0] == 0 && metadata[1] != (byte)EncodingType.RS2;
 

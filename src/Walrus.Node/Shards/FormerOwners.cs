@@ -15,7 +15,7 @@ namespace Walrus.Grains.Nodes.Shards;
 /// </summary>
 internal sealed class FormerOwners(LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock)
 {
-    // Anybody can register nodes, and any node can claim to have every shard.
+    // These limits are needed because anybody can register nodes, and any node can claim to have every shard.
     private const int MaxFormerMembers = 64, MaxOwnersOfShard = 3;
 
     private static readonly TimeSpan SurveyLifetime = TimeSpan.FromMinutes(1), SurveyTimeout = TimeSpan.FromSeconds(3);

@@ -6,7 +6,7 @@ namespace Walrus.Grains.Nodes.Shards;
 /// <summary>Determines which blobs move with a shard to its new owner.</summary>
 public static class MovingBlobs
 {
-    /// <summary>Whether the blob has been certified since before this epoch. Later blobs reach the new owners as ordinary writes.</summary>
+    /// <summary>Returns whether the blob was certified before this epoch. Later blobs reach the new owners as ordinary writes.</summary>
     public static bool MovesWithShards(this LedgerMachine machine, BlobId blob)
     {
         ArgumentNullException.ThrowIfNull(machine);

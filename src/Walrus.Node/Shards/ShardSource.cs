@@ -24,7 +24,7 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
 {
     private const int PageSize = 256;
 
-    /// <summary>The slivers that a signed request asks for.</summary>
+    /// <summary>Verifies a signed request, and returns the slivers that it asks for.</summary>
     /// <exception cref="StorageNodeRefusalException">
     /// SliverCountExceedsLimit, InvalidEpoch, RequestUnauthorized, MessageVerificationFailed;
     /// ShardNotAssigned when the node never had the shard.

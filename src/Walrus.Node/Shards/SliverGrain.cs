@@ -124,20 +124,23 @@ internal sealed class SliverGrain(
         }
     }
 
-    /// <summary>A lost shard is kept until a later owner has attested, however long that takes (control plane 5.3).</summary>
+    /// <summary>
+    /// Returns whether the node may delete this shard. A shard that was reassigned is kept until a later owner has attested, however long
+    /// that takes (control plane 5.3).
+    /// </summary>
     private bool MayDelete(Epoch restored)
     {
         CommitteeSnapshot current = committees.Current;
         if (current.HolderOf(_shard).Name == _node.Name || current.Previous?.HolderOf(_shard).Name == _node.Name)
             return false;
         uint keptEpochs = (uint)replica.Read(static machine => machine.Parameter(GovernedParameter.OldShardEpochs));
-        // An owner that attested may have passed the shard on in an epoch that the restored ledger has lost.
+        // Keep the shard for a while after a restore. Its new owner may have passed it on in an epoch that the restore lost.
         if (restored.Value > 0 && current.Epoch < restored.Plus(keptEpochs))
             return false;
         return HasAttested(current) || (current.Previous is { } previous && HasAttested(previous));
     }
 
-    // An attestation of a later epoch says nothing about a shard that its owner had lost by then.
+    // The owner must have attested exactly this committee's epoch, because it may no longer have owned the shard in a later epoch.
     private bool HasAttested(CommitteeSnapshot committee) =>
         replica.Read(machine => machine.FindNode(committee.HolderOf(_shard).NodeId)?.LastSyncDone == committee.Epoch);
 }

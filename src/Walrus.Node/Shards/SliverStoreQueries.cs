@@ -7,7 +7,7 @@ namespace Walrus.Grains.Nodes;
 /// <summary>Queries about the sliver pairs and shards that a node holds.</summary>
 public static class SliverStoreQueries
 {
-    /// <summary>Whether both slivers of the blob's pair on this shard are held.</summary>
+    /// <summary>Returns whether the store holds both of the blob's slivers for this shard.</summary>
     public static bool HoldsPair(this ISliverStore store, BlobId blob, ShardIndex shard) =>
         store.ContainsSliver(new SliverKey(blob, shard, Axis.Primary)) && store.ContainsSliver(new SliverKey(blob, shard, Axis.Secondary));
 
@@ -20,15 +20,15 @@ public static class SliverStoreQueries
         return [.. shards.Where(shard => held.GetValueOrDefault(shard) < 2)];
     }
 
-    /// <summary>Whether the store holds the blob's metadata and all its slivers for the given shards.</summary>
+    /// <summary>Returns whether the store holds the blob's metadata and all its slivers for the given shards.</summary>
     internal static bool HoldsAll(this ISliverStore store, BlobId blob, IReadOnlyCollection<ShardIndex> shards) =>
         shards.Count == 0 || (store.ContainsMetadata(blob) && store.WithoutPair(blob, shards).Length == 0);
 
-    /// <summary>Whether any sliver of the shard is held.</summary>
+    /// <summary>Returns whether the store holds any sliver of the shard.</summary>
     internal static bool HoldsAnyOf(this ISliverStore store, ShardIndex shard) =>
         store.ListSlivers(shard, Axis.Primary, null, 1).Count > 0 || store.ListSlivers(shard, Axis.Secondary, null, 1).Count > 0;
 
-    /// <summary>The state of a shard, from the table's counters.</summary>
+    /// <summary>Returns the state of a shard, based on the counters in the shard table.</summary>
     internal static ShardReport ReportOf(this LocalNode node, ShardIndex shard)
     {
         ShardRepair repair = node.Shards.Repair;

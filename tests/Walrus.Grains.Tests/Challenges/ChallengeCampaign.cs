@@ -59,8 +59,8 @@ public sealed class ChallengeCampaign
     }
 
     /// <summary>
-    /// Asserts that the wiped node was not paid, and restores it. The challenge revealed only a sample of the loss, so this injects a wipe
-    /// that the node notices, which makes it recover everything.
+    /// Asserts that the wiped node was not paid, and then restores its data. The challenge revealed only a sample of the lost data, so this
+    /// method injects a second wipe that the node detects and fully recovers from.
     /// </summary>
     private static async Task RecoverUnpaidAsync(WalrusNetwork network)
     {

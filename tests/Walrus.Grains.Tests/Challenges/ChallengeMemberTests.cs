@@ -35,8 +35,8 @@ public sealed class ChallengeMemberTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     /// <summary>
-    /// The first clock error occurs if a node reads the clock just before it is advanced to the round. The second error is so large that
-    /// reading the clock throws.
+    /// The first case simulates a node that reads the clock just before it is advanced to the round. In the second case, the error is so
+    /// large that reading the clock throws.
     /// </summary>
     [Theory]
     [InlineData(-100, true)]

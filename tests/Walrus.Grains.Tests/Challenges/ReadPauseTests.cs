@@ -7,7 +7,9 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Challenges;
 
-/// <summary>The network's clock is frozen in these tests, so a read pause with a later clock sees a stalled ledger.</summary>
+/// <summary>
+/// Tests read pauses on a stalled ledger. To simulate the stall, the network's clock is frozen and the read pause gets a later clock.
+/// </summary>
 public sealed class ReadPauseTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

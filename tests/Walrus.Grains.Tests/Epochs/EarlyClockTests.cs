@@ -99,7 +99,7 @@ public sealed class EarlyClockTests
         int ReadNonce() => (int)network.Ledger.Read(machine => machine.FindAccount(account)!.Nonce);
     }
 
-    /// <summary>The first command of each transaction that tried to change the epoch.</summary>
+    /// <summary>Returns the first command of each transaction that tried to change the epoch.</summary>
     private static async Task<List<Command>> ReadEpochChangesAsync(WalrusNetwork network)
     {
         List<Command> found = [];

@@ -244,7 +244,9 @@ public sealed class AccountSubmitterTests
 
         public AccountSubmitter CreateSubmitter(IAccountGrain? grain) => new(Account, Orderer, _replica, _clock) { Grain = grain };
 
-        /// <summary>Pays from one process, or from two if there is a grain for them to share.</summary>
+        /// <summary>
+        /// Makes concurrent payments and asserts that each is applied once. If a grain is given, two submitters share it.
+        /// </summary>
         public async Task PayAsync(int payments, bool areEqual = true, IAccountGrain? grain = null)
         {
             AccountSubmitter[] submitters = [.. Enumerable.Range(0, grain is null ? 1 : 2).Select(_ => CreateSubmitter(grain))];

@@ -43,7 +43,10 @@ public sealed class LedgerGrainTests(NetworkFixture fixture) : IClassFixture<Net
         Assert.Equal(20ul, await BalanceAsync(receiver, replies.Max(static reply => reply.Head)));
     }
 
-    /// <summary>A call must time out before an early nonce does, because other transactions are waiting behind it.</summary>
+    /// <summary>
+    /// The call must time out before a transaction with an early nonce is rejected, so that a lost transaction can be resent while later
+    /// ones are still waiting for it.
+    /// </summary>
     [Fact]
     public async Task Unanswered_submission_times_out_early_enough_to_be_resent()
     {
@@ -89,7 +92,7 @@ public sealed class LedgerGrainTests(NetworkFixture fixture) : IClassFixture<Net
         Assert.NotNull((await Ledger.SubmitAsync(new LedgerSubmission([]))).Refusal);
     }
 
-    /// <summary>An actor may run in a different process from the one that responds to the client.</summary>
+    /// <summary>The exception must survive serialization, because a grain may run in a different process from the HTTP handler.</summary>
     [Fact]
     public void LedgerBehindException_keeps_its_type_when_serialized()
     {

@@ -45,7 +45,9 @@ public sealed class OperatorSimulationTests
         Parallel.For(range[0], range[0] + range[1], seed => Play(seed));
     }
 
-    /// <summary>The protections in the pool, the proposer's budget and the fetcher work without a vote for new rules.</summary>
+    /// <summary>
+    /// Verifies that the protections in the pool, the proposer's budget and the fetcher work without a vote for new rules.
+    /// </summary>
     [Fact]
     public void First_five_scenarios_pass_under_the_rules_of_release_1_0()
     {
@@ -155,7 +157,8 @@ public sealed class OperatorSimulationTests
     }
 
     /// <summary>
-    /// The small members never attest, so they are removed. Staking does not bring them back, and tiny stakes get none of their shards.
+    /// Verifies that the small members are removed because they never attest. Staking with them does not bring them back, and nodes with
+    /// tiny stakes get none of their shards.
     /// </summary>
     private static void A_stranger_stakes_with_dust_and_with_absent_members(Simulator world)
     {

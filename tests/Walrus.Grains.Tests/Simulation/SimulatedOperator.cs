@@ -121,7 +121,9 @@ internal sealed class SimulatedOperator
 
         public void Send(Command command) => (Waiting, _signed, _sent, _sinceMs) = (command, null, null, time.NowMs);
 
-        /// <summary>Returns a command once it is done, with the reason if it failed.</summary>
+        /// <summary>
+        /// Sends or resends the pending command. Once it has completed, returns the command and its failure reason, if any.
+        /// </summary>
         public (Command Command, long SentMs, string? Failure)? Poll(SimulatedProcess process)
         {
             if (Waiting is not { } command)

@@ -76,7 +76,7 @@ internal sealed class Stranger(Simulator world)
         });
     }
 
-    /// <summary>A small member sends a vote with no valid signature to everyone but the proposer.</summary>
+    /// <summary>Makes a small member send a vote with an invalid signature to every operator except the proposer.</summary>
     public void WakeAllButProposer()
     {
         NodeId member = world.IdOf(Cast.Members - 1);

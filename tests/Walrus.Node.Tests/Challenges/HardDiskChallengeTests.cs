@@ -38,7 +38,9 @@ public sealed class HardDiskChallengeTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
-    /// <summary>One deployment has twelve disks per node. The test assumes the worst case: the whole sample is on one disk.</summary>
+    /// <summary>
+    /// For the deployment with twelve disks per node, the test assumes the worst case, in which the whole sample is on one disk.
+    /// </summary>
     [Theory]
     [InlineData("10 nodes on 4 disks", 31, 3)]
     [InlineData("4 nodes, a disk each", 76, 1)]

@@ -83,7 +83,7 @@ public sealed class RestingCostTests
         await resting.Grain.ReportAsync();
         Cost idle = Since(start, $"{idleSeconds} idle seconds");
 
-        // The storage challenge reads a sample of its own, before the epoch changes.
+        // Finish the storage challenge before measuring the epoch change, because the challenge also reads from the store.
         ulong challengeEndMs = network.Ledger.Read(static machine => machine.ChallengeSchedule)!.EndMs;
         await network.Clock.AdvanceAsync(DateTimeOffset.FromUnixTimeMilliseconds((long)challengeEndMs) - network.Clock.Read().Now, Test);
         Cost before = Read("");

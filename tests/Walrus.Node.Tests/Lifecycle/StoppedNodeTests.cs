@@ -91,7 +91,7 @@ public sealed class StoppedNodeTests : IAsyncLifetime
             .ReportAsync(Local, new BlobId(new byte[32]), new InconsistencyProof(Axis.Primary, new SliverIndex(1), []), Cancel));
     }
 
-    /// <summary>In a new epoch, a node flushes once after its sweep, and again before it attests.</summary>
+    /// <summary>Advances the epoch and stops the node during its second flush, which comes right before its attestation.</summary>
     private async Task StopBeforeAttestationAsync()
     {
         int flushes = 0;
@@ -112,7 +112,7 @@ public sealed class StoppedNodeTests : IAsyncLifetime
         return _diskAnswers.Task;
     }
 
-    /// <summary>Moving the bookmark is the last thing that a node does on entering an epoch.</summary>
+    /// <summary>Waits until the node has moved its bookmark to this epoch, which is its last step in entering an epoch.</summary>
     private Task FollowedAsync(uint epoch) => Until($"the node has followed the ledger into epoch {epoch}", async () =>
         await Local.Bookmark.ReadAsync(Cancel) is { } place && BcsFormat.FromBytes<BlockHeader>(place.Span).Epoch.Value == epoch);
 }

@@ -35,7 +35,7 @@ internal sealed class ListeningNodes : INodeTransport, IDisposable
 
     public void Dispose() => _sockets.Dispose();
 
-    /// <summary>The socket that a web application listens on.</summary>
+    /// <summary>Returns the loopback address that a web application listens on.</summary>
     public static Uri LoopbackAddressOf(IServiceProvider application) => new(application.GetRequiredService<IServer>().Features
         .Get<IServerAddressesFeature>()!.Addresses.Single(
             static address => address.StartsWith("http://127.0.0.1:", StringComparison.Ordinal)));

@@ -26,7 +26,7 @@ public sealed class NodeFixture : IAsyncLifetime
 
     public WalrusNetwork Network { get; private set; } = null!;
 
-    /// <summary>A blob that was certified in the first epoch. Every node holds its share.</summary>
+    /// <summary>A blob that was certified in the first epoch. Every node holds its slivers of this blob.</summary>
     internal TestBlob Old { get; private set; } = null!;
 
     /// <summary>A blob that expired after the first epoch.</summary>

@@ -23,7 +23,7 @@ internal sealed class HeightBlocks(
     HeightContext context, CertifyingCommittee keys, bool duringChallenge, LedgerReplica replica, TransactionPool pool,
     TimeProvider time)
 {
-    // After this time, a step that a member broadcast has also reached any honest proposer.
+    // A challenge step that a member broadcast is assumed to have reached every honest proposer after this time.
     private static readonly TimeSpan FairWait = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<Digest, ValidBlock> _valid = [];
@@ -39,7 +39,8 @@ internal sealed class HeightBlocks(
     /// <summary>Builds a block to propose. Returns null if the height has already been decided.</summary>
     public Input.BlockBuilt? Build(Output.BuildBlock request)
     {
-        // Above the target, the price limits throughput. Smaller blocks then cost no throughput, and delay other transactions less.
+        // Build smaller blocks while fees are elevated. The price already limits throughput then, and small blocks delay other transactions
+        // less.
         bool isSmall = !duringChallenge && replica.Read(static machine => machine.Fees.IsAboveFloor);
         List<SignedTransaction> transactions =
             pool.SelectBlock(ConsensusLimits.TransactionBytes, isSmall ? BlockBudget.PaidUnits / 8 : BlockBudget.PaidUnits);
@@ -70,8 +71,8 @@ internal sealed class HeightBlocks(
     }
 
     /// <summary>
-    /// During a challenge, a block must not omit a member's step: that could cost the member its reward.
-    /// The rule ends once an honest member must have had a round, so it cannot stall the ledger.
+    /// Returns false if a block omits a member's challenge step, which could cost the member its reward. This rule no longer applies once
+    /// at least one honest member must have had a turn as proposer, so it cannot stall the ledger.
     /// </summary>
     public bool IsFair(Candidate candidate) =>
         !_valid[candidate.Envelope.Header].OmitsStep || WeightOfRoundsBefore(candidate.Envelope.Round) > context.Validators.MaxFaulty;
@@ -125,8 +126,8 @@ internal sealed class HeightBlocks(
             select ready.TakeWhile(entry => entry.Nonce <= step.Nonce).Select(static entry => entry.Signed).ToArray()]);
 
     /// <summary>
-    /// Returns whether a due step would still succeed after the block. A step fails if the block contains any transaction with the same
-    /// nonce, so a member gains nothing by sending each node a different step or a forged one.
+    /// Returns whether the block omits a due challenge step that would still succeed after it. Any transaction with the same nonce makes
+    /// the step fail, so a member gains nothing by sending each node a different or forged step.
     /// </summary>
     private bool OmitsStep(Block block, List<SignedTransaction[]> dueSteps)
     {

@@ -22,8 +22,8 @@ internal sealed class HeightKeeper(
     private long _emptyBlockAtMs;
 
     /// <summary>
-    /// Returns whether the committee has yet to decide its first block, according to this journal. The head of a joined snapshot has no
-    /// seal, so it is checked separately.
+    /// Returns whether this journal shows that the committee has not decided any block yet. A journal that was initialized from a snapshot
+    /// is checked separately, because its first block has no seal.
     /// </summary>
     public async Task<bool> IsFirstAsync(CancellationToken cancellationToken) =>
         replica.Read(static machine => machine.Head.Height) is var head
@@ -87,7 +87,7 @@ internal sealed class HeightKeeper(
     private void NoteDecided(HeightContext context, Seal seal, BlockHeader header)
     {
         watch.NoteDecided(context, seal, header);
-        // A quorum's clocks agree with this timestamp, so the clock can stop waiting after startup.
+        // A quorum has accepted this timestamp. If the local clock agrees, it no longer needs its probation period after startup.
         if (clock.Behind(header.TimestampMs).Duration() <= GuardedClock.Tolerance)
             clock.KeepUpWith(header.TimestampMs);
     }

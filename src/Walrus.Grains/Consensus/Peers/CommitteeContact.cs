@@ -41,7 +41,7 @@ internal sealed class CommitteeContact(
     /// <summary>Whether this process has been up to date at some point since it started.</summary>
     public bool IsConfirmed => Head >= Volatile.Read(ref _firstTarget);
 
-    /// <summary>Whether a quorum had only the genesis when the members last responded.</summary>
+    /// <summary>Whether the latest responses showed that a quorum of members has no block after the genesis.</summary>
     public bool HasNoBlocks { get; private set; }
 
     /// <summary>Whether this process is known to be behind by more than the usual lag.</summary>
@@ -196,7 +196,7 @@ internal sealed class CommitteeContact(
         lock (_lock)
         {
             HasNoBlocks = claims.HasNoBlocks;
-            // The members of an old committee may have lied.
+            // Let a quorum lower the proven height, because the members of an earlier committee may have lied about it.
             Volatile.Write(ref _proven, claims.HasQuorum ? claims.Proven : Math.Max(_proven, claims.Proven));
 
             ulong target = claims.Target ?? ulong.MaxValue;

@@ -39,7 +39,7 @@ internal sealed class ConsensusInbox(
     /// <exception cref="Core.ProtocolException">The body is malformed.</exception>
     public void ReceiveTransactions(ReadOnlySpan<byte> body)
     {
-        // Nothing would drain the pool yet. The sender retries, or another member already has the transactions.
+        // Drop the transactions, because nothing empties the pool until the loop runs. The sender retries, or another member has them.
         if (!loop.IsRunning)
             return;
         BcsReader reader = new(body);
@@ -68,7 +68,8 @@ internal sealed class ConsensusInbox(
     }
 
     /// <summary>
-    /// Checks the previous, current and next committees, because the sender may be a block ahead or behind at an epoch change.
+    /// Returns whether the sender is in the previous, current or next committee. All three count, because the sender may be a block ahead
+    /// or behind at an epoch change.
     /// </summary>
     private static bool IsMember(LedgerMachine machine, PeerCredential sender) =>
         machine.FindNode(sender.From)?.Account == sender.Account

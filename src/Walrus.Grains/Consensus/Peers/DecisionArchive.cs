@@ -76,7 +76,7 @@ internal sealed class DecisionArchive(ILedgerJournal journal, LedgerReplica repl
         return writer.Written;
     }
 
-    /// <summary>The seal of a block; null if it has none.</summary>
+    /// <summary>Returns the seal of the block at a height, or null if the block has none.</summary>
     public async Task<Seal?> FindSealAsync(ulong height, CancellationToken cancellationToken) =>
         height > 0 && await FindPositionAsync(height, cancellationToken) is { } position
         && await journal.FindAsync(position, cancellationToken) is { } record

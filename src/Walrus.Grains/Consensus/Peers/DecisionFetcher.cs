@@ -41,8 +41,8 @@ internal sealed class DecisionFetcher(IConsensusIo io, LocalVoters voters, Netwo
     }
 
     /// <summary>
-    /// Passes the fetched decisions for this height to <paramref name="verify"/> until it accepts one, and ends fetches that have nothing
-    /// more to offer.
+    /// Passes the fetched decisions for this height to <paramref name="verify"/> until one is accepted. Ends each fetch that has no more
+    /// usable decisions.
     /// </summary>
     public void Continue(ulong height, Func<NodeId, Decision, bool> verify)
     {
@@ -67,17 +67,17 @@ internal sealed class DecisionFetcher(IConsensusIo io, LocalVoters voters, Netwo
     }
 
     /// <summary>
-    /// Ends a fetch, and starts another if the peer delivered new blocks. Among peers with the same blocks, only the fastest does, so only
-    /// that peer is queried again. A process without a committee member receives no votes, so it keeps polling for blocks.
+    /// Ends a fetch, and queries the same peer again if it delivered new blocks. If several peers have the same blocks, only the fastest
+    /// peer delivers new ones. A process without a committee member receives no votes, so it keeps polling for blocks.
     /// </summary>
     private void End(Fetch fetch, ulong height, bool isValid)
     {
         _running.Remove(fetch);
         if (!isValid || fetch.Applied == 0 || (fetch.Decisions!.Count == 1 && voters.Members.Any()))
             return;
-        // A faulty peer can pad a few decisions to a full batch.
+        // Also check how far the height advanced, because a faulty peer can pad a few decisions to look like a full batch.
         bool wasFull = fetch.Decisions.Count == DecisionArchive.BatchSize && height >= fetch.From + DecisionArchive.BatchSize;
-        // Slow peers must not keep all the slots.
+        // Queue this peer behind the waiting peers, so that slow peers cannot occupy all the slots.
         if (_waiting.Exists(peer => !IsDoubted(peer)))
             _waiting.Add(fetch.Peer);
         else

@@ -28,8 +28,8 @@ internal sealed class HeightClaims(int shards)
     }
 
     /// <summary>
-    /// The height at which a process is up to date, or null if too few members have responded. If a quorum has responded, only the lowest
-    /// claims count, so that a minority cannot change the target. Otherwise, all claims count.
+    /// The height that a process must reach to be up to date, or null if too few members have responded. Only the lowest claims that form a
+    /// quorum count, so that a minority cannot change the target. Without a quorum, all claims count.
     /// </summary>
     public ulong? Target
     {

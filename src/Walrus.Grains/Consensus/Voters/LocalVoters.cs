@@ -54,9 +54,7 @@ internal sealed partial class LocalVoters(
         }
     }
 
-    /// <summary>
-    /// Adds the nodes that have been registered since the last call, and records which ones attested before this process started.
-    /// </summary>
+    /// <summary>Adds voters for newly registered nodes, and records which nodes had attested before this process started.</summary>
     public void Follow(LedgerMachine machine)
     {
         if (_ofNodes.Length < _records.Count)

@@ -27,7 +27,7 @@ internal sealed record PeerCredential(ObjectId From, ObjectId To, Address Accoun
         return Convert.ToBase64String([.. claim, .. account.PublicKey.Span, .. account.SignBytes(SignedBytes(network, to, claim))]);
     }
 
-    /// <summary>Returns null unless the header is well-formed, and signed for this receiver.</summary>
+    /// <summary>Parses and verifies a credential header. Returns null if it is malformed or is not signed for this receiver.</summary>
     public static PeerCredential? Verify(NetworkId network, ObjectId to, string? header)
     {
         Span<byte> bytes = stackalloc byte[Length];

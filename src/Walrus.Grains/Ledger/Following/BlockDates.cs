@@ -17,7 +17,7 @@ internal sealed class BlockDates(NetworkClock clock, FollowSettings settings)
 
     public TimeProvider Time => clock.Underlying;
 
-    /// <summary>How far the operator has moved the clock.</summary>
+    /// <summary>The amount by which the operator has advanced the network's clock.</summary>
     public TimeSpan Offset => clock.Offset;
 
     /// <summary>A message that describes the delayed block, or null if no block is delayed.</summary>
@@ -39,7 +39,7 @@ internal sealed class BlockDates(NetworkClock clock, FollowSettings settings)
         }
     }
 
-    /// <summary>Whether a block may be executed now.</summary>
+    /// <summary>Returns whether a block may be executed now, based on its timestamp.</summary>
     public bool Admits(BlockHeader header)
     {
         lock (_lock)

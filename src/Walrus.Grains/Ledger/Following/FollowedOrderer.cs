@@ -60,7 +60,7 @@ internal sealed class FollowedOrderer(LedgerSources sources, LedgerCopier copier
     {
         TransactionEffects effects = await source.Ledger.SubmitAsync(transaction);
         bool arrived = await copier.ReachAsync(effects.Height, CancellationToken.None);
-        // The replica discards a transaction's effects immediately if its block also began the epoch in which it expires.
+        // Fall back to the contact's effects. The replica drops a transaction's effects at once if its block also starts its expiry epoch.
         return FindOwn(transaction) ?? (arrived && isContact
             ? new SubmissionReply(null, BcsFormat.ToBytes(effects), replica.Position)
             : throw new IOException($"Block {effects.Height} has not reached this process. {replica.Trouble}"));

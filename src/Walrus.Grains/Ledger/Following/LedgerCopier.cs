@@ -175,7 +175,7 @@ internal sealed class LedgerCopier : BackgroundService
         BlockHeader? own = await _archive.FindHeaderAsync(height, cancellationToken);
         if (own is not null && (range.Blocks is [Block next, ..] ? next.Header.Previous : range.Head.ComputeHash()) != own.ComputeHash())
             throw new LedgerForkedException(source, height);
-        // A source that was merely lagging would have caught up during the long poll.
+        // Treat a shorter ledger as an error, because a source that was only lagging would have caught up during the long poll.
         if (range.Blocks.IsEmpty && height < ours)
             throw new InvalidDataException($"It ends at block {height}, but this process has followed the ledger to block {ours}.");
     }

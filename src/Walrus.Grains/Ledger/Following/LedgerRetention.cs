@@ -7,10 +7,10 @@ using Walrus.Storage.Bookmarks;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Decides when nodes may delete data based on a ledger that others order. The committee must have signed the block, and the epoch must be
-/// plausible by this machine's clock. An orderer could otherwise hold back time and then release ten epochs that are all dated in the past.
-/// To prevent that, this class records the time of the last confirmation in each epoch c, and treats epoch E as early until E − c − 1 epoch
-/// durations have passed since then.
+/// Decides when nodes may delete data if other operators order the ledger. The committee must have signed the block, and enough time must
+/// have passed on this machine's clock. Otherwise, an orderer could stall and then publish ten backdated epochs at once. This class records
+/// the time of the last confirmation in each epoch c. It treats epoch E as early until E − c − 1 epoch durations have passed since that
+/// time.
 /// </summary>
 /// <param name="note">Persists the confirmation times across restarts.</param>
 /// <param name="genesis">Provides the epoch duration.</param>

@@ -29,7 +29,8 @@ public static class JournalBlocks
             (long Position, Block Block)? found = await FindFromAsync(journal, place, high, cancellationToken);
             if (found?.Block.Header.Height == height)
                 return found;
-            // Each block in between takes one position, which gives a bound. Most journals have no clock changes, so try that bound next.
+            // Every block takes at least one position, so the height difference narrows the search range. Probe the new bound next, because
+            // it is exact if the journal has no clock changes.
             bool isBefore = found?.Block.Header.Height < height;
             if (isBefore)
                 low = found!.Value.Position + (long)Math.Min(height - found.Value.Block.Header.Height, (ulong)high);
@@ -41,7 +42,7 @@ public static class JournalBlocks
         return null;
     }
 
-    /// <summary>The height of the first block: 1, unless the journal began with a snapshot.</summary>
+    /// <summary>Returns the height of the journal's first block, which is 1 unless the journal began with a snapshot.</summary>
     internal static async Task<ulong> FindFirstHeightAsync(ILedgerJournal journal, CancellationToken cancellationToken) =>
         (await FindFromAsync(journal, 1, await journal.GetHeadAsync(cancellationToken) - 1, cancellationToken))?.Block.Header.Height ?? 1;
 

@@ -10,7 +10,9 @@ public sealed class LedgerArchive(ILedgerJournal journal, LedgerReplica replica)
 {
     private const int RangeBytes = 4 << 20;
 
-    /// <summary>The block at a height that the replica has reached, or null if it has not. Block 0 is computed, not stored.</summary>
+    /// <summary>
+    /// Returns the block at a height, or null if the replica has not reached that height. Block 0 is computed rather than stored.
+    /// </summary>
     public async Task<Block?> FindAsync(ulong height, CancellationToken cancellation = default)
     {
         (ulong head, Block genesis) = replica.Read(static machine => (machine.Head.Height, machine.GenesisBlock));
@@ -19,7 +21,7 @@ public sealed class LedgerArchive(ILedgerJournal journal, LedgerReplica replica)
         return height == 0 ? genesis : await JournalBlocks.FindAsync(journal, height, cancellation);
     }
 
-    /// <summary>The header at a height that the replica has reached; null if it has not, or the block is not kept.</summary>
+    /// <summary>Returns the header at a height, or null if the replica has not reached that height or the block is not stored.</summary>
     internal async Task<BlockHeader?> FindHeaderAsync(ulong height, CancellationToken cancellationToken = default) =>
         replica.Headers.Find(height) ?? (await FindAsync(height, cancellationToken))?.Header;
 

@@ -62,7 +62,7 @@ public sealed class LedgerHistory(LedgerReplica replica, ILedgerEventLog log)
     /// <exception cref="EventsUnreadableException">The log is damaged, or its device fails.</exception>
     public async Task<IReadOnlyList<LedgerEvent>?> OfBlockAsync(ulong height, CancellationToken cancellation = default)
     {
-        // Check this first, so that blocks that arrive while the log is being read do not affect the result.
+        // Check whether the log is complete before reading it, so that blocks that arrive during the read do not affect the result.
         bool isWhole = replica.Read(machine => log.Next == machine.NextEventPosition && height <= machine.Head.Height);
         List<LedgerEvent> events = [];
         try

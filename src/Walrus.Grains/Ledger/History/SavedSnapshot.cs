@@ -7,7 +7,7 @@ namespace Walrus.Grains.Ledger;
 /// <summary>A snapshot in one of this process's folders.</summary>
 internal sealed record SavedSnapshot(ILedgerSnapshots Folder, long Position)
 {
-    /// <summary>The snapshots of all these folders, newest first.</summary>
+    /// <summary>Lists the snapshots in the given folders, newest first.</summary>
     public static async Task<IEnumerable<SavedSnapshot>> ListAsync(ILedgerSnapshots?[] folders, CancellationToken cancellationToken)
     {
         List<SavedSnapshot> all = [];

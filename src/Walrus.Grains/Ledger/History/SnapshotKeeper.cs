@@ -46,7 +46,7 @@ internal sealed partial class SnapshotKeeper(
     /// <summary>The reason why the last snapshot failed, or null if it succeeded.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>A snapshot that is being written, and the source that cancels it.</summary>
+    /// <summary>A snapshot write in progress, with its cancellation token source.</summary>
     private sealed record Writing(Task<long> Length, CancellationTokenSource GivingUp, bool IsOfEpoch);
 
     /// <summary>Records that the ledger was restored from the snapshot at this position.</summary>

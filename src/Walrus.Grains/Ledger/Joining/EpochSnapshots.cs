@@ -13,13 +13,13 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>Where a process keeps the snapshots that it offers to new operators.</summary>
 /// <param name="States">The state after each block that changes the epoch.</param>
-/// <param name="Certificates">The committee's certificate for each, as one frame under the same position.</param>
+/// <param name="Certificates">The committee's certificate for each state, stored as one frame under the state's position.</param>
 internal sealed record EpochSnapshotStores(ILedgerSnapshots States, ILedgerSnapshots Certificates);
 
 /// <summary>
 /// Manages the snapshots taken at the start of each epoch. Every process computes identical bytes, so the committee can sign their hash. A
-/// snapshot is served as length-prefixed frames: first the block, and then the snapshot as it would be for a journal that contains only
-/// that block.
+/// snapshot is served as length-prefixed frames. The first frame is the block. The other frames are the snapshot, adjusted for a journal
+/// that contains only that block.
 /// </summary>
 internal sealed class EpochSnapshots(EpochSnapshotStores stores, ILedgerJournal journal)
 {

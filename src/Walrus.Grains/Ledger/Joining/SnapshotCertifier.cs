@@ -29,7 +29,7 @@ internal sealed class SnapshotCertifier : BackgroundService
         replica.OfferSnapshots(snapshots);
     }
 
-    /// <summary>Why the newest snapshot cannot be offered; null if nothing has failed.</summary>
+    /// <summary>The reason why the newest snapshot cannot be offered, or null if nothing has failed.</summary>
     public string? Failure { get; private set; }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

@@ -13,7 +13,7 @@ internal sealed class CommitteeBlocks(JournalWriter writer, LedgerReplica replic
 {
     public async Task<SubmissionReply> SubmitAsync(SignedTransaction signed, PaymentFence? fence)
     {
-        // The sender may have received funds, or seen a new epoch or proposal, at an operator that is a block ahead.
+        // Catch up before rejecting. The sender may have seen new funds, a new epoch or a proposal at an operator that is a block ahead.
         if (pool.WouldRefuse(signed.Transaction))
             await replica.RequireCaughtUpAsync();
         return await pool.SubmitAsync(signed, fence);

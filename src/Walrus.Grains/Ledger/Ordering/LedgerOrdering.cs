@@ -86,7 +86,7 @@ internal sealed partial class LedgerOrdering : IAsyncDisposable
     {
         while (!_stopping.IsCancellationRequested && await TryAsync(start))
             await Task.Delay(Pause, _time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        // No process can order while the lock's holder is frozen.
+        // Report a frozen lock holder as a failure, because no other process can order the ledger while it holds the lock.
         if (_frozen is null)
             _replica.Ordering.Leave();
         else
@@ -148,8 +148,8 @@ internal sealed partial class LedgerOrdering : IAsyncDisposable
     }
 
     /// <summary>
-    /// Returns whether another append recently had an unknown outcome. A single occurrence is not reported, because it only means that the
-    /// database closed the session or was restarted.
+    /// Records an append with an unknown outcome, and returns whether the same happened recently. A single occurrence is not reported,
+    /// because it only means that the database closed the session or was restarted.
     /// </summary>
     private bool IsRepeated()
     {

@@ -98,8 +98,8 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Handles a submission that cannot be queued. It may be a resend of a transaction that other members have, so only a sole orderer can
-    /// reject it without checking it.
+    /// Responds to a submission that cannot be queued. A sole orderer rejects it. If the committee orders the ledger, the call times out
+    /// instead, because other members may already have the transaction.
     /// </summary>
     private Task<SubmissionReply> TurnAway() => _source == _committee || Completion.IsCompleted
         ? Task.FromException<SubmissionReply>(new TimeoutException("The ledger's orderer is busy, or has stopped; send again."))

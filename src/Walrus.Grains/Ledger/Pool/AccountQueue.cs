@@ -15,7 +15,7 @@ internal sealed class AccountQueue
     /// <summary>The next nonce that the ledger expects.</summary>
     public ulong NextNonce { get; private set; }
 
-    /// <summary>When a forwarded transaction last competed for a nonce that was taken.</summary>
+    /// <summary>The time when a forwarded transaction last competed for a nonce that another transaction already had.</summary>
     public long? ContestedAt { get; set; }
 
     /// <summary>The number of transactions that are waiting for a missing earlier nonce.</summary>
@@ -112,7 +112,7 @@ internal sealed class PoolEntry(SignedTransaction signed, long arrived)
 
     public bool HasPassed { get; set; }
 
-    /// <summary>Whether the transaction has yet to pass its payment fence.</summary>
+    /// <summary>Whether the transaction has a payment fence that it has not passed yet.</summary>
     public bool IsFenced => Fence is not null && !HasPassed;
 
     /// <summary>When the transaction was last received.</summary>

@@ -16,7 +16,8 @@ internal static class PoolOrder
     /// <param name="accounts">The ready transactions of each account.</param>
     /// <param name="bytes">The maximum total size of the transactions.</param>
     /// <param name="paidUnits">
-    /// The number of paid units up to which an account gets a second turn, or null to ignore the budgets of all lanes.
+    /// The limit on paid units in the block, beyond which no account gets a second transaction. If null, the budgets of all lanes are
+    /// ignored.
     /// </param>
     public static IEnumerable<PoolEntry> ForBlock(IEnumerable<IEnumerable<PoolEntry>> accounts, long bytes, ulong? paidUnits)
     {

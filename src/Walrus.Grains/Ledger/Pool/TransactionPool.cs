@@ -195,7 +195,8 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
     }
 
     /// <summary>
-    /// Marks a transaction that other processes may have. Its fence can no longer stop it, but must still stop a second payment.
+    /// Marks a transaction as possibly known to other processes. Its payment fence can no longer reject it, but still rejects a second
+    /// payment for the same blob.
     /// </summary>
     private void MarkAsLeft(PoolEntry entry, PaymentFence? fence)
     {
@@ -259,7 +260,8 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
     }
 
     /// <summary>
-    /// Checks the fences of payments that have no nonce gap before them. A payment behind a gap must not block a later plan.
+    /// Checks the payment fences of an account's transactions up to the first nonce gap. A payment behind a gap is skipped, so that it
+    /// cannot block a payment that is planned later.
     /// </summary>
     private void PassFences(AccountQueue account, ulong from)
     {
@@ -286,7 +288,7 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
     {
         if (!_entries.TryGetValue(outcome.Digest, out PoolEntry? entry))
             return;
-        // The ledger discards a transaction's effects immediately if its block also began the epoch in which it expires.
+        // The effects may be missing, because the ledger drops them at once if the transaction's block also starts its expiry epoch.
         Finish(entry, outcome.Effects is { } effects
             ? FindEffects(machine, outcome.Digest) ?? new SubmissionReply(null, BcsFormat.ToBytes(effects), replica.Position)
             : Refusal(outcome.RefusalReason!));

@@ -29,7 +29,7 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
     /// <summary>Returns the current committee member with this name, or null.</summary>
     public Walrus.Client.Committees.CommitteeMember? Find(string node) => Current.Members.FirstOrDefault(member => member.Name == node);
 
-    /// <summary>The node with its latest address, if it is in the current or the previous committee.</summary>
+    /// <summary>Returns a node with its latest address, or null if it is not in the current or the previous committee.</summary>
     internal Walrus.Client.Committees.CommitteeMember? Locate(ObjectId node)
     {
         CommitteeSnapshot current = Current;

@@ -32,7 +32,7 @@ internal sealed class LedgerFollower(
     /// <summary>The number of entries that were executed here rather than loaded from a snapshot.</summary>
     public long Executed { get; private set; }
 
-    /// <summary>Where the state is kept; null if it is in memory.</summary>
+    /// <summary>The on-disk store for the state, or null if the state is in memory.</summary>
     public StoredState? Store { get; set; }
 
     /// <summary>Resumes from the store or a snapshot.</summary>

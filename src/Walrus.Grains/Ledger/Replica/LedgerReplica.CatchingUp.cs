@@ -10,7 +10,9 @@ public sealed partial class LedgerReplica
     // Other users can make a block slow to execute, and that must not cause a store to fail.
     private static readonly TimeSpan BusyLimit = TimeSpan.FromSeconds(15);
 
-    /// <summary>Copies another operator's blocks into the journal; null if this operator writes its own.</summary>
+    /// <summary>
+    /// The service that copies another operator's blocks into the journal, or null if this operator writes its own blocks.
+    /// </summary>
     internal LedgerCopier? Copier { get; set; }
 
     /// <summary>Whether blocks that the journal has lost can be fetched again from other operators.</summary>
@@ -28,7 +30,9 @@ public sealed partial class LedgerReplica
     /// <summary>Whether the committee decides the next block.</summary>
     internal bool OrdersByCommittee => _follower.OrdersByCommittee;
 
-    /// <summary>Waits for blocks that other operators may have already; null unless the committee orders.</summary>
+    /// <summary>
+    /// A callback that waits for blocks that other operators may already have. It is null unless the committee orders the ledger.
+    /// </summary>
     internal Func<CancellationToken, Task>? WaitForOthers { get; set; }
 
     /// <summary>Queries the members for the ledger's height. Null unless the committee orders the ledger.</summary>
@@ -40,7 +44,7 @@ public sealed partial class LedgerReplica
     /// <summary>Whether the replica is behind, or has not been confirmed as up to date since startup.</summary>
     internal bool MayBeOutdated => Contact is { IsBehind: true } or { IsConfirmed: false };
 
-    /// <summary>Why this process cannot read or write its journal; null if it can.</summary>
+    /// <summary>The reason why this process cannot read or write its journal, or null if the journal is working.</summary>
     internal string? JournalTrouble => RequiredUpgrade ?? Ordering.Trouble ?? Following.Trouble ?? Copying.Trouble;
 
     internal async Task WaitUntilCommitteeOrdersAsync(CancellationToken cancellationToken)

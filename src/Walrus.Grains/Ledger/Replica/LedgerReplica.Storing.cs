@@ -14,7 +14,7 @@ public sealed partial class LedgerReplica
     /// <summary>Whether this process's orderer executes each of its blocks once more, from its bytes.</summary>
     internal bool ReplaysOwnBlocks { get; set; }
 
-    /// <summary>Where the state is kept; null if it is in memory.</summary>
+    /// <summary>The folder that holds the state, or null if the state is in memory.</summary>
     internal IStateFolder? StateFolder => _follower.Store?.Folder;
 
     /// <summary>The snapshots that this process offers to new operators; null if it offers none.</summary>

@@ -7,7 +7,9 @@ public sealed partial class LedgerReplica
 {
     private volatile UpgradeRequiredException? _upgrade;
 
-    /// <summary>Why this release cannot execute the next block; null while it can. The state before that block stays readable.</summary>
+    /// <summary>
+    /// The reason why this release cannot execute the next block, or null if it can. The state before that block stays readable.
+    /// </summary>
     internal string? RequiredUpgrade => _upgrade is { } upgrade && upgrade.Height > Read(static machine => machine.Head.Height)
         ? upgrade.Message
         : null;
@@ -31,7 +33,7 @@ public sealed partial class LedgerReplica
             NoteUpgrade(upgrade);
     }
 
-    /// <summary>Waits for the entries of the journal, and treats those that need a later release as unreadable.</summary>
+    /// <summary>Waits until the replica has applied all journal entries, and throws if an entry requires a later release.</summary>
     /// <exception cref="IOException">This release cannot apply the entries.</exception>
     private async Task ReachJournalAsync(CancellationToken cancellationToken)
     {

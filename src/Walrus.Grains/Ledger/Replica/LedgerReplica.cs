@@ -108,7 +108,7 @@ public sealed partial class LedgerReplica : BackgroundService
         _follower = new LedgerFollower(founding, clock, Headers, signatures);
     }
 
-    /// <summary>How many journal entries were applied.</summary>
+    /// <summary>The number of journal entries that have been applied.</summary>
     public long Position
     {
         get
@@ -130,7 +130,7 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>A one-sentence reason why the ledger is stalled in this process, or null if it is not stalled.</summary>
     public string? Trouble => JournalTrouble ?? Answering.Trouble;
 
-    /// <summary>Why events or snapshots cannot be written; null if they can.</summary>
+    /// <summary>The reason why events or snapshots cannot be written, or null if there is no problem.</summary>
     internal string? HistoryFailure => _events?.Failure ?? _keeper?.Failure;
 
     /// <summary>The health of following the journal.</summary>
@@ -142,7 +142,7 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>Tracks whether this process's transactions get replies, wherever the orderer runs.</summary>
     internal LedgerCondition Answering { get; }
 
-    /// <summary>Measures the blocks that are made in this process; null without metrics.</summary>
+    /// <summary>The metrics for the blocks that this process produces, or null if metrics are disabled.</summary>
     internal BlockMetrics? Blocks { get; }
 
     /// <summary>
@@ -350,7 +350,7 @@ public sealed partial class LedgerReplica : BackgroundService
         }
     }
 
-    /// <summary>Applies everything that is durable now.</summary>
+    /// <summary>Takes the writer lock and applies all journal entries that are currently durable.</summary>
     internal async Task TakeTurnAsync(CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);

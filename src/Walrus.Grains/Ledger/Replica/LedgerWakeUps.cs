@@ -49,7 +49,7 @@ internal sealed class LedgerWakeUps(LedgerReplica replica, TimeSpan pause, TimeP
         public static Mark Of(LedgerMachine machine) => new(machine.NextEventPosition, machine.EpochStatus, machine.Challenge);
 
         /// <summary>
-        /// Returns a mark for the current state if the only change since this mark is that blobs were stored. Otherwise, returns null.
+        /// Returns an updated mark if the ledger has only stored blobs since this mark, or null if anything else has changed.
         /// </summary>
         public Mark? AfterStores(LedgerMachine machine) =>
             machine.NextEventPosition - NextEvent is > 0 and <= PageSize && NextEvent >= machine.FirstRetainedEvent

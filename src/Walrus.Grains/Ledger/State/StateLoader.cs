@@ -22,7 +22,7 @@ internal sealed partial class StateLoader(
     ILedgerSnapshots snapshots, ILedgerJournal journal, LedgerFounding founding, ICheckpointStore? checkpoints,
     StartProgress progress, ILogger logger)
 {
-    /// <summary>The ledger to resume from, or null to start from the genesis.</summary>
+    /// <summary>Loads the ledger state to resume from, or returns null to start from the genesis.</summary>
     /// <exception cref="WrongNetworkException">The journal belongs to another network.</exception>
     public async Task<RestoredLedger?> FindAsync(StoredState? store, ILedgerSnapshots? ofEpochs, CancellationToken cancellationToken)
     {
@@ -127,7 +127,8 @@ internal sealed partial class StateLoader(
     }
 
     /// <summary>
-    /// Reports a missing hand-over that this state would skip. It can be collected again only by replaying its epoch change.
+    /// Returns an error message if starting from this state would skip a missing hand-over, or null otherwise. A missing hand-over can be
+    /// collected again only by replaying its epoch change.
     /// </summary>
     private string? FindLostHandover(RestoredLedger ledger)
     {
