@@ -16,7 +16,7 @@ public sealed class FeeBudgetTests
     public FeeBudgetTests() => _budget = new FeeBudget(SpendingParts.DefaultFeeWalPerDay * Wal, _time);
 
     [Fact]
-    public void A_day_of_high_fees_stays_within_the_budget_and_every_hour_gets_a_share()
+    public void Daily_budget_is_spread_over_every_hour_of_a_day_with_high_fees()
     {
         int[] paid = new int[24];
         for (int second = 0; second < 86_400; second++, _time.Advance(TimeSpan.FromSeconds(1)))
@@ -34,7 +34,7 @@ public sealed class FeeBudgetTests
     }
 
     [Fact]
-    public void Open_offers_never_exceed_the_bucket_and_leave_room_for_certificates()
+    public void Unsettled_offers_stay_within_the_budget_and_leave_a_reserve_for_certificates()
     {
         FeeOffer[] open = [.. Enumerable.Range(0, 100).Select(_ => _budget.TryOffer(Quote(Wal), MaxDelay)).OfType<FeeOffer>()];
         Assert.Equal(9, open.Length);
@@ -46,7 +46,7 @@ public sealed class FeeBudgetTests
     }
 
     [Fact]
-    public void Offers_are_limited_to_100_times_the_floor_without_a_budget_and_to_the_ceiling_with_one()
+    public void Offer_limit_is_100_times_the_floor_fee_without_a_budget_and_the_ceiling_with_a_budget()
     {
         FeeBudget none = new(frostPerDay: 0, _time);
         Assert.Equal(100 * FloorFee, none.TryOffer(Quote(50 * FloorFee), MaxDelay)!.MaxFee);

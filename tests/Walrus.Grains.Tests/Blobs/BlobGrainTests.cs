@@ -22,7 +22,7 @@ public sealed class BlobGrainTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Identical_waiting_store_gets_the_result_and_a_different_store_becomes_leader(bool succeeds)
+    public async Task Waiting_store_shares_the_leaders_result_if_identical_and_otherwise_becomes_leader(bool succeeds)
     {
         Assert.True(await LeadsAsync(_leader) && await LeadsAsync(_leader));
         Task<StoreTurn> equal = _grain.JoinAsync(Claim(), wait: true),
@@ -54,7 +54,7 @@ public sealed class BlobGrainTests
     [InlineData(true, 59, false, false)]
     [InlineData(true, 0, true, true)]
     [InlineData(false, 61, true, false)]
-    public async Task Older_object_is_shared_only_with_slow_clients_and_retries(bool succeeded, int age, bool hasKey, bool isShared)
+    public async Task Past_result_is_shared_only_with_slow_uploads_and_retries(bool succeeded, int age, bool hasKey, bool isShared)
     {
         await LeadsAsync(_leader);
         await _grain.FinishAsync(_leader, succeeded ? Success : Failure);

@@ -116,7 +116,7 @@ public sealed class FloodTests : IDisposable
     }
 
     [Fact]
-    public void Flood_above_the_floor_price_gets_small_blocks_and_does_not_starve_payments()
+    public void Transaction_flood_that_raises_fees_does_not_starve_payments_because_blocks_shrink()
     {
         Stranger stranger = new(_world);
         stranger.FloodWithBytes(count: 19, periodMs: 60_000);

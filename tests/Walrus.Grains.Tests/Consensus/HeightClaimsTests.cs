@@ -15,7 +15,7 @@ public sealed class HeightClaimsTests
     [InlineData(new[] { 7, 7, 9 }, 9, 7)]
     [InlineData(new[] { 7, 7, 7, 1_000_000 }, 7, 7)]
     [InlineData(new[] { 0, 0, 9, 9 }, 9, 9)]
-    public void Target_requires_over_a_third_of_the_shards_and_a_minority_cannot_change_it(int[] heights, int? target, int proven)
+    public void Target_height_needs_claims_from_over_a_third_of_the_shards_and_ignores_a_minority(int[] heights, int? target, int proven)
     {
         HeightClaims claims = new(shards: 100);
         foreach (int height in heights)
@@ -24,7 +24,7 @@ public sealed class HeightClaimsTests
     }
 
     [Fact]
-    public void Precommitted_block_is_the_target_because_it_may_be_decided_elsewhere()
+    public void Target_height_includes_a_precommitted_block_that_may_be_decided_elsewhere()
     {
         HeightClaims claims = new(shards: 100);
         claims.Add(new HeightClaim(Weight: 25, Decided: 7, Bound: 7));

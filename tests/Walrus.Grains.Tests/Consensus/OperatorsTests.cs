@@ -34,7 +34,7 @@ public sealed class OperatorsTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Ledger_survives_the_loss_of_its_founder_halts_without_a_quorum_and_resumes()
+    public async Task Ledger_runs_without_its_founder_and_halts_only_while_it_lacks_a_quorum()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Four, Cancellation);
         (WalrusTestOperator founder, WalrusTestOperator second, WalrusTestOperator third) =
@@ -78,7 +78,7 @@ public sealed class OperatorsTests
     [InlineData(OperatorFaults.DatesAhead)]
     [InlineData(OperatorFaults.VotesTwice | OperatorFaults.ProposesInvalidBlocks)]
     [InlineData(OperatorFaults.VotesTwice | OperatorFaults.DatesBehind)]
-    public async Task Faulty_operator_cannot_censor_fork_or_make_honest_nodes_lose_rewards(OperatorFaults faults)
+    public async Task Faulty_operator_cannot_disrupt_the_ledger_or_the_rewards_of_honest_nodes(OperatorFaults faults)
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Four, Cancellation);
         string blob = await StoreAsync(network.Operators[0], "paid for");
@@ -194,7 +194,7 @@ public sealed class OperatorsTests
     }
 
     [Fact]
-    public async Task A_request_waits_for_members_that_have_not_read_their_records()
+    public async Task A_request_waits_for_members_that_have_not_loaded_their_signing_records()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Four, Cancellation);
         await StoreAsync(network.Operators[0], "decided");

@@ -33,7 +33,7 @@ public sealed class OverdueSyncTests
     }
 
     [Fact]
-    public async Task Alarm_is_raised_hourly_until_enough_nodes_attest()
+    public async Task Overdue_sync_alarm_is_raised_hourly_until_enough_nodes_attest()
     {
         await using WalrusNetwork network = await StartSyncAsync(silent: 8, seed: 67);
         for (int alarms = 1; alarms <= 2; alarms++)

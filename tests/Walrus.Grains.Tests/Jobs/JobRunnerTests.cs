@@ -32,7 +32,7 @@ public sealed class JobRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_failing_job_backs_off_is_logged_once_and_shows_in_health_until_it_recovers()
+    public async Task A_failing_job_is_retried_with_backoff_and_reported_once_until_it_recovers()
     {
         InvalidOperationException bug = new("Out of order.");
         int steps = 0;
@@ -57,7 +57,7 @@ public sealed class JobRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task Outage_is_logged_as_information_and_reported_only_as_the_jobs_own_problem()
+    public async Task Job_outage_is_logged_as_information_and_reported_under_the_jobs_own_problem_name()
     {
         using JobRunner runner = await StartAsync(static _ => throw new IOException("No route."), new Problem("sweep_failing"));
         await runner.SettleAsync(Cancel);

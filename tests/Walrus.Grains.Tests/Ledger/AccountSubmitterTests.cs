@@ -125,7 +125,7 @@ public sealed class AccountSubmitterTests
     }
 
     [Fact]
-    public async Task Single_store_guesses_its_nonce_instead_of_waiting_for_a_slow_grain_until_a_guess_fails()
+    public async Task Submitter_guesses_nonces_while_the_account_grain_is_slow_until_a_guess_is_wrong()
     {
         await using Ledger ledger = await Ledger.StartAsync();
         ledger.Orderer.Submit = submission => ledger.Sequencer.SubmitAsync(submission.SignedTransaction);
@@ -173,7 +173,7 @@ public sealed class AccountSubmitterTests
     }
 
     [Fact]
-    public void Plans_older_than_the_remembered_payments_are_rejected()
+    public void Payments_planned_before_the_oldest_remembered_payment_are_rejected()
     {
         PaymentFences fences = new(capacity: 1);
         fences.StartBlock(head: 5);

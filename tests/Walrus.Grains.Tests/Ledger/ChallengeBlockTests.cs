@@ -61,7 +61,7 @@ public sealed class ChallengeBlockTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Fair_block_must_include_a_members_step_unless_the_step_is_forged()
+    public async Task Block_that_omits_a_members_challenge_step_is_unfair_unless_the_step_is_forged()
     {
         await ReachRoundAsync();
         await _sequencer.DisposeAsync();

@@ -154,7 +154,7 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Process_without_peers_never_steps_down()
+    public async Task Orderer_never_steps_down_if_no_other_process_can_take_over()
     {
         _journal.BeforeRead = static () => throw new IOException("The database is away.");
         Assert.Null(await new JournalProbe(_journal, TimeProvider.System, hasPeers: static () => false).FindFailureAsync(Cancel));

@@ -13,7 +13,7 @@ public sealed class LedgerWakeUpsTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Space_purchases_are_batched_and_other_changes_wake_grains_immediately()
+    public async Task Storage_purchases_wake_grains_after_a_delay_but_other_changes_wake_them_immediately()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12 });
         FakeTimeProvider time = new();

@@ -58,7 +58,7 @@ public sealed class StoredStateTests : IDisposable
     }
 
     [Fact]
-    public async Task Power_failure_needs_only_a_short_replay_and_loses_no_events()
+    public async Task Restart_after_a_power_failure_replays_few_blocks_and_loses_no_events()
     {
         (LedgerDisks after, Bytes32 hash) = await LosePowerAsync(blocks: StoredState.MaxUnsavedBlocks + 30);
         await using DiskProcess again = await DiskProcess.StartAsync(after);

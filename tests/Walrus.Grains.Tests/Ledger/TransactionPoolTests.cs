@@ -76,7 +76,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Early_transactions_are_limited_per_account_and_rejected_if_the_gap_remains()
+    public async Task Transactions_behind_a_nonce_gap_are_limited_per_account_and_eventually_rejected()
     {
         Task<SubmissionReply>[] early = [.. Enumerable.Range(1, 9).Select(nonce => Submit(Sign(Ann, (ulong)nonce)))];
         Assert.Equal(SubmissionRefusals.ResourceExhausted, (await early[^1]).Refusal);
@@ -89,7 +89,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Decided_transactions_do_not_count_as_early_before_the_pool_has_settled()
+    public async Task Already_decided_transactions_do_not_count_toward_the_nonce_gap_limit()
     {
         Forward(Ann, 0, 1, 2, 3, 4, 5, 6, 7, 8);
         await WriteAsync([.. Enumerable.Range(0, 9).Select(nonce => Sign(Ann, (ulong)nonce))]);
@@ -153,7 +153,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Failing_duty_is_rejected_with_its_reason_and_does_not_block_its_nonce()
+    public async Task Epoch_step_that_would_fail_is_rejected_without_blocking_its_nonce()
     {
         Assert.Equal(Reason.ENextCommitteeIsEmpty, (await Submit(Sign(Ann, 0, new InitiateEpochChange()))).Refusal);
 
@@ -175,7 +175,7 @@ public sealed class TransactionPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Block_includes_one_step_of_each_kind_and_no_step_that_would_abort()
+    public async Task Block_excludes_duplicate_epoch_steps_and_steps_that_would_abort()
     {
         await DecideAsync([.. Enumerable.Range(0, Cast.Operators).Select(index =>
             Sign(Cast.NodeOf(index).Account, 0, new EpochSyncDone(Genesis.NodeId(_writer.Machine.Network, index), new Epoch(1))))]);

@@ -15,7 +15,7 @@ public sealed class LocalNodeTests
     private BlsSecretKey Second => _keys.Protocol("second");
 
     [Fact]
-    public void A_node_keeps_its_new_key_when_a_thief_registers_the_old_one()
+    public void A_node_signs_with_its_new_key_when_an_attacker_registers_its_old_key()
     {
         LocalNode node = CreateNode(number => number == 2 ? Second : null);
         Assert.Equal(First.PublicKey, node.KeyIn(CommitteeOf(First)).PublicKey);

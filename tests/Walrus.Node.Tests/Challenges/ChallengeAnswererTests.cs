@@ -23,7 +23,7 @@ public sealed class ChallengeAnswererTests
 
     [Theory]
     [MemberData(nameof(CasesInStores))]
-    public async Task Stored_blobs_give_the_known_commitments(int number, bool isOnDisk)
+    public async Task Answers_from_stored_blobs_match_the_known_commitments(int number, bool isOnDisk)
     {
         DirectoryInfo folder = Directory.CreateTempSubdirectory("walrus-answers-");
         try
@@ -76,7 +76,7 @@ public sealed class ChallengeAnswererTests
     }
 
     [Fact]
-    public async Task A_shard_that_lacks_a_sliver_is_left_out()
+    public async Task A_shard_that_lacks_a_sliver_is_omitted_from_the_answers()
     {
         MemorySliverStore store = new();
         await using ChallengedStore challenged = new(store, shards: 4);
@@ -100,7 +100,7 @@ public sealed class ChallengeAnswererTests
     }
 
     [Fact]
-    public async Task A_shard_with_a_damaged_sliver_is_left_out()
+    public async Task A_shard_with_a_damaged_sliver_is_omitted_from_the_answers()
     {
         MemorySliverStore store = new();
         await using ChallengedStore challenged = new(store, shards: 4);
@@ -158,7 +158,7 @@ public sealed class ChallengeAnswererTests
     }
 
     [Fact]
-    public async Task Reading_ends_when_it_is_cancelled()
+    public async Task Computing_answers_can_be_cancelled_during_a_read()
     {
         WatchedStore store = new(new MemorySliverStore());
         await using ChallengedStore challenged = new(store, shards: 4);

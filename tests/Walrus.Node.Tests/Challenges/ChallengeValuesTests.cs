@@ -76,7 +76,7 @@ public sealed class ChallengeValuesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_request_after_a_failure_tries_again()
+    public async Task Values_are_computed_again_after_a_failed_request()
     {
         Func<CancellationToken, Task> good = _store.Before;
         _store.Before = _ => throw new IOException("The disk is away.");

@@ -43,7 +43,7 @@ public sealed class LongRoundTests
     }
 
     [Fact]
-    public async Task Reads_are_paused_with_several_operators_unless_one_has_all_keys()
+    public async Task Reads_are_paused_unless_one_operator_has_the_keys_of_all_nodes()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Operators = 2 });
         BlobId blob = (await network.Client.StoreAsync(Content, epochs: 5)).BlobId;
@@ -126,7 +126,7 @@ public sealed class LongRoundTests
     [InlineData(50, 150_000_000UL, null)]
     [InlineData(80, null, "walrus node adopt-rules --keys DIR")]
     [InlineData(200, 150_000_000UL, "walrus node set-parameter ChallengeBytesPerSecond 37000000 --keys DIR")]
-    public void The_outlook_warns_before_a_deadline_is_missed(int seconds, ulong? speed, string? command)
+    public void The_outlook_warns_before_a_node_misses_its_challenge_deadline(int seconds, ulong? speed, string? command)
     {
         ChallengeTiming timing = new(Blobs: 9, TimeSpan.FromSeconds(seconds), Allowed: TimeSpan.FromSeconds(100));
 

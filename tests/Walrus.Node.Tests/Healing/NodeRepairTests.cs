@@ -201,7 +201,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
     [Theory]
     [InlineData(1, true)]
     [InlineData(3, false)]
-    public async Task Without_a_cursor_a_node_attests_unless_it_lacks_most_blobs(int erased, bool attests)
+    public async Task A_node_without_a_repair_cursor_attests_unless_it_lacks_most_blobs(int erased, bool attests)
     {
         BlobId[] blobs = await StartAsync(FourNodes, 3);
         await Node.StopAsync();
@@ -221,7 +221,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
     public Task A_transfer_of_ten_epochs_does_not_make_a_node_absent() => TransferForTenEpochsAsync(isOpen: true);
 
     [Fact]
-    public async Task The_status_lists_a_node_that_has_left_until_its_shards_have_arrived()
+    public async Task The_status_lists_a_former_member_until_its_shards_have_been_transferred()
     {
         await StartAsync(FourNodes with { Newcomers = 2, Shards = 20 }, 1);
         WalrusTestNode leaving = _network.Nodes[4];

@@ -20,7 +20,7 @@ public sealed class RepairCursorTests
     [Theory]
     [InlineData(40, 0)]
     [InlineData(39, 100)]
-    public void Merged_and_saved_ranges_block_attestation_unless_all_their_blobs_are_lost(int lost, ulong owedUntil)
+    public void Postponed_blobs_block_attestation_after_a_save_unless_all_of_them_are_lost(int lost, ulong owedUntil)
     {
         RepairCursor cursor = new() { OwedUntil = 100 };
         for (int position = 39; position >= 0; position--)

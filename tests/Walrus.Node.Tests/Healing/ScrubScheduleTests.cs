@@ -20,7 +20,7 @@ public sealed class ScrubScheduleTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_crash_neither_restarts_a_pass_nor_shortens_the_pause_after_it()
+    public async Task A_crash_does_not_restart_a_scrub_pass_or_shorten_the_pause_between_passes()
     {
         const int Segments = 5;
         MemoryDevice disk = new();
@@ -85,7 +85,7 @@ public sealed class ScrubScheduleTests
     }
 
     [Fact]
-    public async Task Nodes_on_one_disk_share_the_default_rate_but_not_a_configured_rate()
+    public async Task Nodes_on_one_disk_share_the_default_scrub_rate_but_not_a_configured_rate()
     {
         Queue<ISliverStore> stores = new([await OpenAsync(new MemoryDevice()), await OpenAsync(new MemoryDevice())]);
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 2, CreateStore = stores.Dequeue });

@@ -29,7 +29,7 @@ public sealed class ConventionsTests(NodeFixture fixture)
     [InlineData("/v1/health")]
     [InlineData("/v1/migrate/sync_shard")]
     [InlineData("/no/such/path")]
-    public async Task Options_succeeds_on_every_path_without_a_max_age(string path)
+    public async Task OPTIONS_requests_succeed_on_every_path_without_a_max_age_header(string path)
     {
         using NodeApi api = fixture.Api(fixture.Member);
         NodeAnswer answer = await api.SendAsync(HttpMethod.Options, path, headers: [("Access-Control-Request-Headers", "authorization")]);

@@ -50,7 +50,7 @@ public sealed class NodeProblemTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Disk_ledger_and_stop_problems_are_reported_without_stopping_listeners()
+    public async Task Node_problems_are_reported_without_making_any_listener_unhealthy()
     {
         LocalNode healthy = Local(0), broken = new()
         {
@@ -74,7 +74,7 @@ public sealed class NodeProblemTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_new_url_applies_within_the_epoch()
+    public async Task A_nodes_new_url_takes_effect_in_the_same_epoch()
     {
         CommitteeDirectory committees = Services.GetRequiredService<CommitteeDirectory>();
         CommitteeSnapshot before = committees.Current;

@@ -23,10 +23,10 @@ public sealed class RestingCostTests
     private sealed record Cost(string Subject, long StoreOperations, long LedgerLookups);
 
     [Fact]
-    public Task Ten_times_the_blobs_cost_at_most_twice_as_much() => CompareAsync(blobs: 300, idleSeconds: 2);
+    public Task Holding_ten_times_as_many_blobs_at_most_doubles_a_nodes_background_work() => CompareAsync(blobs: 300, idleSeconds: 2);
 
     [Fact, Suite(Suite.Scale)]
-    public Task Growing_from_20000_to_200000_blobs_at_most_doubles_the_cost() => CompareAsync(blobs: 20_000, idleSeconds: 60);
+    public Task Growing_from_20000_to_200000_blobs_at_most_doubles_background_work() => CompareAsync(blobs: 20_000, idleSeconds: 60);
 
     [Fact]
     public async Task Uploads_are_confirmed_while_an_epochs_blobs_are_renewed_and_deleted()

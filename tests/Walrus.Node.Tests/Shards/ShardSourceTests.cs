@@ -20,7 +20,7 @@ public sealed class ShardSourceTests(NodeFixture fixture)
     private SyncShardRequest Good => new(fixture.Member.Shards[0], Axis.Primary, new BlobId(new byte[32]), 10, fixture.Committee.Epoch);
 
     [Fact]
-    public async Task An_owner_gets_the_slivers_of_older_blobs()
+    public async Task A_shard_owner_receives_the_slivers_of_blobs_from_earlier_epochs()
     {
         TestBlob fresh = fixture.NewBlob();
         await fixture.RegisterAsync(fresh);
