@@ -27,10 +27,10 @@ public static class DashboardApp
     // A viewer that is disconnected for longer than this gets a new page.
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(1);
 
-    // This applies only to a host that has the grains but not the blob services of AddWalrus.
+    // The memory budget for reading quilts. It is used only if the host has the grains but not the blob services of AddWalrus.
     private const long QuiltMemory = 64 << 20;
 
-    // Pages consider the connection lost after 10 s without a message (dashboard.js).
+    // The keep-alive interval. dashboard.js treats the connection as lost after 10 s without a message.
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(3);
 
     /// <summary>Adds the dashboard's services.</summary>

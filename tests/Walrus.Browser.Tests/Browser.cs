@@ -5,7 +5,7 @@ namespace Walrus.Browser.Tests;
 /// <summary>A single instance of Debian's Chromium that all tests share.</summary>
 public sealed class Browser : IAsyncLifetime
 {
-    // The headless shell has the same engine but no toolbar, which in the full browser needs an extra renderer for every window.
+    // Use the headless shell, because the full browser starts an extra renderer for each window's toolbar. Both have the same engine.
     private const string Chromium = "/usr/bin/chromium-headless-shell";
 
     // Disable the browser's background services, so that the only network traffic comes from the pages.

@@ -39,7 +39,7 @@ public sealed class DevelopmentTests(Browser browser, Network network)
         Assert.Contains("Stop node-2", await client.GetStringAsync(new Uri("/development", UriKind.Relative)), StringComparison.Ordinal);
     }
 
-    /// <summary>The buttons use a separate WebSocket connection, which the proxy also forwards.</summary>
+    /// <summary>The proxy also forwards the WebSocket connection, which carries the live updates and the button clicks.</summary>
     [Fact]
     [Needs(Tool.Nginx)]
     public async Task A_browser_behind_a_proxy_gets_live_updates_but_no_control_buttons()

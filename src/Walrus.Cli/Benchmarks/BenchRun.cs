@@ -48,7 +48,8 @@ internal sealed class BenchRun(BenchPlan plan)
         return [.. Enumerable.Range(0, plan.Repeat).Select(_ => Sample.Of(operation))];
     }
 
-    // After subtracting the erasure coding time, the remainder is hashing and moving the data to the hasher.
+    // Reports how close the hashing speed is to the processor's limit. Hashing time is the CPU time minus the erasure coding time, so it
+    // includes moving the data to the hasher.
     private void AddLimits(FieldReport report, TimeSpan cpu)
     {
         int symbolSize = plan.Parameters.SymbolSize(plan.Size);
@@ -62,7 +63,7 @@ internal sealed class BenchRun(BenchPlan plan)
             .Add("ns_per_compression", (cpu.TotalSeconds - codeSeconds) * 1e9 / compressions)
             .Add("ns_per_compression_limit", limit)
             .Add("code_bytes_per_second", (long)codeBytesPerSecond)
-            // Small blobs use cached digests, which can be faster than the limit for computing them.
+            // Cap the value at 100%, because small blobs use cached digests and can therefore beat the limit.
             .Add("percent_of_limit", Math.Min(100, 100 * limit * compressions / cpu.TotalNanoseconds));
     }
 

@@ -38,7 +38,7 @@ internal static class Operations
         return () => encoder.EncodeSlivers(source, pairs, new DiscardingSliverSink(), options);
     }
 
-    // Decode from the primary slivers that contain the least source data, which is none if there are enough shards.
+    // Prepares decoding from the primary slivers that contain the least source data. With enough shards, they contain only parity data.
     private static Action PrepareDecoding(BlobEncoder encoder, GeneratedBlobSource source, EncodingOptions options)
     {
         PrimarySliverSink sink = new(encoder.Parameters, source.Length, encoder.Parameters.PrimarySymbols);

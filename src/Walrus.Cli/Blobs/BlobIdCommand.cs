@@ -66,7 +66,7 @@ internal sealed record BlobIdReport(BlobId BlobId, string File, long UnencodedLe
         .WriteJson(json);
 }
 
-/// <summary>The default gateway. A blob id is computed for its network, so that it matches the id from <c>walrus store</c>.</summary>
+/// <summary>Queries the default gateway for its shard count, so that a computed blob id matches the id from <c>walrus store</c>.</summary>
 internal static class LocalGateway
 {
     /// <summary>Returns the parameters of the default gateway's network, or null if no gateway is running there.</summary>
@@ -81,12 +81,14 @@ internal static class LocalGateway
         }
         catch (CommandFailedException)
         {
-            // Another program is listening on the port. The command then prints which network it assumed.
+            // The program on this port is not a gateway. The command will tell the user which network it assumed instead.
             return null;
         }
     }
 
-    /// <summary>Checks the port with a plain socket, which is much faster than starting an HTTP client.</summary>
+    /// <summary>
+    /// Returns whether a server is listening at the URL. It uses a plain socket, which is much faster than starting an HTTP client.
+    /// </summary>
     private static bool Listens(Uri url)
     {
         using Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

@@ -9,7 +9,7 @@ using Walrus.Ledger.Evm;
 
 namespace Walrus.Cli.Evm;
 
-/// <summary>A blob to pay for. Without a file, it is read from the network.</summary>
+/// <summary>A blob to pay for. If <c>File</c> is null, the blob's content is read from the network.</summary>
 internal sealed record ChosenBlob(BlobId Id, long Size, string? File);
 
 /// <summary>The blobs of an order or an endowment.</summary>

@@ -78,9 +78,9 @@ internal sealed record ChosenEndowment(EscrowContract Escrow, BigInteger Id, End
         Money.FindAmount(plan.PlannedBalance) == Terms.Balance && Money.FindAmount(plan.PlannedRatePerDay) == Terms.RatePerDay;
 
     /// <summary>
-    /// Adds the endowment to a report. Only the keeper knows how long it will renew. Without the keeper's plan, the end date is based on
-    /// the balance only if claims are up to date or the balance has just changed, because showing an earlier date after a payment could
-    /// lead the user to pay again.
+    /// Adds the endowment's details to a report. The end date comes from the keeper's plan if that plan is up to date. Otherwise it is
+    /// estimated from the balance, unless the keeper's claims are overdue, in which case the paid date is shown. Right after a payment, the
+    /// estimate is used even if claims are overdue, because an earlier date could lead the user to pay again.
     /// </summary>
     public FieldReport AddTo(FieldReport report, CommandConsole console, KeeperEndowmentBody? plan, bool isPayment = false)
     {

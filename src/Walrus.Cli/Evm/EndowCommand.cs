@@ -15,7 +15,7 @@ namespace Walrus.Cli.Evm;
 /// <summary><c>walrus evm endow</c>: creates or adds to a deposit that pays a keeper to renew blobs.</summary>
 internal static class EndowCommand
 {
-    // A gateway could otherwise quote a notice period that makes its keeper irreplaceable.
+    // Limits the notice period that a gateway can quote. A very long period would prevent the owner from replacing the keeper.
     private const ulong MaxNotice = 30 * Endowment.Day;
 
     public static Command Create(CommandConsole console)
@@ -88,8 +88,9 @@ internal static class EndowCommand
     }
 
     /// <summary>
-    /// Returns the shortest time that an endowment should pay for, because a smaller balance might never be worth claiming. A quoted rate
-    /// covers a claim's gas within a quarter of the maximum lifetime, and rounding can lose two more epochs.
+    /// Returns the minimum number of seconds that an endowment should pay for. A smaller balance might not cover the gas that the keeper
+    /// spends to claim it. At a quoted rate, covering that gas takes up to a quarter of the maximum blob lifetime, plus two epochs for
+    /// rounding.
     /// </summary>
     private static async Task<ulong> GetShortestTimeAsync(EvmSession session, Deployment deployment)
     {

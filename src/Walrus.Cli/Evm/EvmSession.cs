@@ -50,7 +50,8 @@ internal sealed record EvmSession(Chain Chain, Gateway Gateway, CommandConsole C
             throw new CommandFailedException(
                 "The light client is frozen, so this escrow can pay no keeper.",
                 "Nothing was spent. The owner of an endowment can run `walrus evm move` or `walrus evm withdraw`.");
-        // Matching code does not prove that the storage is valid, because a modified constructor could have written anything.
+        // Warn if the gateway chose the escrow. Checking the contract's code is not enough, because a modified constructor could have
+        // written any initial state.
         if (escrow is null)
             Console.Error.WriteLine($"Warning: trusting the gateway's escrow {deployment.Escrow.Address}. Use --escrow to pin it.");
         // If the gateway supplies both the escrow and the genesis, comparing them proves nothing.

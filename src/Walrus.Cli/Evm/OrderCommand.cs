@@ -14,7 +14,7 @@ namespace Walrus.Cli.Evm;
 /// <summary><c>walrus evm order</c>: pays the gateway's keeper, uploads to it, and waits until it has proven the storage.</summary>
 internal static class OrderCommand
 {
-    // A gateway could otherwise quote a deadline that locks the money indefinitely.
+    // Limits the deadline that a gateway can quote, so that the user's money cannot be locked indefinitely.
     private const ulong MaxTimeToDeadline = 30 * Endowment.Day;
     private const ulong DevelopmentChain = 31337;
 
@@ -45,7 +45,7 @@ internal static class OrderCommand
             {
                 await session.Keeper.RequireServesAsync(deployment);
                 order = await QuoteAsync(session, blobs, parsed.AddressOf(token) ?? default, parsed.SecondsOf(duration));
-                // A token's fee changes the order's amount, and so its id.
+                // If the token charges a transfer fee, the order's amount changes, and therefore its id changes too.
                 string caveat = order.Token.IsZero ? "" : ", unless the token takes a fee";
                 console.Error.WriteLine($"If this is interrupted after the payment, continue with --resume {Hex.Of(order.Id)}{caveat}.");
                 ContractCall call = escrow.Place(order, blobs.Contents.ToBytes());

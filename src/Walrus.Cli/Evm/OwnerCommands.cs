@@ -92,7 +92,7 @@ internal static class OwnerCommands
             if (endowment.Terms.Lapse > 0)
                 await session.RequireOptionsAsync(successor, "let an endowment lapse");
             byte[] contents = await GetContentsAsync(session, endowment, parsed.NumberOf(first));
-            // Moving locks the balance again, which is pointless if the blobs have already expired.
+            // Check that the blobs are still stored, because moving the endowment locks its balance again.
             await EndowCommand.GetStoredUntilAsync(session, RootContents.Find(contents)?.Ids ?? []);
             console.Error.WriteLine($"Its keeper stays {endowment.Terms.Keeper}. Replace it if it does not serve the new escrow.");
             Receipt moved = await session.TransactAsync(endowment.Escrow.MoveTo(endowment.Id, successor.Address, contents));

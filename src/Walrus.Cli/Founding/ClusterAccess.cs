@@ -28,6 +28,7 @@ internal static class ClusterAccess
     public static SealedFounding RequireFounded(ClusterState state) =>
         state.Founding ?? throw new CommandFailedException("The cluster has not been founded yet.", "Run `walrus cluster init`.");
 
+    /// <summary>Connects to the cluster's registry and runs an operation on it.</summary>
     /// <exception cref="CommandFailedException">A variable is missing or invalid, or the registry rejected the operation.</exception>
     public static async Task<T> UseAsync<T>(Func<ClusterRegistry, Task<T>> work)
     {

@@ -169,7 +169,7 @@ internal static class GenesisCommand
     private static TimeSpan? EpochOf(string text) =>
         Quantity.TryParseDuration(text, out TimeSpan duration) && duration >= ShortestEpoch ? duration : null;
 
-    /// <summary>A genesis comes either from operators' files, or from one owner's keys and options.</summary>
+    /// <summary>Checks that the command line specifies either operator files, or a single owner's keys and options, but not both.</summary>
     private static void RequireOneSource(CommandResult result, Option operators, Option keys, Option[] ofOneOwner)
     {
         if (!IsGiven(operators) && result.GetResult(keys) is null)

@@ -40,7 +40,7 @@ internal static class OperatorCommand
                 new KeyRing(folder, seed: null), node, address, GenesisCommand.Capacity(parsed, capacity));
             if (parsed.GetValue(owner) is { } given)
                 made = made with { StakeOwner = Address.Parse(given) };
-            // Only a new key gets a permit, because an existing key may already have voted.
+            // Write a voting permit only for a newly generated key, because an existing key may already have voted.
             if (isNew)
                 VotingPermit.WriteForNewKey(folder, node);
             new OperatorNote(node, address, made.Node.CapacityBytes).Write(folder);

@@ -21,7 +21,7 @@ internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address 
     private const int MaxBytes = 64 << 10;
     private const ulong S3Balance = 100_000_000_000_000;
 
-    // An account without WAL cannot sign.
+    // The stake owner's initial balance. An account needs some WAL before it can send transactions.
     private const ulong StakeOwnerBalance = 1_000_000_000_000;
 
     /// <summary>

@@ -25,7 +25,7 @@ namespace Walrus.Cli.Nodes;
 /// </summary>
 internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, CancellationToken cancellationToken)
 {
-    // Below this, rounding to whole WAL would distort the shares.
+    // The minimum treasury balance. With less, rounding the stakes to whole WAL would distort the nodes' shares.
     private const ulong MinTreasury = 100_000 * ShardMarket.OneWal;
     private const int LoweringAttempts = 10;
 
@@ -122,7 +122,8 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
     }
 
     /// <summary>
-    /// Chooses the same stake per byte as the other nodes have, limited so that the network can tolerate losing the node's shards.
+    /// Chooses a stake that gives the new node the same stake per byte as the other nodes. The stake is capped so that the network can
+    /// tolerate losing the node's shards.
     /// </summary>
     private ulong ChooseStake(ObjectId id, ulong bytes, RegisteredNodeBody[] others, out bool isLimited)
     {
@@ -134,7 +135,7 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
         int maxShards = Math.Min(Math.Max(ShardWeights.MaxFaulty(market.Body.Shards), equalShare), market.MaxShardsOf(id));
         ulong enough = market.MinStakeFor(id, maxShards)!.Value, tooMuch = market.MinStakeFor(id, maxShards + 1) ?? enough;
         isLimited = stake >= tooMuch;
-        // Choose a stake halfway between two shard counts, so that rewards do not change the count.
+        // If the stake is capped, choose the midpoint between two shard thresholds, so that rewards do not change the shard count.
         stake = isLimited ? (enough + tooMuch) / 2 : stake;
         if (market.ShardsWith(id, stake) > 0)
             return stake;

@@ -46,7 +46,7 @@ internal static class BurnCommand
         });
     }
 
-    // A site's object expires like any other, but the site lasts until its object is destroyed.
+    // Returns whether the object represents a site. A site keeps working after its object expires, until the object is destroyed.
     private static bool IsSite(LedgerBlob blob) => SitePointer.Of(BlobAttributes.From(blob.Attributes)) is not null;
 
     private static async Task<List<LedgerBlob>> FindAsync(AccountSession session, string[] ids, CancellationToken cancellationToken)

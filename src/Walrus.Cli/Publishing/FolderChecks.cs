@@ -12,6 +12,7 @@ internal static class FolderChecks
 {
     private const int MaxNamed = 5;
 
+    /// <summary>Lists the excluded files on standard error, and checks that the folder can be published.</summary>
     /// <exception cref="CommandFailedException">
     /// There is nothing to publish, or a file contains a key and secrets are not allowed.
     /// </exception>

@@ -43,6 +43,7 @@ internal sealed class KeepOption
         return end;
     }
 
+    /// <summary>Checks that a cost does not exceed <c>--max-cost</c>.</summary>
     /// <exception cref="CommandFailedException">The cost, in FROST, is above the user's limit.</exception>
     public void RequireWithinLimit(ulong cost, ParseResult parsed)
     {

@@ -23,8 +23,8 @@ internal sealed class ShorteningNotice(WalrusSite site, SiteShortening change)
     public static ShorteningNotice? Of(WalrusSite? moved) => moved?.Shortened is { } shortened ? new(moved, shortened) : null;
 
     /// <summary>
-    /// Returns whether to prompt the user, which happens only in an interactive session without a chosen date. <c>--yes</c> skips the offer
-    /// and never accepts it.
+    /// Returns whether to offer to keep the new version. The offer needs a terminal, and is skipped if <c>--keep</c>, <c>--json</c> or
+    /// <c>--yes</c> is specified. In particular, <c>--yes</c> never accepts the offer.
     /// </summary>
     public static bool MayOffer(CommandConsole console, ParseResult parsed, KeepOption keep, Option<string> yes) =>
         console.ReadAnswer is not null && parsed.GetValue(keep.Option) is null && !parsed.Has(yes) && !parsed.Has(SharedOptions.Json);

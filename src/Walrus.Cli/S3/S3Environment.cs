@@ -39,7 +39,7 @@ internal sealed class S3Environment
         (EndpointVariable, Url), ("AWS_ACCESS_KEY_ID", _accessKey), ("AWS_SECRET_ACCESS_KEY", _secretKey),
         ("AWS_REGION", _region), ("AWS_DEFAULT_REGION", _region),
 
-        // For s5cmd, mc and rclone. mc takes the key literally, without percent-decoding.
+        // These variables configure s5cmd, mc and rclone. The key is not percent-encoded, because mc does not decode it.
         ("S3_ENDPOINT_URL", Url),
         ("MC_HOST_walrus", $"{_endpoint.Scheme}://{_accessKey}:{_secretKey}@{_endpoint.Authority}"),
         ("RCLONE_CONFIG_WALRUS_TYPE", "s3"), ("RCLONE_CONFIG_WALRUS_PROVIDER", "Other"),
@@ -84,7 +84,8 @@ internal sealed class S3Environment
     /// <summary>Quotes a string as one literal word for a POSIX shell.</summary>
     public static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
-    // Only ASCII is safe, because PowerShell also ends a string at typographic quotes and may decode the output in another code page.
+    // Quotes a string for PowerShell and escapes all non-ASCII characters. PowerShell ends a string at typographic quotes, and may decode
+    // the output in another code page.
     private static string QuoteForPowerShell(string text) =>
         $"'{string.Concat(text.Select(EscapeForPowerShell))}'";
 

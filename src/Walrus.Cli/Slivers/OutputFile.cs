@@ -74,7 +74,7 @@ internal sealed class OutputFile : IDisposable
         return file;
     }
 
-    // A device or a pipe must not be replaced by a file. Setting the length fails for both, which identifies them.
+    // Throws if the path is a folder, a device or a pipe. Devices and pipes are detected by setting the length, which fails for both.
     private static void RequirePlainFile(string path)
     {
         if (Directory.Exists(path))
@@ -92,7 +92,7 @@ internal sealed class OutputFile : IDisposable
         }
     }
 
-    // Paths such as /dev/stdout must not be replaced either, even if they point to a regular file.
+    // Detects paths such as /dev/stdout, which must not be replaced even if they point to a regular file.
     private static bool IsNameOfOpenFile(string path) =>
         new[] { Path.GetFullPath(path), new FileInfo(path).LinkTarget }.Any(static name =>
             name is not null && InputFiles.Any(folder => name.StartsWith(folder, StringComparison.Ordinal)));

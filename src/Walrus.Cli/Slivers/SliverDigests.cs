@@ -32,7 +32,7 @@ internal sealed record SliverDigests(string AllPrimaryData, string AllSecondaryD
             digests.AppendPairs(batch);
         }
 
-        // Secondary slivers are numbered from the last pair backwards. The last batch is still loaded, so it is reused.
+        // Process the batches in reverse, because secondary slivers are numbered from the last pair. The last batch is still loaded.
         foreach (int first in starts.Reverse())
         {
             if (batch.Pairs.Start.Value != first)

@@ -26,7 +26,7 @@ internal sealed class GatewayStore(Gateway gateway, UploadTokens tokens, Command
     public async Task<StoreReceipt> StoreAsync(IBlobSource source, string label, StoreOrder order, CancellationToken cancellationToken)
     {
         using ProgressLine? progress = ProgressLine.StartUpload(console, label, source.Length);
-        // Make only one attempt, because the user has one token for each file. Running the command again reuses what was paid for.
+        // Do not retry, because the user has only one token for each file. Running the command again reuses any paid registration.
         using WalrusClient walrus =
             new(gateway.Uploads, new() { MaxAttempts = 1, UploadTokens = tokens.Next, Progress = new UploadProgress(progress) });
         return await walrus.PublishAsync(source, order, key: null, cancellationToken);
@@ -35,7 +35,7 @@ internal sealed class GatewayStore(Gateway gateway, UploadTokens tokens, Command
     /// <inheritdoc/>
     public void Dispose()
     {
-        // The connection belongs to the command.
+        // There is nothing to dispose, because the command owns the connection.
     }
 
     private sealed class UploadProgress(ProgressLine? line) : IProgress<TransferProgress>

@@ -43,6 +43,7 @@ internal static class SecretFiles
         }
     }
 
+    /// <summary>Throws an error that names the files with secret keys, if there are any.</summary>
     /// <exception cref="CommandFailedException">The list of secret files is not empty.</exception>
     public static void RequireNone(string[] secret)
     {

@@ -10,6 +10,7 @@ internal static class EvidenceFiles
 
     public static Genesis ReadGenesis(string path) => Read(path, LedgerFiles.ReadGenesis);
 
+    /// <summary>Reads a file and parses it with <paramref name="read"/>.</summary>
     /// <exception cref="CommandFailedException">The file does not exist or has the wrong content.</exception>
     public static T Read<T>(string path, Func<ReadOnlyMemory<byte>, T> read)
     {

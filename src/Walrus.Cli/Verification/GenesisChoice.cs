@@ -5,6 +5,7 @@ namespace Walrus.Cli.Verification;
 /// <summary>Compares the genesis that the user trusts with the ledger's actual genesis.</summary>
 internal static class GenesisChoice
 {
+    /// <summary>Checks that the ledger's genesis matches the expected genesis, if one was specified.</summary>
     /// <exception cref="CommandFailedException">The two belong to different networks.</exception>
     public static void Require(Genesis found, Genesis? expected)
     {

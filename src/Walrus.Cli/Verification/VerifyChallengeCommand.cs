@@ -31,7 +31,8 @@ internal static class VerifyChallengeCommand
 
     private static void RequireNetwork(ChallengeTranscript transcript, Genesis genesis)
     {
-        // Allow an empty chain end, because the network may have switched since its genesis to committee ordering, which needs no chain.
+        // Accept a transcript without a challenge chain end. The network may have switched to committee ordering, which does not use that
+        // chain.
         bool chainFits = transcript.ChallengeChainEnd == genesis.ChallengeChainEnd || transcript.ChallengeChainEnd == default;
         if (transcript.NetworkId != NetworkId.Of(genesis).Bytes || !chainFits)
             throw new CommandFailedException(

@@ -24,7 +24,7 @@ internal sealed class BucketClient(S3Client s3, string name)
 {
     public const int PageSize = 1000;
 
-    // A copy may have to encrypt its bytes again, and a browser may pause a download.
+    // Transfers get a long timeout, because a copy may have to re-encrypt the object and a browser may pause a download.
     private static readonly TimeSpan TransferTimeout = TimeSpan.FromMinutes(30);
 
     private static readonly string[] KeptHeaders = ["x-amz-storage-class", "x-amz-server-side-encryption"];

@@ -29,7 +29,7 @@ internal sealed class TokenTable<T>(TimeSpan lifetime) where T : class
     public T? Remove(string token) => _entries.TryRemove(token, out var entry) && entry.End >= Now ? entry.Value : null;
 }
 
-/// <summary>The keys of all viewers who are signed in. They stay in this process's memory.</summary>
+/// <summary>Holds the S3 credentials of all signed-in viewers. They are stored only in this process's memory.</summary>
 internal sealed class S3SignIns(DashboardOptions options) : IDisposable
 {
     private readonly HttpMessageHandler _network = options.S3.CreateHandler();
@@ -65,7 +65,7 @@ internal sealed class S3SignIns(DashboardOptions options) : IDisposable
 /// </summary>
 internal sealed class S3Session(DashboardOptions options, S3SignIns signIns, NavigationManager navigation, IJSRuntime script)
 {
-    // sign-in.js removes this local storage entry.
+    // The name of the local storage entry for the session token. sign-in.js also uses this name to remove the entry.
     private const string Entry = "walrus-s3-session";
 
     private string? _token;

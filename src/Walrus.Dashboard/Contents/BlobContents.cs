@@ -25,7 +25,7 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
     /// <summary>The size in bytes of the largest quilt whose files are listed.</summary>
     public const int LargestQuilt = 16 << 20;
 
-    // Each viewer loads its own copy of the root. A root of this size lists about five million files, or 900 GB.
+    // The size limit for a collection's root blob, because each viewer loads its own copy. It allows about five million files, or 900 GB.
     private const int LargestRoot = 2 << 20;
 
     /// <summary>Returns the preview of a blob.</summary>
@@ -146,7 +146,7 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
         }
         catch (InvalidQuiltException)
         {
-            // Other blobs may happen to have the length of a quilt.
+            // The blob is not a quilt, although its length is valid for a quilt.
             return null;
         }
     }

@@ -42,14 +42,17 @@ internal sealed record Lifespan(uint? Ends, ulong? Funds, bool IsRunningLow)
     }
 }
 
-/// <summary>A collection or a site in a list. Its lifespan is that of its root, which is published and kept with the other blobs.</summary>
+/// <summary>
+/// A row in a list of collections or sites. Its lifespan is taken from the root blob, which is published and kept together with the other
+/// blobs.
+/// </summary>
 /// <param name="Object">The id of the site, or of the root's blob object.</param>
 /// <param name="Collection">The collection.</param>
 /// <param name="Name">The display name, if there is one.</param>
 /// <param name="Lifespan">How long the collection lasts.</param>
 internal sealed record CollectionView(ObjectId Object, BlobId Collection, string? Name, Lifespan Lifespan)
 {
-    // Limit the scan, because objects outlive their blobs and the replica is locked while it runs.
+    // The maximum number of objects to scan for one page. Expired objects stay on the ledger, and the scan holds the replica's lock.
     private const int MaxSkipped = 5000;
 
     /// <summary>Returns a page of the collections that have not expired, and the cursor for the next page.</summary>

@@ -34,7 +34,10 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
             await AskAsync(committee, member, blob, persistence, cancellation))))];
     }
 
-    /// <summary>Waits until the next query is due. A complete result stays valid until <paramref name="changed"/> completes.</summary>
+    /// <summary>
+    /// Waits until the nodes should be queried again. If no slivers are missing or being uploaded, it waits until
+    /// <paramref name="changed"/> completes.
+    /// </summary>
     /// <param name="known">The previous result.</param>
     /// <param name="isArriving">Whether slivers are still being uploaded to the nodes.</param>
     /// <param name="changed">A task that completes when the network changes.</param>

@@ -34,7 +34,8 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
     private const int ChunkSize = 200;
     private const int MaxOwners = 16;
 
-    // Limit the scan, because an open list is reloaded after every block and all of the newest blobs may be hidden.
+    // The maximum number of blobs to scan for one page. The scan repeats after every block, and could otherwise pass over any number of
+    // hidden blobs.
     private const int MaxListed = 2000;
 
     /// <summary>The maximum number of blobs that a search examines.</summary>

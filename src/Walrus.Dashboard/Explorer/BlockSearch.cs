@@ -11,7 +11,9 @@ namespace Walrus.Dashboard.Explorer;
 /// <param name="HasOlder">Whether this process has blocks below <paramref name="Oldest"/>.</param>
 internal sealed record FoundBlocks(ulong Newest, ulong Oldest, ImmutableArray<Block> Blocks, bool HasOlder)
 {
-    /// <summary>Returns the matches and the ranges of other blocks between them, newest first. The block is null for a range.</summary>
+    /// <summary>
+    /// Returns the matching blocks, newest first. Each run of other blocks is returned as a range of heights with a null block.
+    /// </summary>
     public IEnumerable<(ulong Newest, ulong Oldest, Block? Block)> Fold()
     {
         ulong above = Newest + 1;
@@ -37,7 +39,7 @@ internal sealed class BlockSearch(LedgerArchive archive)
 {
     public const int PageSize = 20;
 
-    // Each block and each command costs one unit. An idle network produces this many blocks in a week.
+    // The maximum number of blocks and commands that one search reads. An idle network produces this many blocks in a week.
     private const int Budget = 20_000;
     private const int MaxBatch = 320;
 

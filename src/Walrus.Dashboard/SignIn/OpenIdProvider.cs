@@ -71,7 +71,7 @@ internal sealed partial class OpenIdProvider(
         handler.BackchannelHttpHandler = new BasicAuthenticationFallback(options) { InnerHandler = HttpHandlers.Create() };
         handler.DataProtectionProvider = keys.Provider;
 
-        // The default, a cross-site POST, needs cookies that browsers send only over HTTPS.
+        // Return the code in the query string. The default mode is a cross-site POST, whose cookies browsers send only over HTTPS.
         (handler.ResponseType, handler.ResponseMode) = (OpenIdConnectResponseType.Code, OpenIdConnectResponseMode.Query);
         foreach (CookieBuilder cookie in (CookieBuilder[])[handler.CorrelationCookie, handler.NonceCookie])
         {
@@ -80,7 +80,8 @@ internal sealed partial class OpenIdProvider(
                 (cookie.Name, cookie.Path) = (HostCookies.Prefix + cookie.Name, "/");
         }
 
-        // Sessions are not tied to the provider's, so a link to these paths must not end one.
+        // Disable the provider's sign-out callbacks. Dashboard sessions are independent of the provider's sessions, so a link to these
+        // paths must not sign a viewer out.
         handler.RemoteSignOutPath = handler.SignedOutCallbackPath = PathString.Empty;
 
         handler.Scope.Clear();

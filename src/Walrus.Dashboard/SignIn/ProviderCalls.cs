@@ -48,7 +48,9 @@ internal sealed class BasicAuthenticationFallback(OpenIdSignIn options) : Delega
 internal static class UserInfo
 {
     /// <summary>Adds the claims, unless the provider has no user info for this client.</summary>
-    /// <exception cref="HttpRequestException">The request failed. Its response might have marked the email as unverified.</exception>
+    /// <exception cref="HttpRequestException">
+    /// The request failed. The failure cannot be ignored, because the user info might mark the email as unverified.
+    /// </exception>
     public static async Task AddClaimsAsync(
         OpenIdConnectOptions handler, ClaimsIdentity user, string accessToken, CancellationToken cancellationToken)
     {
@@ -61,7 +63,7 @@ internal static class UserInfo
         using HttpResponseMessage answer = await handler.Backchannel.SendAsync(request, cancellationToken);
         if ((int)answer.StatusCode is 400 or 401 or 403 or 404 or 405 or 501)
         {
-            // Treat the email as unverified by default, because the missing user info might have said so.
+            // Without the user info, treat the email as unverified unless an existing claim says otherwise.
             if (user.FindFirst("email_verified") is null)
                 user.AddClaim(new Claim("email_verified", "false"));
             return;

@@ -21,7 +21,8 @@ internal sealed class SessionKeys : IXmlRepository, IDisposable
     public SessionKeys(SignInOptions options)
     {
         _material = Encoding.UTF8.GetBytes(options.KeyMaterial);
-        // Blazor's own key stays random, because viewers know the token and must not be able to forge component state.
+        // Use a separate data protection provider. Blazor's key must stay random, because viewers who know the sign-in token could
+        // otherwise forge component state.
         ServiceCollection services = new();
         services.AddDataProtection().SetApplicationName("walrus-dashboard").DisableAutomaticKeyGeneration();
         services.Configure<KeyManagementOptions>(keys => keys.XmlRepository = this);
@@ -30,7 +31,10 @@ internal sealed class SessionKeys : IXmlRepository, IDisposable
 
     public IDataProtectionProvider Provider => _services.GetRequiredService<IDataProtectionProvider>();
 
-    /// <summary>Browsers share cookies between the ports of a host, so the dashboards of different networks need different names.</summary>
+    /// <summary>
+    /// The name of the session cookie. It depends on the sign-in secret, because browsers share cookies between dashboards on different
+    /// ports of one host.
+    /// </summary>
     public string CookieName => $"walrus-session-{Convert.ToHexStringLower(Derive("cookie name", 4))}";
 
     public IReadOnlyCollection<XElement> GetAllElements()

@@ -142,8 +142,8 @@ internal sealed class SignInGate(SignInOptions options)
     }
 
     /// <summary>
-    /// Checks the request's origin. Browsers also send the cookie from stored pages on other ports, and WebSockets ignore the same-origin
-    /// policy.
+    /// Returns whether a request comes from the dashboard's own origin. The cookie alone is not enough, because browsers also send it from
+    /// user content on other ports, and WebSockets ignore the same-origin policy.
     /// </summary>
     private bool IsFromOwnOrigin(HttpRequest request)
     {

@@ -56,7 +56,7 @@ public sealed record ChallengeView(
     private static int MembersOf(NetworkMoment moment, ChallengeStory story) =>
         story.Settled?.Members.Length ?? moment.Ledger.Current.Members.Count;
 
-    /// <summary>The rounds that were held, and the next one if a member still needs it.</summary>
+    /// <summary>Returns the past and running rounds, plus the next round if any member has not answered yet.</summary>
     private static ImmutableArray<RoundView> RoundsOf(NetworkMoment moment, ChallengeSchedule schedule, ChallengeStory story)
     {
         RoundView[] all = [.. Enumerable.Range(0, schedule.Rounds).Select(number => RoundView.Of(moment, schedule, story, number))];

@@ -11,7 +11,7 @@ public sealed class EpochCalendar(NetworkMoment moment)
 
     private TimeSpan Length => TimeSpan.FromMilliseconds(moment.Ledger.Genesis.EpochDurationMs);
 
-    // The epoch's clock does not start until the shards have moved.
+    // The end time of the current epoch. While shards are still moving, the epoch's clock has not started, so a full epoch remains.
     private DateTimeOffset End => moment.Ledger.Status.EndMs is { } end ? Words.At(end) : moment.Now + Length;
 
     /// <summary>Returns an epoch's start time, or null if it is too old to be known or is after the year 9999.</summary>

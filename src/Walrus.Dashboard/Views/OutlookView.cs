@@ -25,7 +25,7 @@ internal static class OutlookView
         ["outlook_failing"] = "The outlook cannot be updated.",
     };
 
-    // The overview evaluates these problems from newer probes, the outlook or the ledger instead.
+    // These problems are ignored here, because the overview derives them from newer probes, the outlook or the ledger.
     private static readonly string[] JudgedElsewhere =
     [
         "nodes_down", "nodes_impaired", "no_quorum", "cut_off", "node_stopped", "node_repairs", "node_unproven", "challenge_missed",
@@ -42,8 +42,8 @@ internal static class OutlookView
     };
 
     /// <summary>
-    /// Lists the entries that are shown with their remedy. At most one is about users' content, so that such entries cannot displace the
-    /// others.
+    /// Returns the outlook entries to show as alerts. At most one alert is about users' content, so that these alerts cannot displace the
+    /// operator's alerts.
     /// </summary>
     public static OutlookBody[] ListAlerts(NetworkMoment moment)
     {
@@ -56,7 +56,7 @@ internal static class OutlookView
     public static IEnumerable<string> ListThreats(NetworkMoment moment) =>
         from threat in Threats where moment.Problems.Contains(threat.Key) select threat.Value;
 
-    /// <summary>The names of the remaining problems that make the status Degraded.</summary>
+    /// <summary>Lists the problems that make the status Degraded and are not reported elsewhere on the overview.</summary>
     public static IEnumerable<string> ListOtherProblems(NetworkMoment moment) =>
         moment.Problems.Except(Threats.Keys).Except(JudgedElsewhere);
 
@@ -66,13 +66,13 @@ internal static class OutlookView
         if (moment.Outlook is not { } outlook)
             return (Level.Unknown, "Checking the outlook");
 
-        // The caller evaluates redundancy from newer probes.
+        // Skip redundancy entries, because the caller evaluates redundancy from newer probes.
         OutlookBody[] urgent = [.. outlook.Where(static entry => entry.NeedsOperator() && entry.Kind != OutlookBody.Redundancy)];
         Level level = urgent.Select(LevelOf).Append(Level.Warning).Max();
         if (urgent.Any(static entry => entry.LosesData) || ListThreats(moment).Any())
             return (level, "Your data is at risk");
 
-        // The server cannot know whether the viewer owns the content that expires.
+        // Report any expiring content, because the server cannot know whether the viewer owns it.
         OutlookBody? expiring = outlook.FirstOrDefault(static entry => entry.IsContent() && entry.NeedsAction());
         bool isIncomplete = outlook.Any(static entry => entry.MayHideRisk());
         bool survivesDiskFailure = moment.DiskTolerance is not { Reads: <= 0 };

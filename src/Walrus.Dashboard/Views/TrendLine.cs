@@ -46,7 +46,7 @@ public sealed record ChartAxis(IReadOnlyList<(double Place, string Label)> Point
         double unit = isBytes ? Math.Pow(1024, Math.Floor(Math.Log(value, 1024))) : 1;
         double magnitude = unit * Math.Pow(10, Math.Floor(Math.Log10(value / unit)));
         double top = magnitude * ((int[])[1, 2, 3, 4, 6, 8, 10]).First(step => step == 10 || step * magnitude >= value);
-        // Half of 3 is not a whole number, and 2000 KiB is not a round size.
+        // Round 3 up to 4, so that the midpoint is a whole number. For sizes, stop at the next unit: 1 MiB rather than 2000 KiB.
         return top == 3 ? 4 : isBytes ? Math.Min(top, 1024 * unit) : top;
     }
 }

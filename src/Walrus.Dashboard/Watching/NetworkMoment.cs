@@ -72,12 +72,12 @@ public sealed record NetworkMoment
     internal long CountErrors(TimeSpan span) =>
         Recent.Where(point => point.Ended > Recent[^1].Ended - span).Sum(static point => point.Counts.ServerErrors);
 
-    /// <summary>The role of an account, or the node that it acts for; null if it is unknown.</summary>
+    /// <summary>Returns the name of an account's role or node, or null if the account is unknown.</summary>
     internal string? NameOf(Address account) => AccountNames.GetValueOrDefault(account)
         ?? (Ledger.NodeAccounts.TryGetValue(account, out ObjectId node) ? Ledger.NameOf(node) : null)
         ?? (account == Ledger.Genesis.Foundation ? Treasury : null);
 
-    /// <summary>The account with this role.</summary>
+    /// <summary>Finds the account that has the given role name.</summary>
     internal Address? FindAccount(string name) => name.Equals(Treasury, StringComparison.OrdinalIgnoreCase)
         ? Ledger.Genesis.Foundation
         : AccountNames.Where(known => name.Equals(known.Value, StringComparison.OrdinalIgnoreCase))

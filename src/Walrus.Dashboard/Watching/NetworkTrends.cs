@@ -66,7 +66,10 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
 
     internal NodeSampler? Nodes { get; set; }
 
-    /// <summary>Adds a point. If there are too many, pairs are merged; once a point covers eight minutes, the oldest is dropped.</summary>
+    /// <summary>
+    /// Adds a point. When the list is full, adjacent points are merged in pairs. Once each point covers eight minutes, the oldest point is
+    /// dropped instead.
+    /// </summary>
     public static ImmutableArray<TrendPoint> Add(ImmutableArray<TrendPoint> points, TrendPoint next)
     {
         // Merge into the last point until it covers as much time as the others.

@@ -26,7 +26,7 @@ public sealed partial class NetworkWatch(
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan BetweenProbes = TimeSpan.FromSeconds(2);
 
-    // There is briefly no viewer between serving a page and opening its live connection.
+    // How long to keep monitoring without viewers. This covers the gap between serving a page and opening its live connection.
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();

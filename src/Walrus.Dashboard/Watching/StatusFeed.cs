@@ -46,7 +46,7 @@ internal sealed class StatusFeed(NetworkSurvey survey, TimeProvider time)
         }
         catch (LedgerException)
         {
-            // No node has stake, which the overview reports.
+            // No node has any stake. The overview page reports this condition.
             return null;
         }
     }

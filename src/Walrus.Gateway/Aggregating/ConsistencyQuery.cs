@@ -10,9 +10,11 @@ internal static class ConsistencyQuery
     public const string StrictCheck = "strict_consistency_check";
     public const string SkipCheck = "skip_consistency_check";
 
+    /// <summary>Reads the consistency check from the query string.</summary>
     /// <exception cref="RefusalException">A parameter is malformed, or both are true.</exception>
     public static ConsistencyCheck Read(QueryReader query) => Choose(query.Flag(StrictCheck) ?? false, query.Flag(SkipCheck) ?? false);
 
+    /// <summary>Returns the consistency check that the two flags select.</summary>
     /// <exception cref="RefusalException">Both flags are true.</exception>
     public static ConsistencyCheck Choose(bool strict, bool skip) => (strict, skip) switch
     {

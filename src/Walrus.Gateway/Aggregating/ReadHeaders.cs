@@ -83,7 +83,7 @@ internal sealed class AttributeHeaders(IEnumerable<string>? allowed)
         "connection", "content-length", "content-range", "date", "etag", "keep-alive", "proxy-authenticate",
         "proxy-connection", "te", "trailer", "transfer-encoding", "upgrade",
 
-        // With these, one stored page could take over the whole origin, or set cookies for the dashboard's host.
+        // These headers would let a stored page take over the whole origin, or set cookies for the dashboard's host.
         "service-worker-allowed", "set-cookie",
     }.ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 

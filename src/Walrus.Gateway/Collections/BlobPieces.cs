@@ -24,6 +24,7 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
     /// <summary>Returns a reader that shares this cache but applies the checks of another aggregator.</summary>
     public BlobPieces Through(Aggregator other) => new(other, _pieces);
 
+    /// <summary>Reads a range of a blob through the cache.</summary>
     /// <exception cref="RefusalException">The blob is not certified, or is blocked.</exception>
     /// <exception cref="InvalidManifestException">The blob is shorter than the range.</exception>
     public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
@@ -86,7 +87,7 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
             done += await CopyNextAsync(metadata, wanted.Offset + done, wanted.End, destination[done..], cancellationToken);
     }
 
-    /// <summary>Copies from one piece or one load, and returns the number of bytes.</summary>
+    /// <summary>Copies the next bytes from a cached piece, or loads them from the nodes. Returns the number of bytes copied.</summary>
     private async ValueTask<int> CopyNextAsync(
         VerifiedBlobMetadata metadata, long offset, long wantedEnd, Memory<byte> destination, CancellationToken cancellationToken)
     {

@@ -21,7 +21,8 @@ internal sealed class CollectionEndpoints
     private const string Immutable = "public, max-age=31536000, immutable", Revalidated = "public, max-age=0, must-revalidate";
     private const string Collections = "/v1/collections/", Sites = "/v1/sites/";
 
-    // A gateway that cannot reach the ledger still serves the content that it knows, but must not report a file as missing.
+    // These options control whether a failure to catch up with the ledger is thrown. A gateway that cannot reach the ledger still serves
+    // known content, but must not report a file as missing.
     private const ConfigureAwaitOptions Loudly = ConfigureAwaitOptions.None, Quietly = ConfigureAwaitOptions.SuppressThrowing;
 
     private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
@@ -60,7 +61,10 @@ internal sealed class CollectionEndpoints
 
     private sealed record Resolved(Visit Visit, Manifest Collection, WebsiteRules Rules, WebsiteAnswer<ManifestFile> Answer)
     {
-        /// <summary>Whether the site lacks the file, or would return a page for a path that may be a script or an image.</summary>
+        /// <summary>
+        /// Whether a newer version of the site might give a different result. This is the case if the file is missing, or if another file
+        /// would be served for a path that looks like a file name.
+        /// </summary>
         public bool MayBeOutdated => Visit.Site is not null && Answer.File?.Path != Visit.Path
             && (Answer.Status == StatusCodes.Status404NotFound || Visit.Path.Contains('.', StringComparison.Ordinal));
     }
@@ -84,7 +88,8 @@ internal sealed class CollectionEndpoints
         }
         catch (RefusalException refusal) when (!http.Response.HasStarted && http.Request.AcceptsHtml())
         {
-            // Crawlers and link previews do not mark their requests as navigations.
+            // Send an error page to any client that accepts HTML, because crawlers and link previews do not mark their requests as
+            // navigations.
             http.Response.Clear();
             await http.ErrorPageAsync(refusal.StatusCode, refusal.Message, refusal.Reason);
         }
@@ -225,7 +230,7 @@ internal sealed class CollectionEndpoints
         (ManifestFile file, string? coding) =
             resolved.Visit.IsOrigin ? await CompressedFiles.ChooseAsync(http.Request, resolved.Collection, found) : (found, null);
 
-        // Revalidation must not depend on the storage nodes, and the client's cache already has the content type.
+        // Skip content type detection if a precondition ends the request, so that revalidation does not depend on the storage nodes.
         bool isSettled = status == StatusCodes.Status200OK && Preconditions.Evaluate(http.Request, file.Hash.ToString()) is not null;
         string? type = isSettled ? null : await _types.FindAsync(found with { ContentType = file.ContentType }, http.RequestAborted);
         await _files.SendAsync(http, file, status, () => Describe(resolved, type, coding), pass);

@@ -9,11 +9,12 @@ internal static class CompressedFiles
 {
     private static readonly (string Extension, string Coding)[] Codings = [(".br", "br"), (".gz", "gzip")];
 
-    // Unity requests these files by their compressed names. Other compressed files, such as data.csv.gz, are downloads.
-    // If the uncompressed file also exists, a page that requests the compressed name decompresses the file itself.
+    // Unity requests files of these types by their compressed names, and expects the browser to decompress them. Other compressed files,
+    // such as data.csv.gz, are sent unchanged. So are files whose uncompressed version also exists, because the page then decompresses them
+    // itself.
     private static readonly string[] Parts = [".js", ".wasm", ".data", ".symbols.json"];
 
-    /// <summary>Returns the file to send for the file that was found, with its content type and any <c>Content-Encoding</c>.</summary>
+    /// <summary>Chooses the requested file or a compressed variant, and returns it with its content type and encoding.</summary>
     public static async ValueTask<(ManifestFile File, string? Coding)> ChooseAsync(
         HttpRequest request, Manifest collection, ManifestFile file)
     {

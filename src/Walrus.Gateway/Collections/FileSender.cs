@@ -12,10 +12,10 @@ namespace Walrus.Gateway.Collections;
 /// <summary>Sends a file of a collection, or one range of it.</summary>
 internal sealed class FileSender(Aggregator aggregator, BlobPieces pieces, ReadPayments payments)
 {
-    // Caching longer reads would only evict the small files.
+    // Larger reads bypass the cache, because they would evict the small files.
     public const int MaxCachedBytes = 1 << 20;
 
-    // Each run reads at least one sliver, so a highly fragmented file would multiply the cost of a request.
+    // These values limit how many separate blob ranges (runs) one request may read, because each run fetches at least one whole sliver.
     private const int FreeRuns = 16, MinBytesPerRun = 256 << 10;
 
     /// <summary>Sends a file. Range and conditional headers apply only if the status is 200.</summary>

@@ -97,7 +97,7 @@ internal sealed class KeptBlobRenewer(IRenewalLedger ledger, RenewalService rene
 
         public Epoch Epoch { get; } = start.Epoch;
 
-        /// <summary>Blobs that end later are not due.</summary>
+        /// <summary>The latest end epoch for which a blob is due for renewal.</summary>
         public Epoch LastEnd { get; } = start.Epoch.Plus(Keeping.Of(start).Window);
 
         public RenewalResult Result { get; private set; } = RenewalResult.None;

@@ -22,6 +22,7 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
     private readonly PageCache _pages = new(PageBytes);
     private readonly KeyedTurns<BlobId> _loads = new(8);
 
+    /// <summary>Opens a collection and returns its manifest.</summary>
     /// <exception cref="RefusalException">There is no such blob, or it is blocked.</exception>
     /// <exception cref="InvalidManifestException">The blob is not a collection.</exception>
     public async ValueTask<Manifest> OpenAsync(BlobId id, CancellationToken cancellationToken)

@@ -56,7 +56,7 @@ internal sealed partial class PreviousVersions(LedgerReplica replica, OpenCollec
         return headers["Sec-Fetch-Dest"].ToString() switch
         {
             "document" or "frame" or "iframe" or "embed" or "object" => false,
-            // fetch() loads both code and data. Over plain HTTP, browsers do not send the destination at all.
+            // Decide by the file type, because fetch() loads both code and data, and browsers omit Sec-Fetch-Dest over plain HTTP.
             "empty" or "" => CodeOrFont().IsMatch(path) || headers.Accept.ToString().StartsWith("image/", StringComparison.Ordinal),
             _ => true,
         };

@@ -89,7 +89,8 @@ internal sealed partial class ServedTypes(BlobPieces pieces, ReadPayments paymen
         };
 
     /// <summary>
-    /// Returns whether the file is not UTF-8. A character set in the header would override the one that the file declares.
+    /// Returns whether the file uses a character set other than UTF-8. The response must then omit the character set, because the header
+    /// would override the file's own declaration.
     /// </summary>
     private static bool HasOtherCharset(string type, ReadOnlySpan<byte> start)
     {
@@ -98,7 +99,7 @@ internal sealed partial class ServedTypes(BlobPieces pieces, ReadPayments paymen
         if (status == OperationStatus.InvalidData)
             return true;
 
-        // Valid non-ASCII UTF-8 is stronger evidence than a declaration.
+        // Trust the file's declared character set only if the sample is pure ASCII. Valid non-ASCII UTF-8 shows that the file is UTF-8.
         bool canDeclare = type is $"text/html{Utf8Suffix}" or $"text/css{Utf8Suffix}";
         return canDeclare && Ascii.IsValid(start) && OtherDeclaration().IsMatch(letters[..count]);
     }

@@ -115,7 +115,7 @@ internal sealed class EvmProofEndpoints(
             throw Refusals.Ledger(ErrorStatus.Unavailable, "PROOF_UNAVAILABLE", unavailable.Message);
         }
 
-        // Other requests may share this proof, so it is not canceled with this request.
+        // Applies the overall rate limit. It ignores this request's cancellation, because other requests may share the proof.
         async Task AdmitAsync()
         {
             if (!await _allClients.TryPayAsync(client: null, StatementEndpoint.CostOf(tree.Blobs.Length), CancellationToken.None))

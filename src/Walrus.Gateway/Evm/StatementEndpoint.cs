@@ -19,15 +19,17 @@ namespace Walrus.Gateway.Evm;
 /// <summary>Signs a statement that blobs are permanent, after checking it against this node's replica and clock (contracts 1).</summary>
 internal sealed class StatementEndpoint(LedgerReads reads, LedgerReplica replica, NetworkClock clock, LocalNode node)
 {
-    // An idle ledger makes a block every 30 s.
+    // The head block may be up to 90 s old, because an idle ledger creates a block only every 30 s.
     private const ulong ClockToleranceMs = 30_000, MaxHeadAgeMs = 90_000;
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
-    // This exceeds the rate that a gateway allows its clients, which leaves capacity for the gateway's keeper.
+    // This rate limit is higher than the limit that a gateway sets for its clients, so that the gateway's keeper has capacity left.
     private readonly ClientBudget _budget = new(burst: 600, perSecond: 30, MaxWait, clock.Underlying);
 
-    /// <summary>A signature takes about as long as looking up and hashing 100 blobs.</summary>
+    /// <summary>
+    /// Returns a statement's cost for rate limiting. The signature costs one unit, and so does looking up and hashing 100 blobs.
+    /// </summary>
     public static int CostOf(long blobs) => 1 + (int)(blobs / 100);
 
     public void Map(IEndpointRouteBuilder routes) => routes.MapPost(StatementRequest.Route, reads.Guard(SignAsync));

@@ -11,6 +11,7 @@ internal static class JsonBody
 {
     private const int MaxBytes = 1 << 20;
 
+    /// <summary>Reads the request body and parses it as JSON.</summary>
     /// <exception cref="RefusalException">The body is not JSON, or is too large.</exception>
     public static async Task<JsonDocument> ReadAsync(HttpRequest request, CancellationToken cancellationToken)
     {
@@ -38,6 +39,7 @@ internal static class JsonBody
         }
     }
 
+    /// <summary>Checks that the body is a JSON object that has only known members.</summary>
     /// <exception cref="RefusalException">The body is not an object, or has unknown members.</exception>
     public static void RequireMembers(JsonElement body, params ReadOnlySpan<string> known)
     {

@@ -19,7 +19,7 @@ internal sealed class TrustedProxies(IPNetwork[] ranges)
     private static readonly string[] ForwardingHeaders =
         ["X-Forwarded-For", "X-Forwarded-Proto", "X-Forwarded-Host", "X-Real-IP", "Forwarded"];
 
-    /// <summary>Returns null if any entry is invalid.</summary>
+    /// <summary>Parses a comma-separated list of addresses and ranges. Returns null if any entry is invalid.</summary>
     public static TrustedProxies? TryParse(string text)
     {
         IPNetwork?[] all = [.. text.Split(',', StringSplitOptions.TrimEntries).Select(TryParseRange)];

@@ -37,7 +37,9 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
         reads.Map(routes, "/v1/ledger/snapshots/{height}", SnapshotAsync);
     }
 
-    /// <summary>A node signs only the snapshot that its own process has computed.</summary>
+    /// <summary>
+    /// Maps the route that returns a node's signature for a snapshot. The node signs only the snapshot that its own process has computed.
+    /// </summary>
     public void MapSignature(IEndpointRouteBuilder routes, LocalNode node)
     {
         Tuple<SnapshotSummary, SignedMessage>? last = null;
@@ -94,7 +96,8 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
     }
 
     /// <summary>
-    /// Waits for a block, unless the server is stopping. With no wait time, it catches up so that all durable blocks are returned.
+    /// Waits until the replica reaches a height, the wait time elapses, or the server stops. If the wait time is zero, the replica catches
+    /// up instead, so that the response includes all durable blocks.
     /// </summary>
     private async Task WaitAsync(HttpContext http, ulong height, TimeSpan wait)
     {

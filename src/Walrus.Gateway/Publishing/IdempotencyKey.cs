@@ -53,7 +53,7 @@ internal sealed record IdempotencyKey(string Hash)
     private static StoredObject? FindObject(LedgerMachine machine, ObjectId id) =>
         machine.FindBlobObject(id) is { } found ? new StoredObject(id, found) : null;
 
-    /// <summary>Finds a shared blob. It has its own id, which is in the effects of the transaction that certified it.</summary>
+    /// <summary>Finds the shared blob that wraps a blob object. Its id is read from the effects of the certifying transaction.</summary>
     private static StoredObject? FindShared(LedgerMachine machine, BlobObjectInfo known) =>
         machine.FindEffects(known.Event.TransactionDigest) is { Created: [.., ObjectId last] } ? FindObject(machine, last) : null;
 

@@ -50,7 +50,8 @@ internal static class PartName
         StringBuilder value = new();
         for (end = start; end < text.Length && !(text[end] == '"' && IsLast(text, end)); end++)
         {
-            // A backslash escapes these characters, unless it is the last character of a name that a browser sent unescaped.
+            // Treat a backslash as an escape, except right before the closing quote. Browsers do not escape a backslash at the end of a
+            // name.
             if (text[end] == '\\' && end + 1 < text.Length && text[end + 1] is '\\' or '"' or ' '
                 && !(text[end + 1] == '"' && IsLast(text, end + 1)))
                 end++;

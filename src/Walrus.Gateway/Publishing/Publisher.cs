@@ -22,8 +22,9 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>
-/// Stores a blob (HTTP API 5.1, control plane 6.2). It encodes the blob and joins the blob's grain. The leader then plans, registers,
-/// uploads and certifies. If the upload fails, the paid registration remains uncertified, and the next store of the blob reuses it.
+/// Stores blobs (HTTP API 5.1, control plane 6.2). Each store encodes its blob and asks the blob's grain to elect a leader among concurrent
+/// stores. The leader registers, uploads and certifies the blob. If the upload fails, the next store of the blob reuses the paid
+/// registration.
 /// </summary>
 internal sealed partial class Publisher(
     Ed25519Account payer, Func<BlobId, IBlobStoreGrain> grains, LedgerReplica replica,
@@ -31,10 +32,11 @@ internal sealed partial class Publisher(
     AccountSubmitters submitters, BlobUploader uploader, HolderProbe holders, ConcurrencyLimiter limiter,
     TimeProvider time, ILogger<Publisher> logger, Blocklist? blocked = null)
 {
-    // A plan goes stale only when a second leader acts, the orderer changes, or a reused registration expires.
+    // The minimum number of plans to try before giving up. A plan becomes stale only if a second leader acts, the orderer changes, or a
+    // reused registration expires.
     private const int MinPlans = 10;
 
-    // Another store's payment can wait ten seconds for the fee to fall, while any number of blocks pass.
+    // Planning is also retried for a minimum time, because a competing store's payment can wait ten seconds for a lower fee.
     private static readonly TimeSpan PlanningTime = TimeSpan.FromSeconds(15), BlockWait = TimeSpan.FromSeconds(1);
 
     private readonly AccountSubmitter _submitter = submitters.For(payer);
@@ -88,6 +90,7 @@ internal sealed partial class Publisher(
         VerifiedBlobMetadata metadata, IBlobSource source, StoreRequest request, CancellationToken cancellationToken) =>
         WaitAsync(CreateTicket(metadata, request, Now()), source, cancellationToken);
 
+    /// <summary>Checks that the ledger allows storing a blob for this many epochs.</summary>
     /// <exception cref="RefusalException">The number of epochs is outside the range that the ledger allows.</exception>
     public void RequireLifetime(uint epochs)
     {
@@ -112,8 +115,8 @@ internal sealed partial class Publisher(
     }
 
     /// <summary>
-    /// Waits for the leader while holding only the body. If this store becomes the leader, it encodes the slivers that the nodes still
-    /// lack.
+    /// Waits for the leading store to finish, without keeping any slivers in memory. If this store becomes the leader instead, it encodes
+    /// the slivers that the nodes still lack.
     /// </summary>
     private async Task<PublishOutcome> WaitAsync(StoreTicket store, IBlobSource source, CancellationToken cancellationToken)
     {
@@ -161,7 +164,7 @@ internal sealed partial class Publisher(
             if (plans >= MinPlans && time.GetElapsedTime(started) >= PlanningTime)
                 break;
 
-            // The other store's payment may not be in a block yet. Until it is, every new plan is also rejected.
+            // Wait for the next block. Every new plan is rejected until the competing store's payment has been included in a block.
             await nextBlock.WaitAsync(BlockWait, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -293,7 +296,9 @@ internal sealed partial class Publisher(
         return Created(step.Object, request.Share ? effects.Created[^1] : null, step.Operation, step.Cost + CostOf(effects));
     }
 
-    /// <summary>Returns the total cost. A store does not transfer WAL, so its other cost consists only of the fee.</summary>
+    /// <summary>
+    /// Returns a transaction's total cost. A store transfers no WAL, so <c>Cost.Other</c> contains only the transaction fee.
+    /// </summary>
     private static ulong CostOf(TransactionEffects effects) => effects.Cost.Storage + effects.Cost.Write + effects.Cost.Other;
 
     private StoreStep.Done Created(ObjectId id, ObjectId? shared, ResourceOperation operation, ulong cost)

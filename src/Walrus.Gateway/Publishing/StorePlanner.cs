@@ -31,7 +31,7 @@ internal abstract record StoreStep
 /// </summary>
 internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
 {
-    // The replica is locked during the search, and anyone can send the account reservations.
+    // Limits the search for a reservation, because the search holds the replica's lock and anyone can send reservations to the account.
     private const int MaxReservations = 1000;
 
     private readonly StoreRequest _request = store.Request;
@@ -51,7 +51,7 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
         uint missing = MissingEpochs(owned);
         if (owned.CertifiedEpoch is not null)
             return new StoreStep.Extend(owned, missing);
-        // Only a client that requested reuse expects the names of the reuse operations in the response.
+        // Report a reuse operation only if the client requested reuse, because other clients do not expect these operation names.
         ResourceOperation operation = !_request.ReuseResources ? FromScratch
             : missing == 0 ? new ResourceOperation.ReuseRegistration(store.EncodedLength)
             : new ResourceOperation.ReuseAndExtend(store.EncodedLength, missing, WasCertified: false);
@@ -105,7 +105,8 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
     }
 
     /// <summary>
-    /// Checks the height before decoding the rest, because a popular blob has thousands of objects and the replica is locked.
+    /// Returns the effects of an event's transaction if it ran after this request arrived, and null otherwise. The height is checked before
+    /// the effects are decoded, because a popular blob has thousands of objects and the replica is locked.
     /// </summary>
     private TransactionEffects? FindEffectsSinceArrival(EventId id)
     {
@@ -140,7 +141,9 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
         _request is { ReuseResources: true, Force: false, Share: false, Receiver: null }
         && (_request.Key is null || !IdempotencyKey.IsOnAny(found));
 
-    /// <summary>Checks the end epoch. The requested lifetime may start in any epoch during which the store was waiting.</summary>
+    /// <summary>
+    /// Returns whether an end epoch matches the requested lifetime, counted from any epoch during which the store was waiting.
+    /// </summary>
     private bool IsRequestedEnd(Epoch end) => end > machine.Epoch && end >= store.Epoch.Plus(_request.Epochs) && end <= _end;
 
     /// <summary>Returns the number of epochs to add. A retry adds none, and keeps the lifetime that the first attempt paid for.</summary>

@@ -62,7 +62,10 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         _operation, _fingerprint ??= Request.Fingerprint(Account, Epoch, Burns),
         time.GetElapsedTime(Arrival.Timestamp), Request.Key is not null, _deleted);
 
-    /// <summary>Returns the result of an identical store, or null if this store <see cref="Leads"/> or must call again.</summary>
+    /// <summary>
+    /// Joins the blob's grain. Returns the result of an identical store if there is one. Otherwise, it returns null, and the caller must
+    /// call again unless <see cref="Leads"/> is true.
+    /// </summary>
     /// <exception cref="RefusalException">An identical store has failed.</exception>
     public async Task<PublishOutcome?> JoinAsync(bool wait, CancellationToken cancellationToken)
     {
@@ -104,7 +107,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         try
         {
             PublishOutcome outcome = await store();
-            // The next leader reads any other outcome from the ledger.
+            // Share only a newly created object. The next leader can determine any other outcome from the ledger.
             if (outcome is PublishOutcome.NewlyCreated created)
                 result = new SharedResult(ToShared(created));
             return outcome;
@@ -125,8 +128,8 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     }
 
     /// <summary>
-    /// Joins the grain. A claim carries the request's age at the time of sending. If the claim is delayed, for example by forwarding, the
-    /// grain may wrongly treat a result as older than the request. A second claim is then sent, which reaches the grain directly.
+    /// Asks the grain whether this store leads or shares another store's result. The claim includes the request's age, so a delayed claim
+    /// can make the grain treat a result as too old to share. After a slow response, the claim is therefore sent again.
     /// </summary>
     private async Task<StoreTurn> TakeTurnAsync(bool wait)
     {

@@ -15,6 +15,7 @@ internal sealed record RelayRequest(BlobId Blob, BlobPersistence Persistence)
 {
     private const int NonceBytes = 32;
 
+    /// <summary>Parses the query string of a relay request.</summary>
     /// <exception cref="RefusalException">A parameter is unknown, missing or malformed.</exception>
     public static RelayRequest Parse(IQueryCollection query)
     {

@@ -154,7 +154,7 @@ internal sealed class ResumableEndpoints(
         IdempotencyKey key = new(upload.Record.Key);
         StoreRequest request = StoreRequest.Parse(new QueryCollection(QueryHelpers.ParseQuery(upload.Record.Query)));
         request = request with { Key = key, Attributes = key.AddTo(BlobAttributes.From(upload.Record.Attributes)) };
-        // A permanent error is the store's final response. A transient error leaves the upload open, and an empty last part retries it.
+        // Mark the upload as complete unless the error is transient. After a transient error, the client retries with an empty last part.
         http.Response.OnStarting(() =>
         {
             UploadHeaders.SetComplete(

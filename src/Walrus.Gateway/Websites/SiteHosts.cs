@@ -19,7 +19,7 @@ internal sealed record SiteHosts(SiteDomain? Domain, FrozenDictionary<string, By
     /// <summary>The gateway's public URL, or null to use each request's <c>Host</c> header.</summary>
     public Uri? GatewayUrl { get; init; }
 
-    /// <summary>Returns null if any entry is invalid or repeated.</summary>
+    /// <summary>Parses a comma-separated list of <c>name=id</c> entries. Returns null if any entry is invalid or repeated.</summary>
     public static FrozenDictionary<string, Bytes32>? TryParseNames(string text)
     {
         Dictionary<string, Bytes32> names = new(StringComparer.OrdinalIgnoreCase);

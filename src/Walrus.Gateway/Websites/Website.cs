@@ -87,7 +87,9 @@ internal sealed class Website<TFile>(WebsiteRules rules, IWebsiteFiles<TFile> fi
 
     private static WebsiteAnswer<TFile>? Serve(TFile? file, int status) => file is null ? null : new(status, file);
 
-    /// <summary>The location is relative, so it works below any prefix.</summary>
+    /// <summary>
+    /// Redirects to the same path with a trailing slash. The location is relative, so that it works under any path prefix.
+    /// </summary>
     private static WebsiteAnswer<TFile> AddSlash(string path) => new(Found, Location: $"./{UrlPath.Escape(NameOf(path))}/");
 
     private async ValueTask<WebsiteAnswer<TFile>?> FindAsync(string path)
@@ -97,7 +99,7 @@ internal sealed class Website<TFile>(WebsiteRules rules, IWebsiteFiles<TFile> fi
         if (!IsFolder(path))
             return await files.FindAsync($"{path}/{rules.Index}") is null ? null : AddSlash(path);
 
-        // The page's relative links only work without the slash.
+        // Redirect /about/ to /about if about.html exists, because the page's relative links work only without the trailing slash.
         string page = path.TrimEnd('/');
         bool isPage = rules.AddsHtml && page.Length > 0 && await files.FindAsync($"{page}.html") is not null;
         return isPage ? await ListAsync(path) ?? new WebsiteAnswer<TFile>(Found, Location: $"/{UrlPath.Escape(page)}") : null;

@@ -52,7 +52,7 @@ public sealed class NftSample : IAsyncLifetime
         Network?.Dispose();
         if (_appHost is { } appHost)
         {
-            // Aspire's orchestrator then stops the resources.
+            // Aspire's orchestrator stops the resources once the app host has been killed.
             appHost.Kill(entireProcessTree: true);
             await appHost.WaitForExitAsync();
             appHost.Dispose();

@@ -100,7 +100,8 @@ public sealed class NftSampleTests(Browser browser, NftSample sample) : IClassFi
     }
 
     /// <summary>
-    /// Advances 120 epochs, with committee changes after 30 and 80. Each step waits for the keeper, which would keep up in real time.
+    /// Advances 120 epochs, and changes the committee after 30 and 80 epochs. Each step waits for the keeper to catch up, because the
+    /// test's clock runs faster than real time.
     /// </summary>
     private async Task PassEpochsAsync(string[] images)
     {

@@ -20,7 +20,7 @@ public sealed class ProductionSiteTests(Browser browser, ProxiedServer server) :
         await page.GotoAsync("/");
         await ExpectAsync("Home", count: "0");
 
-        // The count survives only if the framework's router loads the next page.
+        // The counter keeps its value only if the link is handled by the client-side router, without a full page load.
         await page.ClickAsync("button");
         await page.ClickAsync("a");
         await ExpectAsync("Walrus odo", count: "1");
@@ -35,7 +35,7 @@ public sealed class ProductionSiteTests(Browser browser, ProxiedServer server) :
         Assert.Equal(404, (await page.GotoAsync("/no/such/page"))!.Status);
         await ExpectAsync("Missing", count: "0");
 
-        // The button is empty until the page's scripts run.
+        // Waiting for the count also waits for the page's scripts, because the button is empty until they run.
         async Task ExpectAsync(string heading, string count)
         {
             await Assertions.Expect(page.Locator("h1")).ToHaveTextAsync(heading);

@@ -74,7 +74,7 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
     [Fact]
     public async Task A_dashboard_without_local_S3_signs_in_remotely_and_shows_the_account_to_fund()
     {
-        // The shared network funds its S3 account once another test has stored a file.
+        // Use a new network, because another test may already have funded the shared network's S3 account by storing a file.
         await using WalrusNetwork unused = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4 });
         Use(new DashboardOptions(GatewayPort: null) { S3 = new((await unused.ListenAsync()).S3) });
         IRenderedComponent<BucketsPage> page = await ShowAsync<BucketsPage>(until: "form");

@@ -34,7 +34,7 @@ public sealed class OverviewTests : BunitContext
         await network.Client.StoreAsync(new byte[1000], epochs: 5);
         await Task.WhenAll(network.Nodes.Select(static node => node.HealAsync()));
 
-        // The fourth node has too few shards for a repair, so the other nodes stay empty.
+        // The wiped nodes stay empty, because the fourth node has too few shards to repair them.
         WalrusTestNode[] wiped = [.. network.Nodes.Take(3)];
         await Task.WhenAll(wiped.Select(static node => node.StopAsync()));
         await Task.WhenAll(wiped.Select(static async node => await node.Store.DropAllAsync(CancellationToken.None)));

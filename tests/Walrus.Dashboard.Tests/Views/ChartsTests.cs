@@ -120,7 +120,9 @@ public sealed class ChartsTests : BunitContext
         Assert.Equal("S3 PutObject, HTTP 503", errors.Find("tbody th").TextContent);
     }
 
-    /// <summary>Returns a moment with three reads per second until noon. The first node is down in every other sample.</summary>
+    /// <summary>
+    /// Returns a network snapshot whose samples end at noon and have three reads per second. The first node is down in every other sample.
+    /// </summary>
     private NetworkMoment After(int samples) => _ledger.Take() with
     {
         HasGateway = true,

@@ -6,8 +6,8 @@ using Walrus.Testing;
 namespace Walrus.Gateway.Tests.Evm;
 
 /// <summary>
-/// Records proofs of running networks in <c>artifacts/evm.json</c>, which the suite then runs on two EVMs.
-/// <c>tests/vectors/evm.json</c> is a copy of that file, which the gate uses.
+/// Records proofs from running networks in <c>artifacts/evm.json</c>. The contracts suite then checks these proofs on two EVMs. The regular
+/// tests use a copy of that file, <c>tests/vectors/evm.json</c>.
 /// </summary>
 [Suite(Suite.Contracts)]
 public sealed class EvmVectorCampaign

@@ -8,7 +8,7 @@ namespace Walrus.Gateway.Tests.Publishing;
 [Collection(GatewayCollection.Name)]
 public sealed class FullNetworkTests(GatewayFixture fixture)
 {
-    // An upload that waited for either limit would never finish in a test.
+    // Both timeouts are a day long, so the test hangs if an upload waits for either of them.
     private static readonly BlobUploaderOptions Endless = new() { RecoveryWait = TimeSpan.FromDays(1), Deadline = TimeSpan.FromDays(1) };
 
     [Fact]

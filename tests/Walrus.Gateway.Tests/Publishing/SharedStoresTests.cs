@@ -121,7 +121,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
             index => new TestPublisher(
                 fixture.Network) { Activation = $"{index}", BeforeRegistration = registering, BeforeCertificate = certifying })];
         Task<PublishOutcome>[] stores = [.. gateways.Select(static gateway => gateway.StoreAsync(GatewayFixture.Bytes(602, Size)))];
-        // If one store fails, the other never leaves the rendezvous.
+        // Await the first store to finish, so that its failure is reported. The other store would wait for it at the rendezvous forever.
         await await Task.WhenAny(stores);
         PublishOutcome[] outcomes = await Task.WhenAll(stores);
         Assert.Equal(Created(outcomes[0]).Blob, Created(outcomes[1]).Blob);

@@ -24,7 +24,7 @@ public sealed class UploadBodyTests : IAsyncDisposable
         Task receiving = ReceiveAsync();
         for (int piece = 1; piece <= 5; piece++)
         {
-            // Two such steps are still below the limit, in case the clock advances before the reader resets its timer.
+            // Advance by less than half of the idle limit, because the clock may advance twice before the reader resets its timer.
             _time.Advance(0.4 * Silence);
             await _client.Writer.WriteAsync(new byte[10], TestContext.Current.CancellationToken);
             await Until("the bytes are spooled", () => _spool.Length == piece * 10);

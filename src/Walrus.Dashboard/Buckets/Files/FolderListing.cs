@@ -5,8 +5,8 @@ namespace Walrus.Dashboard.Buckets.Files;
 internal enum FolderColumn { Name, Size, Modified }
 
 /// <summary>
-/// The entries of a folder. S3 lists only in name order, so the dashboard reads several pages and sorts and filters them itself. A larger
-/// folder continues after the key <c>Next</c>.
+/// The entries of a folder. S3 lists only in name order, so the dashboard reads several pages and then sorts and filters the entries
+/// itself. If the folder has more entries, <c>Next</c> is the key after which the listing continues.
 /// </summary>
 internal sealed record FolderListing(string Prefix, BucketEntry[] Entries, string? Next)
 {
@@ -19,7 +19,8 @@ internal sealed record FolderListing(string Prefix, BucketEntry[] Entries, strin
         List<BucketEntry> entries = [];
         for (int pages = 0; pages == 0 || (after is not null && pages < MaxPages); pages++)
         {
-            // The latest version of a key comes first, so the next page skips the rest of its versions.
+            // Each page starts after the previous key. This skips only that key's older versions, because S3 lists the latest version
+            // first.
             BucketPage page = await bucket.ListAsync(
                 prefix + start, hasFolders: true, hasDeleted, after is null ? null : new BucketEntry(after), cancellationToken);
             entries.AddRange(page.Entries.Where(entry => entry.IsLatest && entry.Key != prefix));

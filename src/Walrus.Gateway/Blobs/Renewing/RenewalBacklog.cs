@@ -14,7 +14,7 @@ internal sealed record RenewalBacklog(string Name, long Due, Epoch? EarliestEnd,
 /// <summary>Monitors whether one payer's renewals are keeping up. This class is thread-safe.</summary>
 internal sealed class BacklogWatch(string name)
 {
-    // Every epoch change brings the earliest end one epoch closer, so a lag of one epoch is normal.
+    // The tolerated lag in epochs. A lag of one is normal right after an epoch change.
     private const int ToleratedLag = 1;
 
     private readonly Lock _lock = new();
@@ -57,7 +57,10 @@ internal sealed class BacklogWatch(string name)
 
     private bool IsWaiting(Epoch? latestEndToRenew) => _earliestEnd > latestEndToRenew || _lastResult is { Waiting: > 0, Failure: null };
 
-    /// <summary>Returns how many more epochs the clock has advanced than the earliest end epoch since the baseline.</summary>
+    /// <summary>
+    /// Returns how many epochs the renewals have fallen behind since the baseline. This is the number of elapsed epochs, minus the number
+    /// of epochs by which the earliest end epoch has advanced.
+    /// </summary>
     private long Lag(Epoch now)
     {
         if (_baseline is not { } baseline || _earliestEnd is not { } end)

@@ -53,7 +53,7 @@ internal sealed class RenewalLedger(LedgerReplica replica, AccountSubmitters sub
         }
         catch (LedgerRefusedException stale) when (stale.Reason == SubmissionRefusals.StalePlan)
         {
-            // The competing payment may not be in a block yet.
+            // Pause before the caller plans again, because the competing payment may not be in a block yet.
             await Task.Delay(PauseAfterStalePlan, clock.Underlying, cancellationToken);
             throw;
         }

@@ -41,7 +41,7 @@ internal sealed class RenewalPipeline(IRenewalLedger ledger)
             {
                 TransactionBuilder commands = Build(batch.Commands, batch.LaneMaxFee);
 
-                // All renewals of an account share one fence, because two plans may overlap in any blob.
+                // Use one payment fence for all of the account's renewals, because two plans can have any blob in common.
                 PaymentFence? fence = batch.NeedsFence ? new PaymentFence(Blob: default, plannedAt) : null;
                 try
                 {
@@ -69,7 +69,8 @@ internal sealed class RenewalPipeline(IRenewalLedger ledger)
         Ed25519Account[] all = _signers.GetOrAdd(payer.Account.Address, static (_, account) => DeriveSigners(account), payer.Account);
         Ed25519Account[] open = Array.FindAll(all, signer => BalanceOf(signer) > 0);
 
-        // Funding the signers is an ordinary transaction that costs about as much as a store. Renewals must not wait for it.
+        // Funding the signers costs about as much as a store. Postpone it if fees are high or the balance is low, so that it does not delay
+        // renewals.
         bool isHardToPay = fees.IsAboveFloor || BalanceOf(payer.Account) < 2 * fees.StoreFee + Depth;
         bool canWait = open.Length > 0 || !needsOne;
         if (open.Length == Depth || (canWait && isHardToPay))
@@ -95,8 +96,8 @@ internal sealed class RenewalPipeline(IRenewalLedger ledger)
     private ulong BalanceOf(Ed25519Account account) => ledger.Read(machine => machine.FindAccount(account.Address)?.Balance ?? 0);
 
     /// <summary>
-    /// Submits a batch, and waits only while it still qualifies as a renewal. The pool cannot guarantee that a batch that lost the race
-    /// will never be included in a block, so it would not respond until its timeout.
+    /// Submits a batch, and stops waiting for the result as soon as another gateway has renewed its blobs. The transaction pool would
+    /// otherwise respond only after its timeout, because it cannot rule out that the batch is still included in a block.
     /// </summary>
     private async Task RaceAsync(Ed25519Account signer, TransactionBuilder commands, CancellationToken cancellationToken)
     {

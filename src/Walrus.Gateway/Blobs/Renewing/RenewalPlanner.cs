@@ -33,8 +33,8 @@ internal sealed record RenewalPlan(RenewalBatch[] Batches, IReadOnlyList<Epoch> 
 /// </summary>
 internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
 {
-    // A batch that loses a race no longer qualifies for the renewal lane. It may pay this multiple of the minimum fee to consume its nonce
-    // and unblock the account.
+    // The maximum fee of a batch in the renewal lane, as a multiple of the minimum fee. A batch that loses a race no longer qualifies for
+    // the lane, but it must still be executed so that its nonce does not block the account.
     private const ulong StaleFeeFactor = 100;
 
     private readonly LedgerState _state = machine.State;
@@ -80,10 +80,10 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
                 (UsesLane(extension) ? inLane : outside).Add(extension);
         }
 
-        // A transaction that can be outbid would block later nonces, so renewals outside the lane wait for the next plan.
+        // Send the renewal lane's extensions first. The others wait for the next plan, because they could be outbid and block later nonces.
         List<Extension> sent = inLane.Count > 0 ? inLane : outside;
 
-        // An account's fence lets only one plan pass at a time.
+        // If a payment fence is needed, send only one batch, because the account's fence accepts one plan at a time.
         RenewalBatch[] batches = [.. sent.Chunk(BatchSize(sent)).Take(NeedsFence ? 1 : int.MaxValue).Select(ToBatch)];
         return new RenewalPlan(batches, [.. due.Select(static wanted => wanted.Blob.End)], _waiting, _obstacle);
     }
@@ -108,7 +108,7 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
 
     private uint EpochsFromFunds(SharedBlob shared)
     {
-        // Another gateway may have renewed it since it was listed.
+        // Another gateway may have renewed the blob since it was listed as due.
         if (shared.Blob.End > machine.Epoch.Plus(_keeping.Window))
             return 0;
 
@@ -116,14 +116,14 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
         if (!_isAssured && _fees.IsCharged && !IsInLastQuarter(shared.Id, shared.Blob))
             return 0;
 
-        // The operator is not responsible for another account's oversized reservation when the network has no room for it.
+        // Skip a blob whose reservation is larger than necessary if the network has no room to extend it. This is not the operator's fault.
         var occupancy = Occupancy.Of(_state, shared.Blob);
         if (occupancy.EmptyBytes > 0 && SpaceMarket.EpochsForSale(_state, occupancy) == 0)
             return 0;
         return _keeping.EpochsToAdd(shared, machine.Epoch);
     }
 
-    /// <summary>Returns null if the blob should wait for a lower price or fee.</summary>
+    /// <summary>Shortens an extension during a price spike. Returns null if the blob should wait for a lower price or fee.</summary>
     private Extension? LimitByPrice(Extension wanted)
     {
         if (payer.CannotWait)
@@ -135,7 +135,8 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
             return null;
         }
 
-        // Without AssuredRenewals, extending to the limit is the only way to prevent two gateways from both paying.
+        // Without the AssuredRenewals feature, do not shorten the extension. Only a full extension prevents a second gateway from paying
+        // too.
         return _isAssured ? wanted with { Epochs = Math.Min(wanted.Epochs, allowed) } : wanted;
     }
 

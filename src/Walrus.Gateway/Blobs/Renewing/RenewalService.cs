@@ -21,13 +21,13 @@ internal sealed class RenewalService(IRenewalLedger ledger)
 
     private const int MaxFruitlessAttempts = 3;
 
-    // A stale plan only means that another renewal of the account came first.
+    // Stale plans get many retries, because they only mean that another of the account's renewals was applied first.
     private const int MaxStalePlans = 100;
 
     private readonly RenewalPipeline _pipeline = new(ledger);
     private readonly ConcurrentDictionary<string, BacklogWatch> _watches = new(StringComparer.Ordinal);
 
-    /// <summary>During a price spike, the latest end epoch that is still renewed. Null at other times.</summary>
+    /// <summary>During a price spike, only blobs that end by this epoch are renewed. Null if there is no spike.</summary>
     public Epoch? LatestEndToRenew =>
         ledger.Read<Epoch?>(static machine => machine.IsPriceSpike ? PriceSpikes.UrgentUntil(machine.State) : null);
 

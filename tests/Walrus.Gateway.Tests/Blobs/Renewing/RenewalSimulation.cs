@@ -98,7 +98,8 @@ internal sealed class RenewalSimulation
         if (_day == DayOfLastingRise)
             _usualPrice *= 3;
 
-        // A spike is worst right after an outage, when blobs cannot wait. A three-day spike that starts at noon spans four epochs.
+        // Start price spikes more often right after an outage, when renewals are most urgent. A three-day spike that starts at noon spans
+        // four epochs.
         bool isCalm = _day > _spikeEnd + 30 && Math.Abs(_day - DayOfLastingRise) > 30;
         if (isCalm && OnceIn(_day == _outageEnd ? 2 : 300))
             _spikeEnd = _day + _random.Next(3, 5);
