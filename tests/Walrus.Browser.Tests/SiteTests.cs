@@ -58,7 +58,7 @@ public sealed class SiteTests(Browser browser, Network network)
     }
 
     [Fact]
-    public async Task A_page_reads_ranges_errors_and_redirects_of_another_origin()
+    public async Task A_page_can_read_range_error_and_redirected_responses_from_another_site()
     {
         using WalrusClient walrus = new(network.Gateway);
         Uri data = (await walrus.Collections.PublishAsync([CollectionFile.FromBytes("d/index.html", [1, 2, 3])])).Url;
@@ -89,7 +89,7 @@ public sealed class SiteTests(Browser browser, Network network)
 
     [Fact, Suite(Suite.Publishing)]
     [Needs(Tool.Vite)]
-    public async Task A_default_Vite_build_and_one_with_routes_and_threads_run_unchanged()
+    public async Task Vite_builds_run_unchanged_even_with_routes_and_WebAssembly_threads()
     {
         using DataFolder folder = new();
         using WalrusClient walrus = new(network.Gateway);

@@ -42,7 +42,7 @@ public sealed class GatewayOptionsTests(GatewayFixture fixture)
     [Theory]
     [InlineData(null, true)]
     [InlineData("a key", false)]
-    public async Task Burn_after_store_burns_objects_without_a_key_and_keeps_the_blob(string? key, bool isBurned)
+    public async Task Burn_after_store_destroys_the_blob_object_unless_an_idempotency_key_was_sent(string? key, bool isBurned)
     {
         await using SocketGateway gateway =
             await SocketGateway.StartAsync(fixture.Network, static options => options with { BurnsAfterStore = true });

@@ -28,7 +28,7 @@ public sealed class NftSampleTests(Browser browser, NftSample sample) : IClassFi
     private NftNetwork Network => sample.Network;
 
     [Fact]
-    public async Task Twenty_pictures_are_paid_once_minted_only_when_stored_and_outlive_120_epochs()
+    public async Task Pictures_that_are_minted_with_a_single_payment_stay_stored_for_120_epochs()
     {
         string unendowed = await Network.StoreAsync();
         await using Window window = await OpenAsync();

@@ -31,7 +31,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Added_nodes_get_equal_shares_despite_a_low_treasury_and_retired_nodes_lose_their_shards()
+    public async Task Adding_and_retiring_nodes_rebalances_the_shards_even_if_the_treasury_is_low()
     {
         WalrusNetwork network = await _live.GetAsync();
         StoredBlob blob = await network.Client.StoreAsync(new byte[5000], epochs: 20);

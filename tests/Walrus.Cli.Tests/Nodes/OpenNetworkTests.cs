@@ -58,7 +58,7 @@ public sealed class OpenNetworkTests
     }
 
     [Fact]
-    public async Task An_absent_node_is_reported_and_staking_does_not_promise_it_shards()
+    public async Task Status_and_stake_commands_warn_about_an_absent_node()
     {
         await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 4, Shards = 40, OpenNetwork = true });
         WalrusNetwork network = await live.GetAsync();

@@ -82,7 +82,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task A_removed_file_is_deleted_with_its_version_unless_leftovers_are_allowed(bool allowsLeftovers)
+    public async Task Deleting_an_old_version_erases_its_removed_files_unless_leftovers_were_allowed(bool allowsLeftovers)
     {
         byte[] customers = "name,phone"u8.ToArray();
         Write("customers.csv", customers);

@@ -74,7 +74,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Keep_same_restores_the_date_even_after_one_update_omitted_it()
+    public async Task The_keep_same_option_restores_the_end_date_after_an_update_without_it()
     {
         JsonElement first = await PublishKeptSiteAsync();
         Edit();
@@ -91,7 +91,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_rollback_also_warns_about_shortening_and_accepts_keep_same()
+    public async Task A_rollback_warns_about_a_shorter_lifetime_and_accepts_the_keep_same_option()
     {
         Edit();
         await JsonAsync(Update);
@@ -168,7 +168,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_list_reads_only_ten_unverified_collections()
+    public async Task Collection_list_inspects_at_most_ten_unverified_collections()
     {
         // The last two versions count as verified, because the site refers to them.
         for (int version = 0; version < 13; version++)
@@ -199,7 +199,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Keep_same_requires_max_cost_if_a_third_party_funded_the_site_for_decades()
+    public async Task The_keep_same_option_requires_max_cost_if_a_third_party_funded_the_site_for_decades()
     {
         string id = Text(await PublishKeptSiteAsync(), "collectionId");
         CliRun gift = await _live.RunAsync("keep", id, "--for", "50y", "--json", "--wallet", await _live.CreateWalletAsync());
@@ -220,7 +220,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Keep_same_is_refused_until_a_price_spike_ends()
+    public async Task The_keep_same_option_is_rejected_until_a_price_spike_ends()
     {
         await using LiveNetwork own = new(new WalrusNetworkOptions { Nodes = 1, Shards = LiveNetwork.Shards });
         _live = own;
@@ -268,7 +268,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_version_that_cannot_be_read_is_still_listed_and_replaced_with_a_warning()
+    public async Task Listing_or_updating_a_site_whose_version_is_unreadable_prints_a_warning()
     {
         string root = $"/v1/blobs/{Text(await PublishKeptSiteAsync(), "collectionId")}";
         string missing = $"/v1/blobs/{default(BlobId)}";
@@ -281,7 +281,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task The_library_reports_the_end_of_the_shortest_blob_and_can_restore_the_date()
+    public async Task Moving_a_site_with_the_library_reports_a_shortened_lifetime_that_can_be_restored()
     {
         JsonElement first = await PublishKeptSiteAsync();
         List<string> warnings = [];

@@ -26,7 +26,7 @@ public sealed class S3ServerTests : IDisposable
 
     [Fact]
     [Suite(Suite.Backups)]
-    public async Task Buckets_keys_and_objects_come_back_after_the_database_is_lost()
+    public async Task Buckets_keys_and_objects_can_be_restored_after_the_database_is_lost()
     {
         Dictionary<string, byte[]> objects =
             new() { ["/photos/a b+é"] = [1, 2, 3], ["/photos/large"] = RandomNumberGenerator.GetBytes(90_000) };

@@ -97,7 +97,8 @@ public sealed class VerifyProofCommandTests
     [InlineData("verify proof a --url ftp://b")]
     [InlineData("verify proof a --min-height -1")]
     [InlineData("verify ledger")]
-    public void Misuse_suggests_help(string arguments) => CliRun.Of(arguments.Split(' ')).AssertFails(2, "--help' shows how to use it.");
+    public void Usage_errors_point_to_the_help(string arguments) =>
+        CliRun.Of(arguments.Split(' ')).AssertFails(2, "--help' shows how to use it.");
 
     [Fact]
     public void An_unreachable_gateway_is_named_in_the_error() =>

@@ -22,7 +22,7 @@ public sealed class ChallengesTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task A_challenge_that_the_development_clock_ran_through_can_be_verified()
+    public async Task A_challenge_that_ran_while_the_development_clock_was_advanced_can_be_verified()
     {
         CancellationToken stop = Xunit.TestContext.Current.CancellationToken;
         await using Stream json = await Live.Network.Gateway.GetStreamAsync("/v1/challenges/1", stop);

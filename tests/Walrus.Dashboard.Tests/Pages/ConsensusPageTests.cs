@@ -64,7 +64,7 @@ public sealed class ConsensusPageTests : BunitContext
     }
 
     [Fact]
-    public async Task The_pages_of_an_operator_show_its_committee()
+    public async Task The_consensus_and_status_pages_show_the_committee_of_a_multi_operator_network()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Operators = 4, Shards = 12 });
         await network.Client.StoreAsync("hello, committee"u8.ToArray(), epochs: 1);

@@ -57,7 +57,7 @@ public sealed class ChallengeViewTests
     }
 
     [Fact]
-    public void A_single_dispute_is_listed_but_only_several_disputes_refute_an_answer()
+    public void An_answer_is_shown_as_refuted_only_after_several_nodes_dispute_it()
     {
         _bench.Hold(0);
         _bench.Ok(Node(0), _bench.Dispute(Node(0), Node(3)));

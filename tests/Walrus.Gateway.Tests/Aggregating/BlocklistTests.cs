@@ -49,7 +49,7 @@ public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
     }
 
     [Fact]
-    public async Task An_invalid_line_is_reported_and_the_others_apply()
+    public async Task An_invalid_line_is_reported_while_the_valid_lines_still_apply()
     {
         Blocklist list = new(_file, NullLogger.Instance);
         Write($"unknown.example\n{First}", 1);

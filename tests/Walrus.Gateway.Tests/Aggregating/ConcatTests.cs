@@ -52,7 +52,7 @@ public sealed class ConcatTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task The_list_can_be_posted()
+    public async Task Blob_ids_can_be_sent_in_a_POST_body()
     {
         StoredBlob first = await fixture.Network.Client.StoreAsync(First), second = await fixture.Network.Client.StoreAsync(Second);
         using HttpResponseMessage answer =

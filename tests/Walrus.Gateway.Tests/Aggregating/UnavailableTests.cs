@@ -15,7 +15,7 @@ public sealed class UnavailableTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     [Fact]
-    public async Task Reads_survive_a_third_of_the_nodes_down_and_fail_with_a_reason_when_most_are()
+    public async Task Reads_succeed_with_a_third_of_the_nodes_down_but_fail_with_most_nodes_down()
     {
         StoredBlob blob = await _network.Client.StoreAsync(Contents, epochs: 5);
         StoredQuilt quilt = await StoredQuilt.StoreAsync(_network.Gateway, [("a", Contents)], query: "?epochs=5");

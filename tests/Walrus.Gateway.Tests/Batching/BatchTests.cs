@@ -22,7 +22,7 @@ public sealed class BatchTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_retry_gets_the_same_patch()
+    public async Task A_retry_with_the_same_idempotency_key_returns_the_same_patch_id()
     {
         byte[] file = GatewayFixture.Bytes(9_100, 300);
         BatchedFile first = await StoreAsync(file, key: "batched"), second = await StoreAsync(file, key: "batched");

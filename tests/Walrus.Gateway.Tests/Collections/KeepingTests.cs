@@ -47,7 +47,7 @@ public sealed class KeepingTests
     }
 
     [Fact]
-    public async Task Any_account_can_keep_a_collection_again_and_pays_only_the_difference()
+    public async Task Extending_a_kept_collection_charges_only_for_the_additional_time()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 7 });
         using WalrusAccount stranger = await network.CreateAccountAsync(), poor = await network.CreateAccountAsync(balance: 10);

@@ -20,7 +20,8 @@ public sealed class LedgerSchemasTests
     public void Commands_match_their_schemas() => Check<Command>(static (json, command) => ApiJson.Write(json, LedgerJson.Of(command)));
 
     [Fact]
-    public void Events() => Check<EventBody>(static (json, body) => ApiJson.Write(json, LedgerJson.Of(new LedgerEvent(1, 2, 3, 4, body))));
+    public void Events_match_their_schemas() =>
+        Check<EventBody>(static (json, body) => ApiJson.Write(json, LedgerJson.Of(new LedgerEvent(1, 2, 3, 4, body))));
 
     [Theory]
     [InlineData("""{"pair":1}""")]

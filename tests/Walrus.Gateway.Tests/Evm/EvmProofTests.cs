@@ -128,7 +128,7 @@ public sealed class EvmProofTests
     }
 
     [Fact]
-    public async Task A_proof_of_bytes_has_the_size_and_every_symbol_that_the_range_touches()
+    public async Task A_byte_range_proof_contains_the_blob_size_and_every_symbol_in_the_range()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 10 });
         const int Size = 2790, Symbol = 100, Paths = (4 + 1 + 4) * 32, SizeProof = 41;
@@ -143,7 +143,7 @@ public sealed class EvmProofTests
     }
 
     [Fact, Suite(Suite.Contracts)]
-    public async Task Ten_thousand_deletable_copies_change_neither_the_size_of_a_proof_nor_its_date()
+    public async Task Deletable_copies_of_a_blob_do_not_affect_the_size_or_expiry_of_its_proof()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 4 });
         BlobId blob = await network.StorePermanentAsync(1);

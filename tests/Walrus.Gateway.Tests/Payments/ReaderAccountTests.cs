@@ -21,7 +21,7 @@ public sealed class ReaderAccountTests
     private static readonly SettlementOptions Options = new() { BatchBytes = Batch };
 
     [Fact]
-    public void Written_off_bytes_free_the_batch_but_are_still_owed_by_the_reader()
+    public void Written_off_bytes_are_removed_from_the_unpaid_total_but_remain_owed_by_the_reader()
     {
         UnpaidTotal total = new(Batch);
         using ReaderAccount account = new(Network, Channel, null, Options, total);

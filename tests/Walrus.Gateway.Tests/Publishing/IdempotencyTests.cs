@@ -13,7 +13,7 @@ public sealed class IdempotencyTests(GatewayFixture fixture)
     [InlineData("")]
     [InlineData("&share=true")]
     [InlineData("&send_object_to=0x1234")]
-    public async Task A_retry_gets_the_first_outcome(string query)
+    public async Task A_retry_with_the_same_idempotency_key_returns_the_original_response(string query)
     {
         byte[] bytes = GatewayFixture.Bytes(70, 700);
         string first = await PutAsync(bytes, "one", query), second = await PutAsync(bytes, "one", query);

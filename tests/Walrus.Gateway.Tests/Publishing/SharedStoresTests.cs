@@ -219,7 +219,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_later_store_at_a_gateway_whose_ledger_lags_gets_its_own_object()
+    public async Task A_lagging_gateway_creates_a_new_object_instead_of_sharing_an_earlier_result()
     {
         TestPublisher publisher = new(fixture.Network);
         byte[] bytes = GatewayFixture.Bytes(604, 100);

@@ -19,7 +19,7 @@ public sealed class UploadBodyTests : IAsyncDisposable
     private readonly BlobSpool _spool = new("nowhere");
 
     [Fact]
-    public async Task A_body_may_pause_again_and_again()
+    public async Task An_upload_may_pause_repeatedly_if_each_pause_is_below_the_idle_limit()
     {
         Task receiving = ReceiveAsync();
         for (int piece = 1; piece <= 5; piece++)
@@ -36,7 +36,7 @@ public sealed class UploadBodyTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_client_that_has_gone_silent_is_given_up()
+    public async Task An_upload_that_exceeds_the_idle_limit_fails_with_408()
     {
         Task receiving = ReceiveAsync();
         await _client.Writer.WriteAsync(new byte[10], TestContext.Current.CancellationToken);

@@ -51,7 +51,7 @@ public sealed class RenewalServiceTests
     }
 
     [Fact]
-    public void Under_the_old_rules_a_blob_is_extended_up_to_a_sold_out_epoch_which_is_reported()
+    public void Under_the_old_rules_renewal_stops_at_a_sold_out_epoch_and_reports_it()
     {
         Bench bench = new(hasNewRules: false);
         ObjectId own = bench.Store(root: 1, epochs: 5);
@@ -82,7 +82,7 @@ public sealed class RenewalServiceTests
     }
 
     [Fact]
-    public void Under_the_old_rules_an_early_extension_waits_out_a_flood_without_blocking_renewals()
+    public void Under_the_old_rules_a_transaction_flood_postpones_only_renewals_that_are_not_urgent()
     {
         Bench bench = new(hasNewRules: false);
         ObjectId early = bench.Store(root: 1, epochs: 26), urgent = bench.Store(root: 2, epochs: 1);
