@@ -14,10 +14,10 @@ internal sealed class PostgresPool : IDisposable
 
     private const int MinLimit = JournalSessions + 2;
 
-    // Later keywords win, so the connection string overrides these. A reset would undo EndWhenSilent.
+    // The connection string can override these defaults. Connections are not reset, because that would undo EndWhenSilent.
     private const string Defaults = "Maximum Pool Size=10;Timeout=10;Command Timeout=20;No Reset On Close=true";
 
-    // By default, PostgreSQL keeps the session of a vanished machine for two hours.
+    // Makes the server detect a vanished client machine quickly. By default, PostgreSQL keeps such a session for two hours.
     private const string EndWhenSilent =
         "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 1; SET tcp_keepalives_count = 5; SET tcp_user_timeout = 15000";
 
@@ -73,8 +73,8 @@ internal sealed class PostgresPool : IDisposable
     }
 
     /// <summary>
-    /// Runs a query that must not be cancelled, and stops waiting for it at the limit or on cancellation. Npgsql cancels a query over a new
-    /// connection, and blocks the cancelling thread until a silent server lets that time out.
+    /// Runs a query, and stops waiting for it on timeout or cancellation. The query itself is not cancelled, because Npgsql does that over
+    /// a new connection, which blocks the cancelling thread if the server is unresponsive.
     /// </summary>
     /// <exception cref="NpgsqlException">The query failed, or reached the limit.</exception>
     public async Task<T> QueryAsync<T>(
@@ -96,16 +96,14 @@ internal sealed class PostgresPool : IDisposable
         }
     }
 
-    /// <summary>
-    /// Describes the shortage if the server's clients could together exceed its connection limit. Otherwise returns null.
-    /// </summary>
+    /// <summary>Returns a warning if all clients together could exceed the server's connection limit, or null if they cannot.</summary>
     /// <exception cref="NpgsqlException">The query fails.</exception>
     public async Task<string?> FindShortageAsync()
     {
         await using NpgsqlCommand ask = Source.CreateCommand(Demand);
         await using NpgsqlDataReader row = await ask.ExecuteReaderAsync();
         await row.ReadAsync();
-        // Only one process writes, and only one at a time tries to take over.
+        // Add the journal's sessions only once, because only one process writes and only one at a time tries to take over.
         int needed = row.GetInt32("demand") + JournalSessions;
         int processes = row.GetInt32("processes");
         int allowed = row.GetInt32("allowed");
@@ -115,7 +113,7 @@ internal sealed class PostgresPool : IDisposable
                 + $"{needed}. {Remedy}";
     }
 
-    /// <summary>The message of a failure, with the remedy if the server is full.</summary>
+    /// <summary>Returns the exception's message, and adds a remedy if the server has reached its connection limit.</summary>
     public string Explain(Exception failure) => failure is PostgresException { SqlState: PostgresErrorCodes.TooManyConnections } full
         ? $"PostgreSQL at {Server} has no connection left ({full.MessageText}), and this process needs up to {Limit}. {Remedy}"
         : $"{failure.Message.TrimEnd('.')}.";

@@ -16,7 +16,7 @@ internal static class PostgresSignIn
 
     private static readonly ConcurrentDictionary<(string? Host, int Port, string? User), PostgresTokens> Logins = new();
 
-    /// <summary>From now on, this user signs in to this server with tokens, unless a connection string has a password.</summary>
+    /// <summary>Makes this user authenticate to this server with tokens from now on, unless the connection string has a password.</summary>
     public static void UseTokens(NpgsqlConnectionStringBuilder login, PostgresTokens tokens) =>
         Logins[(login.Host, login.Port, login.Username)] = tokens;
 

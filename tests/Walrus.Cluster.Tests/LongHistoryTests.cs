@@ -13,7 +13,7 @@ public sealed class LongHistoryTests(PostgresServer postgres)
 {
     private const long Blocks = 200_000;
 
-    // An empty block takes more than 200 bytes.
+    // This is less than half of the journal's size, because even an empty block takes more than 200 bytes.
     private const long HalfOfJournal = Blocks * 100;
 
     [Theory]

@@ -118,7 +118,7 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
         Put[] retries = await SendAsync(blob, lost.Length, _ => 1 - leader);
         _cluster.SetLinks(LinkState.Resetting);
         _cluster.SetLinks(LinkState.Open);
-        // The journal stays locked until a successor can start, so that it races with the dead leader's transaction.
+        // Keep the journal locked until a successor can start, so that the successor races with the dead leader's transaction.
         await _cluster.GivenUpAfterAsync();
         return [.. waiting, .. retries];
     }

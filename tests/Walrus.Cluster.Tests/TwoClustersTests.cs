@@ -62,7 +62,7 @@ public sealed class TwoClustersTests : IDisposable
         await far.DisposeAsync();
         Assert.Equal(before, await new WalrusTestClient(near.Gateway).ReadAsync(stored));
         BlobId missed = (await new WalrusTestClient(near.Gateway).StoreAsync(Bytes(3), epochs: 20)).BlobId;
-        // The node is not a member of the near cluster, so that cluster must contact it only over HTTP.
+        // The node is not a member of the first cluster, so that cluster must contact it only over HTTP.
         Assert.DoesNotContain(near.Output, static line => line.Contains("address message", StringComparison.OrdinalIgnoreCase));
         await using ServerProcessHandle again = await StartFarAsync();
         await Until("the far node holds the blob that it missed", async () => await HoldsAsync(missed, member.Shards));

@@ -5,7 +5,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests;
 
-/// <summary>These tests count and exhaust connections, so they have a server of their own.</summary>
+/// <summary>Tests the connection pool on a dedicated server, because the tests count and exhaust its connections.</summary>
 [Needs(Tool.Postgres)]
 public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : IClassFixture<PostgresPoolTests.OwnServer>
 {
@@ -94,7 +94,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
         Assert.Matches("has no connection left .* needs up to 10. Raise max_connections", full.Message);
     }
 
-    /// <summary>Npgsql's own cancellation would wait for the server, so this test would hang.</summary>
+    /// <summary>This test would hang if the journal used Npgsql's own cancellation, which waits for the server.</summary>
     [Fact]
     public async Task An_unresponsive_server_blocks_neither_a_reader_nor_the_writer()
     {

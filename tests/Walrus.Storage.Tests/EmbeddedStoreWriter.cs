@@ -16,7 +16,7 @@ internal static class EmbeddedStoreWriter
         for (int round = first; ; round++)
         {
             Console.WriteLine($"begin {round}");
-            // Some rounds write single records, some a bundle, some both.
+            // Depending on the round, slivers are written as single records, as a bundle, or both.
             await Task.WhenAll(Keys(round).Take(round % 5).Select(key => store.PutSliverAsync(key, PayloadOf(key)).AsTask()));
             await store.PutTogetherAsync([.. Keys(round)], PayloadOf, MetadataOf(round));
             if (DeletedBy(round) is { } old)

@@ -3,7 +3,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Storage.Tests;
 
-/// <summary>A server that takes too long to stop exits while its stores are still closing.</summary>
+/// <summary>Checks that a process can exit while its stores are still closing, as a server does if it takes too long to stop.</summary>
 [Suite(Suite.Crashes)]
 public sealed class ExitTests
 {

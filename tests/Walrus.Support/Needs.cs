@@ -64,7 +64,7 @@ public enum Tool
 }
 
 /// <summary>
-/// Excludes a test from <c>dotnet test</c>. The gate then runs exactly the tests with this trait, so each test is in one of the two sets.
+/// Declares the external tools that a test needs. <c>dotnet test</c> excludes tests with this trait, and the gate runs exactly those tests.
 /// </summary>
 [AttributeUsage(AttributeTargets.Assembly | AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class NeedsAttribute(params Tool[] tools) : Attribute, ITraitAttribute
@@ -84,7 +84,7 @@ public sealed class LinuxOnlyAttribute : Attribute, ITraitAttribute
 
 internal static class Needs
 {
-    /// <summary>Marks one row of a theory: <c>Traits = [Needs.Trait, nameof(Tool.Postgres)]</c>.</summary>
+    /// <summary>The trait name. To mark one row of a theory, use <c>Traits = [Needs.Trait, nameof(Tool.Postgres)]</c>.</summary>
     public const string Trait = "Needs";
 
     /// <summary>Fails a gate test that uses a tool without declaring it, even if the tool is installed.</summary>

@@ -25,7 +25,7 @@ internal sealed class AzureJournalFile(AppendBlobClient blob) : IStorageFile
         {
             bool isReadingOn = _piece.Length > 0 && offset >= _begin && offset <= _begin + _piece.Length;
             _pieceBytes = isReadingOn ? Math.Min(_pieceBytes * 4, PieceBytesMax) : FirstPieceBytes;
-            // Read a segment's header without reading ahead.
+            // Offset 0 is the segment's header, which is downloaded without read-ahead.
             _piece = await DownloadAsync(offset, offset == 0 ? buffer.Length : Math.Max(buffer.Length, _pieceBytes), cancellationToken);
             _begin = offset;
         }

@@ -50,7 +50,7 @@ internal sealed class AzureJournalWalk : IDisposable
     {
         while (!await _walk.NextAsync(cancellationToken))
         {
-            // A segment is sealed before the next is started, and a seal is not a record.
+            // Only a sealed segment has a successor, and a seal is read as an invalid record. A clean end is therefore the head.
             if (_walk.Flaw is null)
                 return false;
             if (await _segments.FindHeadAsync(Point.Segment + 1, cancellationToken) is not { } next)
@@ -64,7 +64,7 @@ internal sealed class AzureJournalWalk : IDisposable
         return true;
     }
 
-    /// <summary>Whether the flaw is followed by data that was appended after the broken record became durable.</summary>
+    /// <summary>Returns whether a record from a later append follows the invalid record, which proves that it was once durable.</summary>
     public ValueTask<bool> FindLaterAppendAsync(CancellationToken cancellationToken) => _walk.FindLaterAppendAsync(cancellationToken);
 
     public void Dispose()

@@ -101,7 +101,7 @@ public sealed class AzureLedgerJournal : ILedgerJournal
         }
     }
 
-    /// <summary>Waits for an append in progress.</summary>
+    /// <summary>Waits for any append in progress, and then closes the journal.</summary>
     public async ValueTask DisposeAsync()
     {
         await _writer.WaitAsync();
@@ -142,7 +142,7 @@ public sealed class AzureLedgerJournal : ILedgerJournal
     public async ValueTask<JournalRecord?> FindAsync(long position, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(position);
-        // A record that is known to exist needs no request for the head.
+        // Request the head only if the record is not already known to exist.
         if (position >= Volatile.Read(ref _seen) && position >= await GetHeadAsync(cancellationToken))
             return null;
         using AzureJournalWalk walk = await BeginAsync(position, cancellationToken);
@@ -245,7 +245,7 @@ public sealed class AzureLedgerJournal : ILedgerJournal
         {
             if (_following is null)
             {
-                // Everything before the last segment was verified when it was written and is verified when it is read.
+                // Start at the last segment. Earlier segments were verified when they were written, and are verified again when read.
                 if (await _segments.FindLastStartedAsync(cancellationToken) is not (long number, AzureSegmentHead head))
                     return 0;
                 _following = new AzureJournalWalk(_segments, head, number);
@@ -293,7 +293,7 @@ public sealed class AzureLedgerJournal : ILedgerJournal
     {
         (JournalPoint? before, JournalPoint? behind) = _index.Find(number, from);
         JournalPoint start = before ?? head.Start(number);
-        // The last segment was walked when the journal's head was found.
+        // The next segment's header bounds the search. The last segment has no successor, but was indexed when the head was read.
         if (behind is null && await _segments.FindHeadAsync(number + 1, cancellationToken) is { } next)
             behind = new JournalPoint(number, next.PreviousLength, next.Header.First, next.Header.Chain);
         var file = new AzureJournalFile(_segments.Blob(number));

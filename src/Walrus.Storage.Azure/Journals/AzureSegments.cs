@@ -107,7 +107,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         }
         catch (RequestFailedException error) when (error.Status == 412)
         {
-            // A retry may conflict with its own first attempt, if that succeeded but its response was lost.
+            // The client's retry may have conflicted with its own first attempt, whose response was lost. Compare the bytes to find out.
             byte[] there = new byte[block.Length];
             using var file = new AzureJournalFile(blob);
             int read = await file.ReadAsync(offset, there, cancellationToken);

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace Walrus.Storage.Journals;
 
-/// <summary>The place where the writer of an Azure journal appends.</summary>
+/// <summary>Tracks the last segment of an Azure journal, and the position in it at which the writer appends.</summary>
 internal sealed class AzureTail(long number, AzureSegmentHead head, JournalPoint end, int blocks, IncrementalHash hash) : IDisposable
 {
     /// <summary>The number of the last segment.</summary>

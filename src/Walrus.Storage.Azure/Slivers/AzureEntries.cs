@@ -48,7 +48,7 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
         }
         catch (RequestFailedException error) when (error.Status == 404)
         {
-            // Another caller removed it.
+            // Another caller has deleted the entry.
         }
         catch
         {
@@ -86,7 +86,7 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
     private async Task<ETag> UploadAsync(
         EntryKey key, ReadOnlyMemory<byte> bytes, BlobRequestConditions conditions, CancellationToken cancellationToken)
     {
-        // One request, so the write is atomic.
+        // Upload in a single request, so that the write is atomic.
         var options = new BlobUploadOptions
         {
             Conditions = conditions,

@@ -100,7 +100,7 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
             Interlocked.Read(ref _damaged), CutBytes: 0, _refusal);
     }
 
-    /// <summary>Does nothing: everything is in the container.</summary>
+    /// <summary>Does nothing, because all data is already stored in the container.</summary>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     /// <inheritdoc/>
@@ -217,7 +217,7 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
                 holdings.Set(key, new AzureHeld(payload.Length, tag));
                 return true;
             }
-            // Another caller created the entry first, or the response to an earlier upload was lost. It is verified when it is read.
+            // Another caller created the entry first, or an earlier upload's response was lost. The entry is verified on read.
             holdings.TryAdd(key, await holdings.Entries.DescribeAsync(key, cancellationToken));
             return false;
         });

@@ -306,7 +306,7 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
 
     StoreContinuity IDiskStore.CompareWith(StoreMark earlier)
     {
-        // An old copy of the store grows again once it is open, so compare the length that it had when it was opened.
+        // A restored older copy of the store grows again after it is opened, so compare its length at the time of opening.
         bool wasReopened = earlier.Opening != _opening;
         if (earlier.Store != StoreId || (wasReopened && (_lacksSegments || _openedAt.Position < earlier.Durable)))
             return StoreContinuity.Lost;

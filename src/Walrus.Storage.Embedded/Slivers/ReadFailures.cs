@@ -73,7 +73,9 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
         return isDropped ? key.Corrupted(cause) : null;
     }
 
-    /// <summary>Checks for the entry's own header. Without it, a wrong index cannot be distinguished from a corrupt payload.</summary>
+    /// <summary>
+    /// Returns whether the entry's header is at its indexed location. If not, the index may be wrong rather than the payload.
+    /// </summary>
     private async ValueTask<bool> HasHeaderAsync(
         LogSegment segment, EntryKey key, LogLocation location, CancellationToken cancellationToken)
     {

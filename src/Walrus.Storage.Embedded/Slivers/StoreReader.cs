@@ -9,13 +9,13 @@ namespace Walrus.Storage.Slivers;
 /// <summary>Reads payloads by position on any thread. It uses the write queue only to handle damage.</summary>
 internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
 {
-    // Skipping fewer bytes than this is cheaper than another read.
+    // A gap smaller than this is read through, because that is cheaper than a separate read.
     private const int MinSeekBytes = 16 << 10;
 
     // Adjacent slivers share a read and a buffer up to this size, which fits in one huge page when rounded to 4 KiB pages.
     private const int MaxRunBytes = (2 << 20) - (8 << 10);
 
-    // The headers of a smaller blob take one or two reads.
+    // Headers are not cached in advance for blobs below this size, because reading them takes only one or two reads.
     private const int MinCachedBlobBytes = 128 << 10;
 
     // Linux truncates a longer read-ahead hint to the disk's maximum request size.
@@ -39,7 +39,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
     /// <summary>Returns the location of an entry, or null if it is not stored or is hidden.</summary>
     public LogLocation? Find(EntryKey key) => writer.Hidden.Contains(key) ? null : writer.Index.Find(key);
 
-    /// <summary>Hides and returns the entries of a blob whose bundle has a damaged header. A rebuilt index would lack them.</summary>
+    /// <summary>Hides and returns a blob's entries whose bundle header is damaged, because an index rebuild would not find them.</summary>
     /// <exception cref="StoreUnreachableException">The disk is failing.</exception>
     public async ValueTask<List<EntryKey>> HideHeadlessAsync(BlobId blob, CancellationToken cancellationToken)
     {
@@ -144,7 +144,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
                 isRead[sliver.Position] = isFilled;
         }
 
-        // Bytes are erased only after their entry leaves the index, so only the reads of moved entries are invalid.
+        // Discard the reads of entries that have moved. The others are valid, because bytes are erased only after they leave the index.
         foreach (WantedSliver moved in wanted.Except(Locate(keys)))
             isRead[moved.Position] = false;
         return isRead;

@@ -183,7 +183,8 @@ internal sealed class StoreRewriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Groups each blob's entries into one bundle. A single part is bundled too, because lookups rely on parts staying parts.
+    /// Groups each blob's entries into one bundle. A lone entry that came from a bundle is bundled again, because index lookups assume that
+    /// a bundle part never becomes a standalone record.
     /// </summary>
     private static List<LogEntry> Arrange(List<RecordCopy> copies)
     {
@@ -273,10 +274,11 @@ internal readonly record struct SegmentCost(LogSegment Segment, long LiveBytes, 
 /// </summary>
 internal static class SegmentChoice
 {
-    // The maximum disk space per byte of live records. Including their headers, that is 1.3 times the stored data, plus one segment.
+    // The target disk space per byte of live records. With record headers, this comes to 1.3 times the stored data plus one segment.
     private const double SpaceMax = 1.2;
 
-    // Copying at most a twelfth of a segment keeps all rewrites, including repeated ones, below a tenth of the stored data.
+    // A segment is cheap to rewrite if at most a twelfth of it is live. That keeps the total of all rewrites, including repeated ones,
+    // below a tenth of the stored data.
     private const int CheapShare = 12;
 
     // Any file can waste up to this much through block rounding.

@@ -184,7 +184,7 @@ internal sealed class StoreWriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Syncs the log, records that in the log and the index so that the next start has nothing to replay, and closes both.
+    /// Syncs and closes the log and the index. Both record the durable point, so that the next start has nothing to replay.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -202,7 +202,7 @@ internal sealed class StoreWriter : IAsyncDisposable
         }
         catch (StoreUnwritableException)
         {
-            // Only flushed writes are guaranteed to be durable.
+            // The error can be ignored, because only flushed writes are guaranteed to be durable.
         }
         await Queue.DisposeAsync();
         Index.Dispose();

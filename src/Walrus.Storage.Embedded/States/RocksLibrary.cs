@@ -4,7 +4,7 @@ using Walrus.Storage.Slivers.Index;
 
 namespace Walrus.Storage.States;
 
-/// <summary>RocksDB's native library, which some platforms lack.</summary>
+/// <summary>Loads RocksDB's native library, which is not available on every platform.</summary>
 internal static class RocksLibrary
 {
     private static nint Borrowed { get; set; }
@@ -28,7 +28,7 @@ internal static class RocksLibrary
         return false;
     }
 
-    /// <summary>Returns zero to leave the search to the runtime.</summary>
+    /// <summary>Resolves the native library for P/Invoke calls. Returns zero to use the runtime's default search.</summary>
     public static nint Resolve(string name, Assembly assembly, DllImportSearchPath? paths) =>
         Borrowed == 0 && IsMusl ? NativeLibrary.Load($"{name}-musl", assembly, paths) : Borrowed;
 

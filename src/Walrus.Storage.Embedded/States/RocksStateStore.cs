@@ -12,8 +12,8 @@ namespace Walrus.Storage.States;
 internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
 {
     /// <summary>
-    /// Half of the write buffer. RocksDB flushes by itself only after two buffers have filled, so a caller that
-    /// flushes at this many <see cref="UnflushedBytes"/> decides which states reach the disk.
+    /// The value of <see cref="UnflushedBytes"/> at which the caller should flush, which is half of a write buffer. RocksDB flushes by
+    /// itself only after two buffers have filled, so the caller then controls which states reach the disk.
     /// </summary>
     public const long FlushBytes = 16 << 20;
 
@@ -33,7 +33,7 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         + "block_based_table_factory={block_cache=32M;cache_index_and_filter_blocks=true;filter_policy=bloomfilter:10;"
         + "index_type=kTwoLevelIndexSearch;partition_filters=true};"
         + "allow_concurrent_memtable_write=false;write_buffer_size=32M;max_write_buffer_number=3;"
-        // A block that fills a buffer must reach the disk together with the small write that follows it.
+        // Flush two buffers together, so that a ledger block that fills a buffer is persisted with the small write that follows it.
         + "min_write_buffer_number_to_merge=2;"
         // Writes are never throttled, and stop only when compactions are far behind. This allows a nearly full disk to be used completely.
         + "level0_slowdown_writes_trigger=256;level0_stop_writes_trigger=256;soft_pending_compaction_bytes_limit=0;"
@@ -194,7 +194,9 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         }
     }
 
-    /// <summary>Waits for a flush, or for a compaction unless it keeps failing. RocksDB itself would wait forever.</summary>
+    /// <summary>
+    /// Retries a stalled write until a flush or compaction makes room. Unlike RocksDB, it stops if compactions keep failing.
+    /// </summary>
     private void WriteAfterStall(nint changes)
     {
         long started = Stopwatch.GetTimestamp();

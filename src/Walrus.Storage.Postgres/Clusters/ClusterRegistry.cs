@@ -72,7 +72,7 @@ internal sealed class ClusterRegistry : IAsyncDisposable
         }
     }
 
-    /// <summary>The error for a ledger whose keys the cluster does not have.</summary>
+    /// <summary>The exception for a ledger that was founded with key files that have not been imported into the cluster.</summary>
     public static ClusterException NotImported => new(
         "The ledger belongs to a network that was founded with key files.", "Import them first: walrus cluster import --keys DIR");
 
@@ -212,8 +212,8 @@ internal sealed class ClusterRegistry : IAsyncDisposable
     }
 
     /// <summary>
-    /// Reads the state and checks the secret. Before the cluster is founded, the secret must match that of the waiting hosts. A mistyped
-    /// secret stops counting once its host stops.
+    /// Reads the cluster's state and checks the secret. Before the cluster is founded, the secret must match that of the waiting hosts. A
+    /// host with a mistyped secret therefore blocks the others only while it is running.
     /// </summary>
     private async Task<ClusterState> ReadStateAsync(ClusterTables tables)
     {

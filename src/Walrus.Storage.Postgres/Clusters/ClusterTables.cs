@@ -63,7 +63,7 @@ internal sealed class ClusterTables(NpgsqlConnection connection, CancellationTok
     public Task WriteFoundingAsync(byte[] box) => ExecuteAsync(
         "INSERT INTO walrus_cluster.founding (sealed) VALUES ($1) ON CONFLICT (single) DO UPDATE SET sealed = excluded.sealed", box);
 
-    /// <summary>All announced nodes, with node-2 before node-10.</summary>
+    /// <summary>Reads all announced nodes in natural order, so that node-2 comes before node-10.</summary>
     public async Task<List<AnnouncedNode>> ReadNodesAsync()
     {
         await using NpgsqlCommand command = PostgresSchema.Command(connection, """
@@ -92,7 +92,7 @@ internal sealed class ClusterTables(NpgsqlConnection connection, CancellationTok
         """,
         node.Name, node.Url.ToString(), node.Address.ToString(), node.Capacity, node.Fingerprint);
 
-    /// <summary>The genesis of the ledger's journal, if this database holds one.</summary>
+    /// <summary>Reads the genesis from the ledger's journal. Returns null if this database has no journal.</summary>
     public async Task<Genesis?> ReadLedgerGenesisAsync()
     {
         PostgresSchema journal = new(new PostgresJournalOptions().Schema);

@@ -15,7 +15,8 @@ internal sealed class PostgresNotices : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lazy<Task> _listening;
 
-    // Any role can send a notification, so only records from sessions with our role are trusted. Only the listener loop uses these.
+    // Any role can send a notification, so only records from sessions with our role are trusted. These fields cache that check, and
+    // are used only by the listener loop.
     private int _sender;
     private (int Process, bool IsTrusted) _checked;
 

@@ -73,8 +73,8 @@ internal sealed class PostgresSchema
         """;
 
     /// <summary>
-    /// Reads the version with a no-op update. Once a standby has this write, it has all earlier ones too. This keeps the new writer from
-    /// acknowledging records that its predecessor wrote but never replicated.
+    /// Reads the version with a no-op update, which waits for replication. A standby that has this write also has all earlier writes, so a
+    /// new writer never acknowledges records that its predecessor did not replicate.
     /// </summary>
     public string Confirm => $"UPDATE \"{Name}\".format SET version = version RETURNING version";
 

@@ -15,7 +15,7 @@ internal sealed class PostgresWriter : IAsyncDisposable
     private readonly string _location;
     private string? _warning;
 
-    // A statement that the database never responded to. The session is closed once it ends, which takes Npgsql a while.
+    // A statement that the database never responded to. The session is closed after Npgsql has ended it, which can take a while.
     private Task? _abandoned;
 
     private PostgresWriter(NpgsqlConnection session, PostgresPool others, PostgresJournalOptions options, string location)
@@ -62,7 +62,7 @@ internal sealed class PostgresWriter : IAsyncDisposable
     {
         _warning = null;
         var givingUp = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        // Npgsql blocks a new statement while its keepalive waits for a response.
+        // Run on another thread, because Npgsql blocks a new statement while its keepalive waits for a response.
         Task<object?> answer = Task.Run(() => ExecuteAsync(text, values, givingUp.Token), CancellationToken.None);
         if (!await IsAnsweredAsync(answer))
         {
@@ -111,7 +111,9 @@ internal sealed class PostgresWriter : IAsyncDisposable
         await _session.DisposeAsync();
     }
 
-    /// <summary>Detects a statement-level pooler, which assigns the most recently released session to the next client.</summary>
+    /// <summary>
+    /// Throws if a pooler shares this session. Such a pooler assigns the most recently released session to the next client.
+    /// </summary>
     private async Task RequireOwnSessionAsync(NpgsqlConnection second, CancellationToken cancellationToken)
     {
         Process = await FindProcessAsync(_session, cancellationToken);
@@ -163,7 +165,7 @@ internal sealed class PostgresWriter : IAsyncDisposable
 }
 
 /// <summary>
-/// A connection pooler shares sessions among clients, so by the next statement a lock or a setting may belong to another client.
+/// Thrown when a connection pooler shares sessions among clients, so that locks and settings do not last between statements.
 /// </summary>
 /// <param name="location">The journal's location.</param>
 public sealed class SharedSessionException(string location)

@@ -3,8 +3,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Checkpoints;
 
 /// <summary>
-/// Stores the committee's signatures for one process: every epoch's hand-over, permanently, and the newest checkpoint. The bytes are
-/// opaque. They are evidence rather than state, so lost signatures can be collected again while their signers are available. Thread-safe.
+/// Stores the committee's signatures for one process as opaque bytes. It keeps the hand-over of every epoch, and the newest checkpoint.
+/// Lost signatures can be collected again while their signers are available. Thread-safe.
 /// </summary>
 public interface ICheckpointStore : IAsyncDisposable
 {

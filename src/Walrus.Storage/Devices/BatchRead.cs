@@ -38,7 +38,7 @@ internal static unsafe partial class BatchRead
                 return read;
             }
 
-            // This waits for the reads that are still pending.
+            // Destroying the context waits for the reads that are still pending.
             _ = Call(Numbers!.Destroy, context, 0, 0, 0, 0);
             return null;
         }

@@ -18,12 +18,12 @@ internal sealed class DiskReader
     public const int MaxShortRead = 64 << 10;
 
     /// <summary>
-    /// The second long read of a range caches it. If the system evicts the range, it is short of memory, so the next attempt to cache the
-    /// range is made only after this many reads.
+    /// The number of reads of a range between attempts to cache it. A long range is first cached on its second read. If the system then
+    /// evicts it, memory is scarce, so the next attempt is delayed.
     /// </summary>
     public const int ReadsBetweenAttempts = 32;
 
-    // This covers up to 2 GiB of the most recent long reads.
+    // The number of recent long reads that are tracked, which covers up to 2 GiB.
     private const int RememberedReads = 1024;
 
     // The maximum number of concurrent reads on the disk. Each read occupies a thread.
@@ -41,7 +41,7 @@ internal sealed class DiskReader
         if (isCached ?? length <= MaxShortRead)
             return ReadThroughCache(file, offset, length);
 
-        // If a direct read fails, the ordinary one either succeeds or reports the cause.
+        // If a direct read fails, the fallback to a normal read either succeeds or reports the error.
         bool isDirect = isCached == false && length > MaxShortRead && !IsPopular(file, offset);
         return await RunOnDiskThreadAsync(
             () => (isDirect ? TryReadDirect(file, offset, length) : null) ?? ReadThroughCache(file, offset, length));
@@ -65,7 +65,10 @@ internal sealed class DiskReader
     private bool IsPopular(SafeFileHandle file, long offset) =>
         Interlocked.Increment(ref _misses.GetOrAdd((file, offset), new StrongBox<uint>()).Value) % ReadsBetweenAttempts == 2;
 
-    /// <summary>Runs a read that cannot be cancelled. If reads timed out on a busy disk, recovering the data would add more load.</summary>
+    /// <summary>
+    /// Runs a read on a disk thread. The read cannot be cancelled, because timeouts on a busy disk would trigger recovery, which adds more
+    /// load.
+    /// </summary>
     private async ValueTask<T?> RunOnDiskThreadAsync<T>(Func<T> read)
     {
         await _turns.WaitAsync();

@@ -10,12 +10,12 @@ internal sealed class HugePages
 {
     public static readonly HugePages Shared = new();
 
-    // A multiple of every system's page size.
+    // The slot size is a multiple of the page size on every system.
     private const int SlotBytes = 64 << 10;
 
     private const int SlotsPerPage = NativePool.HugePage / SlotBytes;
 
-    // The list is also the lock.
+    // This list also serves as the lock.
     private readonly List<Page> _pages = [];
 
     /// <summary>The number of huge pages that short reads occupy.</summary>

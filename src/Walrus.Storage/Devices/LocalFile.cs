@@ -98,7 +98,7 @@ internal sealed class LocalFile(string name, SafeFileHandle handle, DiskReader r
 
     public void Uncache(long offset, long length)
     {
-        // The system does not evict a partly covered page. The start of the first page holds older data, so evict that too.
+        // The system evicts only whole pages, so round the start down. The extra bytes are older data, which can be evicted too.
         long start = offset / Environment.SystemPageSize * Environment.SystemPageSize;
         SystemCalls.AdviseUnneeded(handle, start, offset + length - start);
     }

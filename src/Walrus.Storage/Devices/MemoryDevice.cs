@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Devices;
 
-/// <summary>A disk in memory, for tests: the same files can be opened again after a simulated crash, or copied as they are.</summary>
+/// <summary>An in-memory disk for tests. Its files can be reopened after a simulated crash, or copied in their current state.</summary>
 public sealed class MemoryDevice : IStorageDevice
 {
     private readonly Lock _gate = new();

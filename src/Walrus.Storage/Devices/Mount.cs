@@ -37,7 +37,7 @@ internal sealed partial record Mount(string Point, string FileSystem, string Dis
         mounts.Where(mount => mount.Contains(path)).Reverse().MaxBy(static mount => mount.Point.Length);
 
     /// <summary>
-    /// Parses a line of Linux's mount table. The datasets of a ZFS pool share its storage, despite distinct device numbers.
+    /// Parses a line of Linux's mount table. The datasets of a ZFS pool count as shared storage, although their device numbers differ.
     /// </summary>
     internal static Mount Parse(string line)
     {

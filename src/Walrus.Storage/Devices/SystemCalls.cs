@@ -46,7 +46,7 @@ internal static partial class SystemCalls
         return AllocateRange(handle, PunchHoleKeepSize, offset, length) == 0;
     }
 
-    /// <summary>The end of the hole at an offset, or <see cref="long.MaxValue"/> if no data follows it.</summary>
+    /// <summary>Returns the end of the hole at an offset, or <see cref="long.MaxValue"/> if no data follows the hole.</summary>
     public static long FindData(SafeFileHandle handle, long offset)
     {
         const int SeekData = 3, NoSuchAddress = 6;
@@ -70,7 +70,7 @@ internal static partial class SystemCalls
         }
         catch (EntryPointNotFoundException)
         {
-            // The C library predates statx.
+            // This version of the C library does not have statx.
             return null;
         }
     }

@@ -53,7 +53,8 @@ internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
     }
 
     /// <summary>
-    /// Confirms from the log that the disk is empty, because the operator will wipe it. A read-only disk keeps its originals.
+    /// Returns whether the disk has been drained, and verifies its index against the log because the operator will wipe the disk. A
+    /// read-only disk counts as drained although it keeps its originals.
     /// </summary>
     private static async ValueTask<bool> IsEmptiedAsync(DiskStore source, CancellationToken cancellationToken)
     {

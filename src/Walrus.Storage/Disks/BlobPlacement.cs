@@ -147,7 +147,7 @@ internal sealed class BlobPlacement(DiskSet disks)
             await target.PutSliversAsync(blob, metadata, ToPayloads(keys, slivers), cancellationToken);
         }
 
-        // The metadata shares a bundle with the first slivers, if there are any.
+        // The metadata is normally written with the first slivers. Write it separately if that did not happen.
         if (read is not null && !target.ContainsMetadata(blob))
             await target.PutMetadataAsync(blob, metadata, cancellationToken);
 

@@ -87,7 +87,9 @@ internal sealed class DiskSet
             _id = NewId();
     }
 
-    /// <summary>Call this after blobs were copied to another disk, and before the originals are deleted.</summary>
+    /// <summary>
+    /// Records a move, so that concurrent queries retry. Call this after copying blobs and before deleting the originals.
+    /// </summary>
     public void NoteMove() => Interlocked.Increment(ref _moves);
 
     /// <summary>

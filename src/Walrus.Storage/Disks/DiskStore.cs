@@ -69,8 +69,8 @@ internal sealed class DiskStore(string folder, ISliverStore store, TimeProvider 
         _refusal = new Refusal(error.Message, error.InnerException is { } cause && DiskFull.Is(cause), time.GetTimestamp());
 
     /// <summary>
-    /// Clears the last rejection if the store reports that it is writable. A successful put is no proof, because a put of existing data
-    /// always succeeds.
+    /// Clears the last write error if the store reports that it is writable. A successful put does not prove that, because a put of
+    /// existing data always succeeds.
     /// </summary>
     public void NoteSuccess()
     {

@@ -10,7 +10,7 @@ namespace Walrus.Storage.Disks;
 /// </summary>
 internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads, IBitRot
 {
-    /// <summary>Takes ownership of the stores. There must be at least one.</summary>
+    /// <summary>Creates a store over one or more disks, and takes ownership of their stores.</summary>
     public MultiDiskStore(IReadOnlyList<DiskStore> disks, DiskRoster? before = null)
     {
         Disks = new DiskSet(disks, before);
@@ -156,7 +156,7 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
         return (await DeleteEverywhereAsync(part => part.DeleteSliverAsync(key, cancellationToken))).Contains(true);
     }
 
-    /// <summary>A blob that is being copied may keep its slivers of the shard. The node releases them again in a later epoch.</summary>
+    /// <summary>Deletes a shard from all disks. Slivers of a blob that is being copied may remain until a later epoch's cleanup.</summary>
     public async ValueTask<int> DeleteShardAsync(ShardIndex shard, CancellationToken cancellationToken = default) =>
         (await DeleteEverywhereAsync(part => part.DeleteShardAsync(shard, cancellationToken))).Sum();
 
@@ -228,7 +228,7 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
         return groups;
     }
 
-    /// <summary>Searches again if the entry moves between the search and the read.</summary>
+    /// <summary>Reads an entry from the disk that holds it, and retries if the entry moves to another disk before the read.</summary>
     private async ValueTask<IMemoryOwner<byte>?> ReadAsync(
         Func<ISliverStore, bool> holds, Func<ISliverStore, ValueTask<IMemoryOwner<byte>?>> read, CancellationToken cancellationToken)
     {

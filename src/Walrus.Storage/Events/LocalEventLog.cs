@@ -197,7 +197,7 @@ public sealed class LocalEventLog : ILedgerEventLog
             IReadOnlyList<EventSegment> segments = _extent.Segments;
             _extent = _extent with { Segments = [.. segments.Skip(1)], Start = segments[1].Start };
             _device.Delete(segments[0].FileName);
-            // One at a time, so that a power failure leaves no gap.
+            // Sync after each deletion, so that a power failure cannot leave a gap between segments.
             _device.SyncNames();
         }
     }

@@ -112,7 +112,7 @@ public sealed class MemoryEventLog(long bytesMax = MemoryEventLog.BytesDefault) 
             await Task.CompletedTask;
             cancellationToken.ThrowIfCancellationRequested();
             yield return run;
-            // Reading ends at events that have been dropped since; the next call reports that they are gone.
+            // Stop if the next events have been discarded in the meantime. The caller's next read reports that they are gone.
             found = Find(next => next.End > run.End) is { } next && next.First == run.End ? next : null;
         }
     }

@@ -25,8 +25,8 @@ public interface ILedgerJournal : IAsyncDisposable
     ValueTask ReleaseWriterAsync();
 
     /// <summary>
-    /// Appends the records when the head is <paramref name="expectedPosition"/>, and returns once all of them are durable.
-    /// Several writers in one process are fenced by the position. A crash in the middle may keep a prefix of the records.
+    /// Appends the records if the head is at <paramref name="expectedPosition"/>, and returns once all of them are durable. This check also
+    /// guards against concurrent writers in one process. A crash during the call may store only the first records.
     /// </summary>
     /// <param name="expectedPosition">The head that the caller last saw, which becomes the position of the first record.</param>
     /// <param name="records">The records to append, in order, or an empty list. Do not modify them until the task completes.</param>
@@ -66,7 +66,7 @@ public interface ILedgerJournal : IAsyncDisposable
     /// <summary>Returns the head, which is the number of durable records and the position of the next one.</summary>
     ValueTask<long> GetHeadAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>Completes when the head is above <paramref name="position"/>, that is when its record can be read.</summary>
+    /// <summary>Waits until the record at <paramref name="position"/> has been appended and can be read.</summary>
     /// <exception cref="ObjectDisposedException">The journal was closed while waiting.</exception>
     ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default);
 

@@ -41,7 +41,7 @@ internal static class JournalFiles
         using var walk = new JournalWalk(file, header.Seed, JournalPoint.StartOf(header));
         while (await walk.NextAsync(cancellationToken))
         {
-            // Each valid record advances the point.
+            // Skip over the valid records to find the end.
         }
         return walk.Point.Position;
     }

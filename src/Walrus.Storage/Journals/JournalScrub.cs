@@ -18,7 +18,7 @@ public sealed class JournalScrub(ILedgerJournal journal, ScrubOptions? options =
     public Task<long> RunAsync(CancellationToken cancellationToken) =>
         RunAsync(from: 0, static _ => ValueTask.CompletedTask, cancellationToken);
 
-    /// <summary>Resumes at a position, and reports the next position after every few megabytes.</summary>
+    /// <summary>Verifies the records from a position onward, and reports its progress after every few megabytes.</summary>
     internal async Task<long> RunAsync(long from, Func<long, ValueTask> reached, CancellationToken cancellationToken)
     {
         var pace = new ReadPace(_options);

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Journals;
 /// </summary>
 internal static class JournalSearch
 {
-    // Within this many bytes, scanning is as fast as searching.
+    // The search stops within this many bytes of the record, because scanning the rest is just as fast.
     private const long Near = 8 << 10;
     private const int PieceBytes = 4 << 10;
 

@@ -5,9 +5,9 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// A journal in a folder: segment files of checksummed records chained one to the next, a lock file, and a file that names the
-/// durable head. One instance serves all writers and readers of a process; further instances can read while it grows.
-/// The bytes are described in <c>docs/reference/storage-format.md</c>.
+/// A journal that is stored in a folder. The folder contains segment files of records with chained checksums, a lock file, and a file that
+/// records the durable head. One instance serves all writers and readers of a process, and other instances can read while it grows.
+/// The format is described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
 public sealed class LocalLedgerJournal : ILedgerJournal
 {

@@ -80,7 +80,7 @@ public sealed class MemoryLedgerJournal : ILedgerJournal
         }
     }
 
-    /// <summary>Does nothing: the journal may be shared, and lives as long as it is referenced.</summary>
+    /// <summary>Does nothing, because the journal has no writer lock and may be shared.</summary>
     public ValueTask ReleaseWriterAsync() => ValueTask.CompletedTask;
 
     /// <inheritdoc/>

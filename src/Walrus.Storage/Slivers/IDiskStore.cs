@@ -32,7 +32,9 @@ internal enum StoreContinuity
 {
     Unbroken,
 
-    /// <summary>Entries may be missing unnoticed, because the index was rebuilt or an earlier process dropped damaged entries.</summary>
+    /// <summary>
+    /// Entries may have been lost without notice, because the index was rebuilt or an earlier process dropped damaged entries.
+    /// </summary>
     Doubtful,
 
     /// <summary>The store is a different one or an older copy, or it has lost segments.</summary>

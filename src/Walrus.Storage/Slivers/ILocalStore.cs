@@ -14,7 +14,7 @@ internal interface ILocalStore
     /// <summary>A description of a problem with the index and its remedy, or null. The store keeps working despite the problem.</summary>
     string? IndexProblem { get; }
 
-    /// <summary>The entries of a blob that count as missing after a failed read, but may still be intact.</summary>
+    /// <summary>Lists a blob's entries that are reported as missing after a failed read, but may still be intact.</summary>
     IEnumerable<EntryKey> ListUnreadable(BlobId blob);
 
     /// <summary>Rebuilds the index from the log. Returns false if the old index lacked entries.</summary>

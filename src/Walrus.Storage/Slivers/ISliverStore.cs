@@ -185,10 +185,10 @@ public interface ISliverStore : IAsyncDisposable
     /// <summary>Returns a sliver's exact length in bytes without reading the sliver, or null if it is not stored.</summary>
     int? FindSliverLength(SliverKey key);
 
-    /// <summary>The current counts and sizes.</summary>
+    /// <summary>Returns the store's current counts and sizes.</summary>
     SliverStoreStatistics GetStatistics();
 
-    // A remote store needs a round trip for each sliver, so many run at once.
+    // A remote store needs a round trip for each sliver, so run many requests concurrently.
     private static ParallelOptions Overlapping(CancellationToken cancellationToken) =>
         new() { MaxDegreeOfParallelism = 32, CancellationToken = cancellationToken };
 }

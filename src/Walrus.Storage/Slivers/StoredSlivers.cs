@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>Slivers that were read together, verified, in the order of their keys. Their bytes are valid until this is disposed.</summary>
+/// <summary>The verified slivers from one batch read, in the order of their keys. The bytes are valid until this is disposed.</summary>
 public sealed class StoredSlivers : IDisposable
 {
     private readonly Lock _gate = new();

@@ -49,7 +49,7 @@ public sealed class LocalLedgerSnapshots : ILedgerSnapshots
         }
         catch
         {
-            // The unfinished file may be what has filled the disk.
+            // Delete the unfinished file, because it may have filled the disk.
             _device.Delete(SnapshotFile.TemporaryName);
             throw;
         }

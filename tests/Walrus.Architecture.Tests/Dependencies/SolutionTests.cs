@@ -21,7 +21,7 @@ public sealed partial class SolutionTests
             where !Solution.Contains($"{line.Groups["id"].Value}.Release|Any CPU.Build.0", StringComparison.Ordinal)
             select line.Groups["name"].Value);
 
-    /// <summary>The SDK defaults to a Debug configuration if one exists, and <c>dotnet sln add</c> recreates it.</summary>
+    /// <summary>Guards against <c>dotnet sln add</c>, which adds a Debug configuration that the SDK would then use by default.</summary>
     [Fact]
     public void The_default_configuration_is_Release()
     {

@@ -38,7 +38,7 @@ public sealed class DocumentTests
             from page in Repository.Files(".md")
             from link in Markdown.Links(Repository.Read(page))
             select Path.GetFileName(link.Target);
-        // The icon is shown on the pages of the packages.
+        // The icon is excluded, because it is shown on the package pages.
         Findings.None("Images that no page shows", Repository.Files(".png")
             .Where(static path => path.StartsWith("docs/", StringComparison.Ordinal))
             .ExceptBy(linked.Append("icon.png"), static path => Path.GetFileName(path)));

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Architecture.Tests.Documents;
 
-/// <summary>Operators look up the problem name from an alert on the health page, so the page must list every name.</summary>
+/// <summary>Checks that the health page lists every problem name, because operators look up the names from their alerts there.</summary>
 public sealed partial class HealthPageTests
 {
     [Fact]

@@ -31,7 +31,7 @@ internal sealed class AgedCatalog : IDisposable
         _insert = new SqliteCommand(Insert, _database);
     }
 
-    /// <summary>Returns whether S3 still has a blob that expires in this epoch. This is safe to call while the server is running.</summary>
+    /// <summary>Returns whether the S3 database has a blob that expires in this epoch. It is safe to call while the server runs.</summary>
     public static bool HasBlobEndingIn(string folder, Epoch end)
     {
         using SqliteConnection database = Open(folder);

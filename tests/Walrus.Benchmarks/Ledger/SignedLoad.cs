@@ -65,7 +65,7 @@ internal sealed class SignedLoad(BenchmarkNetwork network)
         Transaction registered = SignedTransaction.FromBytes(registration).Transaction;
         RegisterBlob command = registered.Commands.OfType<RegisterBlob>().Single();
         byte[] message = new ProtocolMessage(new Epoch(1), new StorageConfirmation(command.BlobId, BlobPersistence.Permanent)).ToBytes();
-        // The order of the members does not matter: all of them sign.
+        // All members sign, so their order does not matter.
         BlsSignature signature = BlsSignature.Aggregate(network.Nodes.Select(node => node.Sign(message)));
         byte[] signers =
             SignerBitmap.FromSigners([.. Enumerable.Range(0, network.Nodes.Count).Select(static i => (ushort)i)], network.Nodes.Count);

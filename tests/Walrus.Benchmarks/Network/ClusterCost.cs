@@ -56,7 +56,9 @@ internal static class ClusterCost
             layout.Program, folder.CreateSubdirectory(name).FullName, layout.Nodes, port, layout.NodeOptions, ["--roles", "gateway,s3"]);
     }
 
-    /// <summary>The gateway's S3 account is not in the genesis, so the faucet funds it.</summary>
+    /// <summary>
+    /// Creates an S3 client for the gateway, and funds its account from the faucet because the genesis does not include it.
+    /// </summary>
     private static async Task<ThinS3Client> ConnectAsync(SplitNetwork network)
     {
         ThinS3Client s3 = new(S3UnderTest.ReadVariables(network.Gateway.Folder));

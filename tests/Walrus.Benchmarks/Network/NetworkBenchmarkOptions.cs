@@ -29,7 +29,7 @@ internal sealed record NetworkBenchmarkOptions
     /// <summary>The server to measure.</summary>
     public string Server { get; private init; } = Path.Combine(AppContext.BaseDirectory, "Walrus.Server.dll");
 
-    /// <summary>The server to compare it with.</summary>
+    /// <summary>The server build to compare against, if any.</summary>
     public string? Against { get; private init; }
 
     /// <summary>The rows to include in the comparison, or null for all rows.</summary>

@@ -20,7 +20,7 @@ internal readonly record struct ServerCost(TimeSpan Wall, TimeSpan Cpu)
 /// </summary>
 internal sealed class ServerUnderTest : IAsyncDisposable
 {
-    // The first start of an aged network imports millions of blobs.
+    // The timeout is long, because the first start of an aged network imports millions of blobs.
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(30);
 
     private readonly ProcessStartInfo _start;

@@ -10,7 +10,7 @@ internal static class MillionNames
 {
     private const int WarmUp = 60, Rounds = 41;
 
-    // This script copies each bucket's only object, which is empty and therefore references no extent.
+    // This script fills each bucket with copies of its only object. The object is empty, so the copies reference no stored data.
     private const string Seed = """
         PRAGMA cache_size = -500000;
         BEGIN IMMEDIATE;
@@ -49,8 +49,8 @@ internal static class MillionNames
         List<TimeSpan> million = [], thousand = [];
         for (int round = 0; round < WarmUp + Rounds; round++)
         {
-            // The small bucket has one key in each folder, so its keys are listed as objects only with a delimiter that they do not
-            // contain.
+            // The small bucket has only one key per folder. To list a full page of objects from it, use a delimiter that does not
+            // occur in the keys.
             Dictionary<string, string> query = new()
             {
                 ["list-type"] = "2",

@@ -13,7 +13,7 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
 {
     private const int Rounds = 3, Megabyte = 1_000_000, Mebibyte = 1 << 20;
 
-    // A node's second read of the same data fills the page cache. After that cache is dropped, later reads behave like the first.
+    // The first two rounds are not counted, because a node's second read fills the page cache. Later reads behave like the first.
     private const int UncountedRounds = 2;
 
     // The number of small objects exceeds the capacity of the server's metadata cache.

@@ -91,7 +91,7 @@ internal sealed class ServerCluster : IAsyncDisposable
         }
     }
 
-    // Each start takes several seconds of CPU time.
+    // Limit the number of concurrent starts, because each takes several seconds of CPU time.
     private static ParallelOptions FewAtOnce => new() { MaxDegreeOfParallelism = 4 };
 
     /// <summary>The cluster's membership table.</summary>

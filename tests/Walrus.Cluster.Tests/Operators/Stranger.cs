@@ -49,7 +49,8 @@ internal sealed class Stranger : IDisposable
     private LedgerClient Ledger => _network.Operators[0].Ledger;
 
     /// <summary>
-    /// Funds the attacker with this many WAL. A few go to the dust and nonce-gap accounts, and the two floods share the rest equally.
+    /// Funds the attacker with this many WAL. The accounts that register tiny stakes and send nonce gaps get a few WAL, and the two
+    /// flooding accounts share the rest equally.
     /// </summary>
     public Task FundAsync(Ed25519Account payer, ulong wal)
     {
@@ -60,7 +61,7 @@ internal sealed class Stranger : IDisposable
         return new AccountClient(Ledger, payer).SubmitAsync(payments);
     }
 
-    /// <summary>Returns the WAL that remain in the accounts of the two floods.</summary>
+    /// <summary>Returns the WAL that remain in the two flooding accounts.</summary>
     public async Task<double> GetBalanceAsync() =>
         (double)((await Ledger.GetAccountAsync(_pairings.Address)).Balance + (await Ledger.GetAccountAsync(_bytes.Address)).Balance) / Wal;
 
@@ -79,7 +80,7 @@ internal sealed class Stranger : IDisposable
     }
 
     /// <summary>
-    /// Floods all nodes until canceled. It bids the specified fee for each forged registration, and 40 times as much for each large one.
+    /// Floods all nodes until canceled. Each forged registration offers the specified fee, and each large one 40 times as much.
     /// </summary>
     public Task RunAsync(ulong maxFee, CancellationToken ending)
     {

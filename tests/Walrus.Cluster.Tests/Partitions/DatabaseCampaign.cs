@@ -34,7 +34,7 @@ public sealed class DatabaseCampaign
         TimeSpan ended = await Until("its sessions have ended", async () => await cluster.Database.CountSessionsAsync(node) == 0);
         Timing.Report("the end of the sessions of a silent host", ended, TimeSpan.FromSeconds(25));
         await trial.UntilReportedAsync(cluster.Gateways[0], "nodes_down");
-        // If the node held the orderer's entry in the grain directory, the orderer moves once the node is declared dead.
+        // Wait until the node is declared dead. If it held the orderer's entry in the grain directory, the orderer moves at that time.
         await trial.UntilAsync("it is declared dead", async () =>
             (await cluster.Database.QueryAsync<int>($"SELECT status FROM silo WHERE address = '{node.Address}'")).Contains(Dead));
         await trial.UntilServedAsync(trial.Load.Now, cluster.Gateways, RequestKind.StoreBlob);

@@ -1,7 +1,8 @@
 namespace Walrus.Cluster.Tests.Partitions;
 
 /// <summary>
-/// In these histories, "w a 0 1" is a write of the value a from second 0 to second 1. "-" means no value, and "?" means no response.
+/// Tests the linearizability checker. In a history, "w a 0 1" is a write of the value a from second 0 to second 1. "-" means no value, and
+/// "?" means no response.
 /// </summary>
 public sealed class LinearizabilityTests
 {

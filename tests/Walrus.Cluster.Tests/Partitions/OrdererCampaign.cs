@@ -11,7 +11,7 @@ namespace Walrus.Cluster.Tests.Partitions;
 [Needs(Tool.Hosts, Tool.Postgres)]
 public sealed class OrdererCampaign
 {
-    // This is long enough for a process in a crash loop to exit twice.
+    // The partition lasts long enough for a process in a crash loop to exit twice.
     private static readonly TimeSpan CutDuration = TimeSpan.FromSeconds(70);
 
     [Fact]

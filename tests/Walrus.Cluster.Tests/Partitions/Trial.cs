@@ -19,7 +19,7 @@ internal sealed class Trial : IAsyncDisposable
 
     private const int MaxLogLinesPerHost = 30;
 
-    // S3 retries a failed task after two minutes, and reports it until then.
+    // The timeout is long, because S3 reports a failed task until it retries the task two minutes later.
     private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(4);
 
     private readonly DateTimeOffset _loadStarted = TimeProvider.System.GetUtcNow();

@@ -8,7 +8,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Journals;
 
-/// <summary>However the real client reports an outage, the journal throws an <see cref="IOException"/> and recovers later.</summary>
+/// <summary>Checks that the journal throws an <see cref="IOException"/> for every kind of Azure outage, and recovers later.</summary>
 [Needs(Tool.Azurite)]
 public sealed class AzureFailureTests(AzuriteServer server)
 {

@@ -8,7 +8,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Journals;
 
-/// <summary>Each request from a follower of an Azure journal costs money, so these tests count them.</summary>
+/// <summary>Counts the requests that a follower of an Azure journal sends, because each request costs money.</summary>
 [Needs(Tool.Azurite)]
 public sealed class AzureFollowerTests(AzuriteServer server) : IAsyncLifetime
 {

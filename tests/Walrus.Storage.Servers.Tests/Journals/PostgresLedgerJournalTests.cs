@@ -6,7 +6,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Journals;
 
-/// <summary>These tests crash their server and end its sessions, so they do not share it.</summary>
+/// <summary>Tests the PostgreSQL journal on a dedicated server, because the tests crash the server and end its sessions.</summary>
 [Needs(Tool.Postgres)]
 public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJournalConformance, IClassFixture<PostgresServer>
 {
@@ -61,7 +61,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
         Assert.Equal(3, await Journal.AppendAsync(2, [Bytes.Of("b")], Cancel));
     }
 
-    /// <summary>The operating system keeps a frozen process's connection alive. A link that discards all traffic simulates that.</summary>
+    /// <summary>Simulates a frozen writer, whose connection stays open, with a link that discards all traffic.</summary>
     [Fact]
     public async Task A_silent_writer_is_replaced_and_cannot_append_when_it_returns()
     {
@@ -168,7 +168,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     }
 
     /// <summary>
-    /// A machine that loses power does not close its connections. The server must probe it, and release its lock on a timeout.
+    /// Checks the server's TCP keepalives, which release the lock of a machine that lost power without closing its connections.
     /// </summary>
     [Fact]
     public async Task Keepalive_settings_detect_a_vanished_writer_within_seconds()

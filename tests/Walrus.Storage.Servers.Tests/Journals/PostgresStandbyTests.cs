@@ -6,8 +6,8 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Servers.Tests.Journals;
 
 /// <summary>
-/// While a database's synchronous standby is down, no record that exists on only one machine is acknowledged. The setting applies to the
-/// whole server, so these tests have their own server.
+/// Checks that no record is acknowledged while the database's synchronous standby is down. These tests have their own server, because the
+/// standby setting applies to the whole server.
 /// </summary>
 [Needs(Tool.Postgres)]
 public sealed class PostgresStandbyTests(PostgresServer server) : IClassFixture<PostgresServer>, IAsyncLifetime

@@ -11,7 +11,7 @@ public sealed class BundleContractTests(AzuriteServer server) : BundleContract(s
 [Needs(Tool.Azurite)]
 public sealed class ThrottledBundleContractTests(AzuriteServer server) : BundleContract(server, isReliable: false);
 
-/// <summary>After each conformance test, an index that is rebuilt from the container must list the same slivers.</summary>
+/// <summary>Runs the conformance tests on the bundle store, and checks after each that a rebuilt index lists the same slivers.</summary>
 public abstract class BundleContract(AzuriteServer server, bool isReliable) : SliverStoreConformance
 {
     private BundleBench _bench = null!;

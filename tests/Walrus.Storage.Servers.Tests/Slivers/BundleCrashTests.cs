@@ -11,7 +11,7 @@ namespace Walrus.Storage.Servers.Tests.Slivers;
 [Needs(Tool.Azurite)]
 public sealed class BundleCrashTests(AzuriteServer server)
 {
-    // Whether each sliver must exist or must be deleted. Slivers in an unfinished step are not listed.
+    // Maps each sliver to whether it must exist after the crash. Slivers of an unfinished step are not listed.
     private readonly Dictionary<SliverKey, bool> _promised = [];
 
     [Theory]

@@ -4,7 +4,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Slivers;
 
-/// <summary>The golden bytes were computed from the specification, without this code.</summary>
+/// <summary>Checks the bundle format against golden bytes that were computed independently from the specification.</summary>
 public sealed class BundleFormatTests
 {
     private static readonly Guid Store = Guid.Parse("00112233-4455-6677-8899-aabbccddeeff");

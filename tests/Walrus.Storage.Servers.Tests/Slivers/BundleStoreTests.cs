@@ -8,7 +8,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Slivers;
 
-/// <summary>Each test begins with a store that has one bundle.</summary>
+/// <summary>Tests the Azure bundle store. Each test begins with a store that has one bundle.</summary>
 [Needs(Tool.Azurite)]
 public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
 {

@@ -6,9 +6,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Slivers;
 
-/// <summary>
-/// An incorrect index must never cause live data to be deleted. Each test begins with one bundle of a blob that is live on the ledger.
-/// </summary>
+/// <summary>Checks that an incorrect index never causes live data to be deleted. Each test begins with one bundle of a live blob.</summary>
 [Needs(Tool.Azurite)]
 public sealed class GarbageCheckTests(AzuriteServer server) : IAsyncLifetime
 {

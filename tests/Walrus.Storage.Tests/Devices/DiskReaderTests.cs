@@ -5,7 +5,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Devices;
 
-/// <summary>These tests need Linux and a real disk. They use <c>/var/tmp</c>, because <c>/tmp</c> may be in memory.</summary>
+/// <summary>Tests cached and direct reads on Linux. The files are in <c>/var/tmp</c>, because <c>/tmp</c> may not be a real disk.</summary>
 [LinuxOnly]
 public sealed class DiskReaderTests : IDisposable
 {

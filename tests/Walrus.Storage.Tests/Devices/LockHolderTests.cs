@@ -3,7 +3,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Storage.Tests.Devices;
 
-/// <summary>A frozen process keeps its file lock, so the error must tell the operator which process holds it.</summary>
+/// <summary>Checks that a lock error names the process that holds the lock, because a frozen process keeps its file locks.</summary>
 public sealed class LockHolderTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("walrus-lock-").FullName;

@@ -203,7 +203,7 @@ public sealed class LocalDeviceTests : StorageDeviceConformance, IDisposable
     public void Dispose() => _folder.Dispose();
 }
 
-/// <summary>Without injected faults, the device must behave like the device that it wraps.</summary>
+/// <summary>Checks that a faulty device without injected faults behaves like the device that it wraps.</summary>
 public sealed class FaultyDeviceWithoutFaultsTests : StorageDeviceConformance
 {
     protected override IStorageDevice Device { get; } = new FaultyDevice(new MemoryDevice(), _ => default);

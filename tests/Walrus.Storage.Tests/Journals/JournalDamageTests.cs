@@ -209,7 +209,7 @@ public sealed class JournalDamageTests
     [Fact]
     public async Task A_forged_record_inside_a_torn_record_is_not_treated_as_corruption()
     {
-        // A transaction can contain bytes that look like a later record. Only the checksum seeded by the journal id makes one valid.
+        // A transaction can contain bytes that look like a later record. They are invalid unless their checksum uses the journal's id.
         byte[] forged = new byte[JournalRecordHeader.Size];
         new JournalRecordHeader(0, 5, 5, 0).Write(forged, seed: 0);
         var disk = new MemoryDevice();

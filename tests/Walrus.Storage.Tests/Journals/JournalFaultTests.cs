@@ -4,7 +4,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Journals;
 
-/// <summary>After a device error, the journal must read its tail again before it accepts another append.</summary>
+/// <summary>Checks that after a device error, the journal rereads its tail before it accepts another append.</summary>
 public sealed class JournalFaultTests
 {
     private readonly MemoryDevice _disk = new();

@@ -5,7 +5,8 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Tests.Journals;
 
 /// <summary>
-/// Pins the bytes of version 2, as specified in <c>docs/reference/storage-format.md</c>. A change here needs a new version there.
+/// Checks the bytes of format version 2, as specified in <c>docs/reference/storage-format.md</c>. Any change to these bytes requires a new
+/// format version.
 /// </summary>
 public sealed class JournalFormatTests
 {

@@ -50,7 +50,7 @@ public sealed class SharedJournalTests : IDisposable
         Assert.Equal(1, await journal.AppendAsync(0, [RecordOf(0)], Cancel));
     }
 
-    /// <summary>The writer appends a record and releases the journal, while the reader waits for that record.</summary>
+    /// <summary>Makes the writer append a record and release the journal, while the reader waits for that record.</summary>
     private static async Task HandOverAsync(LocalLedgerJournal writer, LocalLedgerJournal reader, int head)
     {
         Task seen = reader.WaitForAppendAsync(head, Cancel).AsTask();

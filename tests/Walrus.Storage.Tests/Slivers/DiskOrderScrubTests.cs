@@ -6,7 +6,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>The scrub of an embedded store reads sequentially, yet still detects records that were completely destroyed.</summary>
+/// <summary>Checks that the scrub of an embedded store reads sequentially, and still detects completely destroyed records.</summary>
 public sealed class DiskOrderScrubTests
 {
     private const int Blobs = 40, SliversPerBlob = 4;

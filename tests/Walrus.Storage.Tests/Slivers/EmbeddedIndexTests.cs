@@ -6,7 +6,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>The index avoids a scan of the segments. If it is lost, damaged or stale, it is rebuilt from them without data loss.</summary>
+/// <summary>Checks that the index avoids a segment scan, and is rebuilt without data loss if it is missing, damaged or stale.</summary>
 public sealed class EmbeddedIndexTests : IDisposable
 {
     private const int Count = 60;

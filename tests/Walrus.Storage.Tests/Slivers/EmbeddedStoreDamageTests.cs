@@ -91,7 +91,7 @@ public sealed class EmbeddedStoreDamageTests
     [Fact]
     public async Task A_record_forged_inside_a_sliver_is_ignored()
     {
-        // A sliver can contain arbitrary bytes. Only the checksum seeded by the store id makes a record valid.
+        // A sliver can contain bytes that look like a record. They are invalid unless their checksum uses the store's id.
         byte[] forged = new byte[LogRecordHeader.Length];
         uint place = LogFormat.HeaderLength + LogRecordHeader.Length;
         new LogRecordHeader(LogRecordKind.DeleteBlob, new EntryKey(Bytes.Blob(1), 0), 0, Checksum.Of([]), new LogPoint(1, place), default)

@@ -31,7 +31,7 @@ public sealed class EmbeddedStoreKillTests : IDisposable
         Assert.InRange(done.Count, Kills, next);
     }
 
-    /// <summary>Returns the round that follows the last one begun.</summary>
+    /// <summary>Runs the writer process and kills it. Returns the number of the first round that it had not begun.</summary>
     private async Task<int> RunAndKillAsync(int first, int rounds, HashSet<int> done)
     {
         await using SecondProcess writer = SecondProcess.StartWriting(_folder.Path, first);

@@ -17,7 +17,8 @@ public sealed class EmbeddedStoreRewriteTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     /// <summary>
-    /// The slivers per blob on a node, their length, and the number per put, for small blobs at 100, 301 and 1000 shards.
+    /// Test data for small blobs at 100, 301 and 1000 shards. Each row has a node's slivers per blob, the sliver length, and the slivers
+    /// per put.
     /// </summary>
     public static TheoryData<int, int, int> Shapes => new()
     {

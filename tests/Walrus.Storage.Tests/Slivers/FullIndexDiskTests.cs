@@ -6,7 +6,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>A full index disk is not treated as damage, so the index is kept and the log is not rescanned.</summary>
+/// <summary>Checks that a full index disk is not treated as damage, so that the index is kept and the log is not rescanned.</summary>
 [Needs(Tool.Root, Tool.Shell)]
 public sealed class FullIndexDiskTests : IDisposable
 {

@@ -1,6 +1,6 @@
 namespace Walrus.Support.Hosts;
 
-/// <summary>Runs a real Kubernetes API server on a host, and a shell in which kubectl and helm use only that server.</summary>
+/// <summary>Runs a real Kubernetes API server on a test host, and runs kubectl and helm commands against only that server.</summary>
 public static class HostKubernetes
 {
     public static string Tools { get; } = Path.Combine(Repository.Root, "artifacts", "kubernetes", "bin");

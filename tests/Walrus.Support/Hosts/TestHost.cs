@@ -81,7 +81,7 @@ public sealed class TestHost
         .Where(sender => sender != this)
         .Select(static sender => $"nft add element ip faults dropped {{ {sender.Address} }}")));
 
-    /// <summary>Delays every packet to and from this host. A round trip between two such hosts is delayed four times.</summary>
+    /// <summary>Delays every packet to and from this host. A round trip between two delayed hosts takes four times the delay.</summary>
     public Task SetDelayAsync(TimeSpan eachWay) => _link.SetDelayAsync(eachWay);
 
     /// <summary>Moves this host to a new address. Packets sent to the old address are dropped.</summary>

@@ -100,7 +100,7 @@ internal static class RandomStaking
         new NodeVotes(
             (ulong)(second % 7 == 0 ? 1_000_000 * third : 100 + third), (ulong)third, (ulong)second, 10_000_000 * (ulong)(1 + third % 5)));
 
-    // Voting can end only after a sync, which needs transactions from many accounts, so this usually runs the sync first.
+    // Usually runs the shard sync first. Voting cannot end without it, and random commands would rarely complete it.
     private static VotingEnd EndOfVoting(TestLedger ledger, int second)
     {
         if (second % 3 > 0)

@@ -82,7 +82,7 @@ public sealed partial class TestLedger
         }
     }
 
-    /// <summary>Sets the renewal lane's excess to its limit, as 100,000 renewals would. Such a ledger cannot be replayed.</summary>
+    /// <summary>Congests the renewal fee lane to its limit, as 100,000 renewals would. The ledger cannot be replayed afterward.</summary>
     public void FillRenewalLane()
     {
         ulong limit = new Tariff(Machine.State).Renewals.Allowance;

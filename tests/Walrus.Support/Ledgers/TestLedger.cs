@@ -105,7 +105,7 @@ public sealed partial class TestLedger
     public StakedWal Stake(Ed25519Account account, ObjectId node, ulong amount) =>
         (StakedWal)Machine.FindObject(Assert.Single(Ok(account, new StakeWal(node, amount)).Created))!;
 
-    /// <summary>All members attest that they hold their shards.</summary>
+    /// <summary>Makes all committee members attest that they hold their shards.</summary>
     public void Sync()
     {
         foreach (CommitteeMember member in Machine.CurrentCommittee.Members)

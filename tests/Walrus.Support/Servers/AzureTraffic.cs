@@ -16,7 +16,7 @@ internal enum AzureFault
 
 internal sealed record AzureRequest(HttpMethod Method, string Path)
 {
-    /// <summary>Azure charges as much for a listing as for a write.</summary>
+    /// <summary>Whether the request is billed as a write. This includes listings, which cost the same.</summary>
     public bool IsWrite => Method == HttpMethod.Put || Path.Contains("comp=list", StringComparison.Ordinal);
 
     public bool Names(string part) => Path.Contains(part, StringComparison.Ordinal);

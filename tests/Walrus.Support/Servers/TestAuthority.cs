@@ -93,7 +93,7 @@ public sealed class TestAuthority
 /// <summary>A certificate chain and its private key, in PEM format.</summary>
 public sealed record IssuedCertificate(string Chain, string Key, string Thumbprint)
 {
-    /// <summary>Puts <c>tls.crt</c> and <c>tls.key</c> into a folder as Kubernetes does: by swapping a link to a new subfolder.</summary>
+    /// <summary>Installs <c>tls.crt</c> and <c>tls.key</c> in a folder by swapping a link to a new subfolder, as Kubernetes does.</summary>
     /// <returns>The server options that specify the files.</returns>
     public string[] Install(string folder)
     {

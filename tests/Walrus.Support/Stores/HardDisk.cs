@@ -43,7 +43,7 @@ public sealed class HardDisk(Action<TimeSpan>? advance = null)
         });
     }
 
-    /// <summary>Records a read without transferring data. Objects that are equal identify the same file.</summary>
+    /// <summary>Records a read without transferring data. Equal <paramref name="file"/> objects identify the same file.</summary>
     public void Read(object file, long offset, long length) => Transfer(file, offset, length, isRead: true);
 
     public void Reset()

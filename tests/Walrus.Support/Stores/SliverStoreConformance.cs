@@ -102,7 +102,9 @@ public abstract class SliverStoreConformance : IAsyncLifetime
         Assert.Equal([second[500..], first[500..600]], [parts[0], parts[3]]);
     }
 
-    /// <summary>With the larger distance, a store may read each piece separately. With the smaller, it reads the whole sliver.</summary>
+    /// <summary>
+    /// Tests two distances between pieces. A store may read distant pieces separately, but reads close ones with the sliver.
+    /// </summary>
     [Theory]
     [InlineData(20_000)]
     [InlineData(64)]

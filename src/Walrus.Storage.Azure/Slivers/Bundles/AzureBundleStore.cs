@@ -10,7 +10,7 @@ namespace Walrus.Storage.Slivers.Bundles;
 
 /// <summary>
 /// A sliver store in Azure Blob Storage. Entries that arrive together become one <see cref="Bundle"/>, which is durable when the put
-/// returns. Ends and deletions change only the local index, and <see cref="MaintainAsync"/> frees the space later.
+/// returns. Setting an end epoch or deleting changes only the local index, and <see cref="MaintainAsync"/> frees the space later.
 /// </summary>
 internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, IEndIndex, IDiskStore
 {
@@ -125,7 +125,9 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
 
     public Epoch? FindEnd(BlobId blob) => RequireIndex().Find(blob).End is { Value: > 0 } end ? end : null;
 
-    /// <summary>Also lists blobs without an end epoch, so that the ledger can supply the end epochs that the index has lost.</summary>
+    /// <summary>
+    /// Lists expired blobs. It includes blobs without an end epoch, so that lost end epochs can be restored from the ledger.
+    /// </summary>
     public IReadOnlyList<NotedEnd> ListEnded(Epoch now, NotedEnd? after, int limit) =>
         RequireIndex().ListEnds(after, limit).FindAll(noted => noted.End <= now);
 
@@ -304,7 +306,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
         }
     }
 
-    /// <summary>Throws if the index is incomplete, because it could wrongly report entries as missing.</summary>
+    /// <summary>Returns the index. Throws if the index is incomplete, because it could wrongly report entries as missing.</summary>
     private BundleIndex RequireIndex() => _index.Obstacle is { } obstacle ? throw new StoreUnreachableException(obstacle) : _index;
 
     private BundleIndex RequireWritable() => (_sync.LostOwnership ?? _index.Obstacle) is { } obstacle

@@ -17,7 +17,9 @@ internal sealed record Bundle(BundleName Name, int Size, BundlePart[] Parts, boo
 {
     public IEnumerable<uint> Slots => Parts.Select(static part => part.Slot);
 
-    /// <summary>An entry that release 1.1 wrote counts as a bundle with one part. Its checksum is in its own header.</summary>
+    /// <summary>
+    /// Describes an entry that release 1.1 wrote as a bundle with one part. Such an entry keeps its checksum in its header.
+    /// </summary>
     public static Bundle OfLegacyEntry(BundleName name, long size)
     {
         int length = (int)Math.Clamp(size - LogRecordHeader.Length, 0, SliverStoreLimits.PayloadBytesMax);
@@ -54,7 +56,7 @@ internal readonly record struct BundleName(Guid Store, uint Generation, uint Num
 
     public static string FolderOf(Guid store, uint generation) => $"{FolderOf(store)}bundle/{generation:x8}/";
 
-    /// <summary>The inverse of <see cref="Path"/>; null for any other string.</summary>
+    /// <summary>Parses a <see cref="Path"/>. Returns null if the string is not a bundle's path.</summary>
     public static BundleName? TryParse(string path)
     {
         BundleName? name = path.Split('/', '-') switch

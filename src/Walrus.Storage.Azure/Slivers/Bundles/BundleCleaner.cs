@@ -10,7 +10,7 @@ namespace Walrus.Storage.Slivers.Bundles;
 /// </summary>
 internal sealed class BundleCleaner(GarbageCheck check, BundleIndex index, IndexSync sync, BundleReader reader, BundleWriter writer)
 {
-    // This is roughly the number of bundles that must be listed at startup.
+    // A new generation starts after this many uploads, which roughly limits the number of bundles that are listed at startup.
     private const int BundlesPerGeneration = 1000;
     private const int DeletionsPerPage = 1024, RewritesPerPage = 64, AtOnce = 8;
 
@@ -80,8 +80,8 @@ internal sealed class BundleCleaner(GarbageCheck check, BundleIndex index, Index
     }
 
     /// <summary>
-    /// Processes a page. An outage stops it immediately. An error for a single blob, such as a lease or the archive tier, is thrown at the
-    /// end.
+    /// Processes the items of a page. An outage stops the work immediately. An error that affects only one Azure blob, such as a lease or
+    /// the archive tier, is thrown after the other items are processed.
     /// </summary>
     private static async Task ForEachAsync<T>(List<T> page, Func<T, CancellationToken, Task> work, CancellationToken cancellationToken)
     {

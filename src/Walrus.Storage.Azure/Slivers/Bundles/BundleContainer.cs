@@ -26,7 +26,7 @@ internal sealed class BundleContainer(BlobContainerClient container, string pref
     private const string TableKey = "parts";
     private const int ListingPageSize = 2000;
 
-    // Azure charges for requests, but not for bytes within a region.
+    // Ranges up to this far apart share one request, because Azure charges for requests but not for bytes within a region.
     private const int MaxGapBytes = 512 << 10;
 
     private readonly BlobClient _identity = container.GetBlobClient(AzureNames.Identity(prefix));
@@ -138,7 +138,7 @@ internal sealed class BundleContainer(BlobContainerClient container, string pref
         }
     }
 
-    /// <summary>Damages a bundle, for the development fault "bit-rot".</summary>
+    /// <summary>Flips bits in a bundle, to simulate the "bit-rot" development fault.</summary>
     public async Task FlipAsync(BundleName name, IEnumerable<(int Offset, byte Mask)> flips, CancellationToken cancellationToken)
     {
         BlobDownloadResult blob = await Blob(name.Path).DownloadContentAsync(cancellationToken);

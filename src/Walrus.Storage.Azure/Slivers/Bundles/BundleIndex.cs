@@ -17,7 +17,7 @@ internal sealed class BundleIndex(string? folder) : IDisposable
     // An index of another version is rebuilt.
     private const byte Version = 1;
 
-    // The first byte of a key.
+    // The first byte of each key identifies the kind of key.
     private const byte State = (byte)'v', Records = (byte)'r', Held = (byte)'b', Ends = (byte)'e', Holes = (byte)'h', Garbage = (byte)'g';
 
     private readonly Lock _lock = new();
@@ -44,7 +44,7 @@ internal sealed class BundleIndex(string? folder) : IDisposable
     /// <summary>The reason why the index cannot be queried, or null if it can.</summary>
     public string? Obstacle => _failure ?? (_header.ReplayFrom == 0 ? "The index of the slivers in Azure is being rebuilt." : null);
 
-    /// <summary>Whether a crash would lose a change that neither a listing nor the ledger restores.</summary>
+    /// <summary>Whether the index has unpersisted changes that could not be restored from a listing or the ledger after a crash.</summary>
     public bool NeedsPersist => Volatile.Read(ref _persistedChanges) < Volatile.Read(ref _changes);
 
     private IndexDatabase Database => _database ?? throw new ObjectDisposedException(nameof(AzureBundleStore));
@@ -134,7 +134,7 @@ internal sealed class BundleIndex(string? folder) : IDisposable
 
     public void Update(Func<IndexHeader, IndexHeader> change) => Use(() => Commit(change(_header)));
 
-    /// <summary>Makes the node check all its blobs against the index.</summary>
+    /// <summary>Changes the index's id to signal that entries may be lost, which makes the node check all its blobs.</summary>
     public void NoteUnreportedLoss() => Update(static header => header with { Id = NewId() });
 
     /// <summary>Adds bundles of one blob.</summary>
@@ -183,8 +183,8 @@ internal sealed class BundleIndex(string? folder) : IDisposable
     });
 
     /// <summary>
-    /// Sets a blob's end epoch. The first value may be lost in a crash, because <see cref="ListEnds"/> then lists the blob for a check.
-    /// Uploads therefore need no sync.
+    /// Sets a blob's end epoch. The first value for a blob is not synced, so that uploads stay cheap. If a crash loses that value,
+    /// <see cref="ListEnds"/> lists the blob, and its end epoch is checked again.
     /// </summary>
     public void SetEnd(BlobId blob, Epoch end) => Use(() =>
     {
@@ -209,7 +209,7 @@ internal sealed class BundleIndex(string? folder) : IDisposable
         }
     }
 
-    /// <summary>RocksDB persists the last changes when it closes.</summary>
+    /// <summary>Closes the index. RocksDB persists any remaining changes when it closes.</summary>
     public void Dispose()
     {
         using Lock.Scope flushing = _flushLock.EnterScope();

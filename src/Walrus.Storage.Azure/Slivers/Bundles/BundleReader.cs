@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers.Bundles;
 
-/// <summary>The state of reading one entry. The code that takes the bytes must dispose them.</summary>
+/// <summary>The state of reading one entry. The caller that takes <see cref="Bytes"/> must dispose the buffer.</summary>
 internal sealed class EntryRead(EntryKey key)
 {
     public EntryKey Key => key;
@@ -16,7 +16,7 @@ internal sealed class EntryRead(EntryKey key)
     public bool HasFailedOnce { get; set; }
 }
 
-/// <summary>Reads entries with one request for each run in a bundle, and drops those that are damaged.</summary>
+/// <summary>Reads entries from bundles, combining nearby ranges into one request, and drops damaged entries.</summary>
 internal sealed class BundleReader(BundleContainer container, BundleIndex index)
 {
     private const int RequestsAtOnce = 32;
@@ -30,7 +30,7 @@ internal sealed class BundleReader(BundleContainer container, BundleIndex index)
         EntryRead[] reads = [.. keys.Select(static key => new EntryRead(key))];
         try
         {
-            // An entry needs another round if it has moved to another bundle meanwhile, or has failed once.
+            // Repeat the read for entries that have moved to another bundle in the meantime, or whose first read failed.
             while (Locate(reads) is { Count: > 0 } bundles)
                 await Parallel.ForEachAsync(bundles, Overlapping(cancellationToken), (bundle, token) => ReadAsync(bundle, reads, token));
             return reads;
@@ -38,7 +38,7 @@ internal sealed class BundleReader(BundleContainer container, BundleIndex index)
         catch
         {
             Array.ForEach(reads, static read => read.Bytes?.Dispose());
-            // The caller will not be told which entries were dropped.
+            // The exception keeps the caller from learning which entries were dropped, so record the loss in the index.
             if (Array.Exists(reads, static read => read.IsDamaged))
                 index.NoteUnreportedLoss();
             throw;
@@ -61,7 +61,7 @@ internal sealed class BundleReader(BundleContainer container, BundleIndex index)
         return Array.ConvertAll(ranges, static range => range is { IsRead: true });
     }
 
-    /// <summary>Finds the entries that are held and still unread.</summary>
+    /// <summary>Locates the stored entries that have not been read yet, and groups them by bundle.</summary>
     private ILookup<BundleName, Place> Locate(EntryRead[] reads)
     {
         Dictionary<BlobId, BlobRecord> records = [];
@@ -118,6 +118,6 @@ internal sealed class BundleReader(BundleContainer container, BundleIndex index)
     private static ParallelOptions Overlapping(CancellationToken cancellationToken) =>
         new() { MaxDegreeOfParallelism = RequestsAtOnce, CancellationToken = cancellationToken };
 
-    /// <summary>The part that has the entry at this position of a request.</summary>
+    /// <summary>Pairs an entry's position in a request with the bundle part that contains the entry.</summary>
     private readonly record struct Place(int Position, BundlePart Part);
 }

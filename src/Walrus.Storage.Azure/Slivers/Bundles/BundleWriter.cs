@@ -15,7 +15,9 @@ internal sealed class BundleWriter(BundleContainer container, BundleIndex index)
     /// <summary>Why the last upload failed; null if it did not.</summary>
     public string? Refusal { get; set; }
 
-    /// <summary>Returns the first generation that may have, or may still get, a bundle that is not in the index.</summary>
+    /// <summary>
+    /// Returns the oldest generation that may contain a bundle that is missing from the index, including pending uploads.
+    /// </summary>
     public uint FindOpenGeneration()
     {
         lock (_running)
@@ -28,8 +30,8 @@ internal sealed class BundleWriter(BundleContainer container, BundleIndex index)
     }
 
     /// <summary>
-    /// Marks failed copies as garbage once their originals are gone. A copy whose upload failed may still exist, and a process that takes
-    /// over the store would prefer it to the original, so it must not be deleted earlier.
+    /// Marks the copies whose upload failed as garbage, once their originals are gone. Such a copy may exist despite the failure. It must
+    /// not be deleted earlier, because a process that takes over the store would use the copy instead of the original.
     /// </summary>
     public void DiscardFailedCopies()
     {

@@ -3,8 +3,9 @@ using System.Collections.Concurrent;
 namespace Walrus.Storage.Slivers.Bundles;
 
 /// <summary>
-/// Performs all deletions from the container. The index only proposes a bundle. Every entry in the bundle's own table must be dead:
-/// released by the ledger, intact in another bundle, or corrupt. Any other entries are restored to the index.
+/// Checks that a bundle is garbage before deleting it, because the index may be wrong. All deletions from the container go through this
+/// class. Every entry in the bundle's own table must be released by the ledger, intact in another bundle, or corrupt. Any other entries are
+/// restored to the index.
 /// </summary>
 internal sealed class GarbageCheck(BundleContainer container, BundleIndex index)
 {

@@ -49,7 +49,7 @@ internal sealed class IndexSync(BundleContainer container, BundleIndex index)
             }
             catch (StoreUnreachableException) when (index is { Failure: not null, IsOnDisk: true })
             {
-                // RocksDB finds most damage only when it reads. The stamp may have changed by then.
+                // RocksDB detects most damage only on a read. Retry without the index, and reread the stamp, which may have changed.
                 (found, hasIndex) = (await container.ReadStampAsync(cancellationToken), false);
             }
         }
@@ -95,7 +95,10 @@ internal sealed class IndexSync(BundleContainer container, BundleIndex index)
         await CatchUpAsync(cancellationToken);
     }
 
-    /// <summary>Guards against a wrong connection string, which could give all nodes empty stores at once.</summary>
+    /// <summary>
+    /// Throws if the index lists blobs in a different storage location. Otherwise, a wrong connection string could give all nodes empty
+    /// stores at once.
+    /// </summary>
     private void RequireSameAccount()
     {
         if (index.Header.Location == container.Location || index.GetStatistics().Blobs == 0)
@@ -123,7 +126,7 @@ internal sealed class IndexSync(BundleContainer container, BundleIndex index)
         if (index.Header.Location != container.Location || !index.Header.Knows(stamp))
             return false;
 
-        // A container that was restored to an earlier moment of the same generation lacks the newest bundle.
+        // Check that the newest bundle exists, to detect a container that was restored to an earlier time in the same generation.
         BundleName newest = index.Header.Newest;
         return index.Find(newest.Blob).Find(newest) is null || await container.ExistsAsync(newest, cancellationToken);
     }

@@ -12,7 +12,7 @@ namespace Walrus.Storage.Slivers.Bundles;
 /// <param name="Generation">Increases by one with each change. It is 0 in a store from release 1.1.</param>
 internal readonly record struct StoreStamp(Guid Store, Guid Owner, uint Generation)
 {
-    // Earlier releases would not see the bundles, so this version makes them reject the store.
+    // Earlier releases cannot read bundles, so this version number makes them reject the store.
     private const uint Version = 4;
     private const int VersionOffset = 8, StampOffset = 16, ChecksumOffset = 60;
 

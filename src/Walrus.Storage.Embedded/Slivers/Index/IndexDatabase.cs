@@ -25,11 +25,11 @@ internal sealed unsafe class IndexDatabase : IDisposable
     private const string Settings =
         "create_if_missing=true;paranoid_checks=true;compression=kNoCompression;max_open_files=256;"
         + "block_based_table_factory={block_cache=64M;cache_index_and_filter_blocks=true;filter_policy=bloomfilter:10;"
-        // Unpartitioned, the filter of a large file would not fit in a cache shard, and would be read for every lookup.
+        // Partition the filters. A large file's whole filter would not fit in a cache shard, and would be read for every lookup.
         + "index_type=kTwoLevelIndexSearch;partition_filters=true};"
-        // The segments are the write-ahead log, so the database's own stays empty.
+        // The segments serve as the write-ahead log, so RocksDB's own log stays empty.
         + "wal_recovery_mode=kTolerateCorruptedTailRecords;"
-        // A store has one writer.
+        // Concurrent memtable writes are not needed, because a store has only one writer.
         + "allow_concurrent_memtable_write=false;write_buffer_size=4M;max_write_buffer_number=2;"
         // Nearly all keys that are looked up before a write are new. A filter detects that faster than a write buffer search.
         + "memtable_prefix_bloom_size_ratio=0.05;memtable_whole_key_filtering=true;"

@@ -72,7 +72,7 @@ internal sealed class IndexFiles(string? folder)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // It is no longer used, and a later start removes it.
+            // The folder is no longer used, so a later start can remove it.
         }
     }
 

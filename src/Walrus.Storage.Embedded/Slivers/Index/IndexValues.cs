@@ -26,7 +26,7 @@ internal readonly record struct IndexedBlob(int Entries, Epoch End, LogPoint End
 internal readonly record struct SegmentUse(
     int Live, long LiveBytes, int PendingGarbage, bool HasDeletes, bool HasUnerased, long AllocatedBytes);
 
-/// <summary>Tells whether an index may lack entries that the store once had.</summary>
+/// <summary>Identifies an index and its last loss, to detect whether it may lack entries that the store once had.</summary>
 /// <param name="Id">A random id that is assigned when the index is created.</param>
 /// <param name="LastLoss">The end of the log when a single entry was last dropped.</param>
 internal sealed record IndexHistory(Guid Id, LogPoint LastLoss);
@@ -49,7 +49,7 @@ internal static class IndexValues
     // Only releases that erase deleted records set ErasedFlag. Segments from other releases may still contain deleted records.
     private const byte DeletesFlag = 1, ErasedFlag = 2;
 
-    // Earlier releases clear this flag when they change a segment.
+    // Indicates that the stored segment size is valid. Earlier releases clear this flag when they change a segment.
     private const byte SizeFlag = 4;
 
     public static void Write(LogLocation location, Span<byte> bytes)
@@ -123,7 +123,9 @@ internal static class IndexValues
         mark.Opening.TryWriteBytes(bytes[16..]);
     }
 
-    /// <summary>Returns null if a release before 1.3, which does not update the mark, was the last to change the index.</summary>
+    /// <summary>
+    /// Parses the log mark. Returns null if the index was last changed by a release before 1.3, which does not update it.
+    /// </summary>
     public static LogMark? ReadMark(ReadOnlySpan<byte> bytes, LogPoint applied) =>
         bytes.Length == MarkLength && ReadPoint(bytes) == applied ? new LogMark(ReadPoint(bytes[8..]), new Guid(bytes[16..])) : null;
 

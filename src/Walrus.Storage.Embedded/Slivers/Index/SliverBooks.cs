@@ -11,11 +11,11 @@ namespace Walrus.Storage.Slivers.Index;
 /// </summary>
 internal sealed class SliverBooks : IDisposable
 {
-    // A batch is held in memory until it is committed.
+    // The number of changes after which a batch is committed, because an open batch is held in memory.
     private const int ChangesAtATime = 8192;
     private const int BlobsAtATime = 512;
 
-    // These limits bound the log replay after a crash. Rows are too small to fill RocksDB's write buffer soon enough.
+    // Persisting at these limits bounds the replay after a crash. Rows are so small that RocksDB would flush too rarely by itself.
     private const int MaxUnpersistedParts = 32 << 10;
     private const long MaxUnpersistedBytes = 1 << 30;
 
@@ -36,7 +36,7 @@ internal sealed class SliverBooks : IDisposable
     private long _unpersistedBytes;
     private long _pendingGarbage;
 
-    // The last garbage that was listed. Continuing from here skips RocksDB's tombstones, and ranges that could not be erased.
+    // The last garbage range that was listed. Resuming here skips RocksDB's tombstones, and ranges that could not be erased.
     private Garbage _lastGarbage;
     private volatile IndexState _state;
     private volatile IndexHistory _history;
@@ -153,7 +153,7 @@ internal sealed class SliverBooks : IDisposable
     /// <summary>Records that an entry was lost when the log ended at this point.</summary>
     public void NoteLoss(LogPoint end) => _history = _history with { LastLoss = end };
 
-    /// <summary>The next page of ranges whose deletion is durable. Each range is returned once.</summary>
+    /// <summary>Returns the next page of garbage ranges whose deletion is durable. Each range is returned once.</summary>
     public List<Garbage> NextGarbage(LogPoint durable, int limit)
     {
         List<Garbage> page = _pendingGarbage > 0 ? Catalog.ListGarbage(_lastGarbage, durable, limit) : [];
@@ -231,7 +231,9 @@ internal sealed class SliverBooks : IDisposable
     /// <summary>Persists all committed changes.</summary>
     public void Persist() => _database.Persist(wait: true);
 
-    /// <summary>Persists a new identity and the measured sizes, so that a crash does not make the index look rebuilt.</summary>
+    /// <summary>
+    /// Persists a new index's id and segment sizes, so that the index does not appear to have been rebuilt after a crash.
+    /// </summary>
     public void PersistIfNew()
     {
         if (!_isNew)

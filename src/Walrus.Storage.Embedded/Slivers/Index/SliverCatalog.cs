@@ -19,7 +19,7 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return IndexRow.Find(IndexRow.Read(value.Bytes), key.Slot);
     }
 
-    /// <summary>The location of an entry that has a record of its own.</summary>
+    /// <summary>Returns the location of an entry that is stored in its own record rather than in a bundle.</summary>
     public LogLocation? FindSingle(EntryKey key)
     {
         using IndexValue value = database.Get(IndexLayout.Entry(key, stackalloc byte[IndexLayout.KeyLengthMax]));
@@ -148,7 +148,7 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return found;
     }
 
-    /// <summary>One page of the ranges whose deletion is durable, in the order of their deletion.</summary>
+    /// <summary>Lists one page of the garbage ranges whose deletion is durable, in the order of their deletion.</summary>
     public List<Garbage> ListGarbage(Garbage after, LogPoint durable, int limit)
     {
         List<Garbage> found = [];
@@ -165,7 +165,7 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return found;
     }
 
-    /// <summary>The usage of all segments.</summary>
+    /// <summary>Reads the usage of all segments.</summary>
     public Dictionary<uint, SegmentUse> ReadUses()
     {
         Dictionary<uint, SegmentUse> uses = [];

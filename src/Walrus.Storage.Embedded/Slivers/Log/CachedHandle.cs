@@ -10,7 +10,7 @@ internal sealed class CachedHandle : IDisposable
 {
     public const int MaxIdle = 256;
 
-    // Guards the list, and the fields of all instances. Files are opened and closed outside it.
+    // Guards the list of idle handles, and the fields of all instances. Files are opened and closed outside this lock.
     private static readonly Lock Gate = new();
     private static readonly LinkedList<CachedHandle> Idle = [];
 

@@ -72,14 +72,16 @@ internal sealed class DeadRecords(SliverLog log)
                 found.ContradictsIndex = true;
         }
 
-        // Bad sectors cannot be checked, but would keep the segment forever, so erase them too. Keep a lone header, which live parts may
-        // need.
+        // Erase bad sectors too, although they cannot be checked, because the segment could otherwise never be removed. Skip a range
+        // that is only one header, because live bundle parts may still need that header.
         if (deletion is not null && !found.ContradictsIndex && garbage.Range.Length != LogRecordHeader.Length)
             found.Dead.AddRange(window.BadBlocks.Select(range.Intersect).Where(static overlap => overlap.Length > 0));
         return found;
     }
 
-    /// <summary>Whether all parts of a bundle have been erased. A rebuild needs the bundle's header to find any that are left.</summary>
+    /// <summary>
+    /// Returns whether all parts of a bundle are erased. Until then, an index rebuild needs its header to find the parts.
+    /// </summary>
     public async ValueTask<bool> HasNoPartsAsync(LogRange bundleHeader)
     {
         using LogWalk walk = new(log.Find(bundleHeader.Segment)!, log.Seed, bundleHeader.Start.Offset);

@@ -49,9 +49,9 @@ internal sealed class LogMatch(SliverBooks books, IReadOnlyList<LogSegment> segm
     }
 
     /// <summary>
-    /// Release 1.2 dropped intact entries from its index after I/O errors. It also kept its index for an older copy of the log, and
-    /// then appended beyond the end of the file, which left a hole where the index has live records. Its pending garbage lacks the hints
-    /// that the log needs to confirm it.
+    /// Returns whether the index shows signs of one of three problems from release 1.2. That release dropped intact entries after I/O
+    /// errors. It kept its index for an older copy of the log, and appending then left a hole where the index has live records. It also
+    /// recorded pending garbage without the hints that are needed to confirm the garbage against the log.
     /// </summary>
     private bool MayBeWrongSinceEarlierRelease() =>
         books.History.LastLoss != default

@@ -9,7 +9,7 @@ namespace Walrus.Storage.Slivers.Log;
 /// </summary>
 internal sealed class LogOpening(IStorageDevice device, string? indexFolder, EmbeddedStoreOptions options)
 {
-    // These are inspected before the index is opened, so that a store of a later version is rejected without being modified.
+    // This many of the newest segments are checked before the index is opened, so that a newer-format store is rejected unmodified.
     private const int NewestSegments = 8;
 
     // Segments with a damaged header. Each record identifies its own store and position, so no data is lost and the damage is only counted.
@@ -81,7 +81,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
         }
     }
 
-    /// <summary>Reads the length and the header of each segment from <paramref name="first"/> on, once.</summary>
+    /// <summary>Reads the length and header of each segment from <paramref name="first"/> onward that is not inspected yet.</summary>
     private async ValueTask InspectAsync(List<LogSegment> segments, uint first, Guid storeId, CancellationToken cancellationToken)
     {
         foreach (LogSegment segment in segments.FindAll(segment => segment.Number >= first && !segment.IsInspected))
@@ -141,7 +141,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
         }
         catch (IndexFailedException)
         {
-            // The first query will fail too, and trigger a rebuild.
+            // The first query of the index will also fail, which triggers a rebuild.
             log.SetDurable(books.State.Durable);
         }
     }

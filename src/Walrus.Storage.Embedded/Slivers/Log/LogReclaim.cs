@@ -67,7 +67,9 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         return rows.Count;
     }
 
-    /// <summary>Confirms the whole page before any of it is erased, because a deletion record may itself be garbage.</summary>
+    /// <summary>
+    /// Checks a page of garbage against the log. This must finish before any erasing, because a deletion record may be garbage.
+    /// </summary>
     private async ValueTask<ILookup<uint, Confirmation>> ConfirmAsync(List<Garbage> page)
     {
         List<Confirmation> confirmed = [];
@@ -88,9 +90,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         return confirmed.ToLookup(SegmentOf);
     }
 
-    /// <summary>
-    /// Frees confirmed garbage. A segment that becomes empty is removed without being erased first, if it can already be removed.
-    /// </summary>
+    /// <summary>Erases confirmed garbage. If a segment becomes empty and can be removed right away, its file is deleted instead.</summary>
     private async ValueTask FreeAsync(ILookup<uint, Confirmation> confirmed, LogPoint durable)
     {
         HashSet<uint> emptied = [.. from segment in confirmed where books.UseOf(segment.Key).Live == 0 select segment.Key];
@@ -103,7 +103,9 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         await EraseAsync(unerased.Where(segment => !removed.Contains(segment.Key)), durable);
     }
 
-    /// <summary>Punches all holes before the first sync, so that the syncs share one commit of the file system's journal.</summary>
+    /// <summary>
+    /// Erases the garbage in the segments, and then syncs them. Syncing last lets the syncs share one commit of the file system's journal.
+    /// </summary>
     private async ValueTask EraseAsync(IEnumerable<IGrouping<uint, Confirmation>> segments, LogPoint durable)
     {
         List<IGrouping<uint, Confirmation>> erased = [];
@@ -113,7 +115,8 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
                 erased.Add(confirmed);
         }
 
-        // Records that reappeared after a power failure would contradict the index. The next flush syncs the newest segments.
+        // Sync the holes, because records that reappear after a power failure would contradict the index. The newest segments are
+        // synced by the next flush.
         foreach (IGrouping<uint, Confirmation> confirmed in erased)
         {
             if (confirmed.Key >= durable.Segment || await TryAsync(confirmed.Key, static segment => segment.SyncHolesAsync()))
@@ -186,7 +189,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or StoreUnreachableException)
         {
-            // Retrying a bad sector with every flush would stall the writer.
+            // Postpone the segment, because retrying a bad sector on every flush would stall the writer.
             segment.IsPostponed = true;
             return false;
         }

@@ -52,7 +52,7 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start, long? e
     /// <summary>The point after the current record.</summary>
     public LogPoint Next => new(segment.Number, (uint)_next);
 
-    /// <summary>Lets a walk start at a part, whose header does not name its blob and bundle.</summary>
+    /// <summary>Sets the current blob and bundle, so that a scan can start at a bundle part, whose header contains neither.</summary>
     public void EnterBundle(BlobId blob, uint bundle) => (Header, _bundle) = (Header with { Key = new EntryKey(blob, 0) }, bundle);
 
     public void Dispose() => _window.Dispose();

@@ -3,8 +3,8 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>
-/// Reads a segment despite bad sectors, which appear as damaged bytes. It throws if there are too many or if the segment's header is also
-/// unreadable, because that indicates a failing disk.
+/// Reads a segment despite bad sectors, which appear as damaged bytes. A read throws if there are too many bad sectors or if the segment's
+/// header is also unreadable, because that indicates a failing disk.
 /// </summary>
 internal sealed class SalvageWindow(LogSegment segment) : IFileWindow
 {

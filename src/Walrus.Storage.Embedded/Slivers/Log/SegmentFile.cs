@@ -83,7 +83,7 @@ internal sealed class SegmentFile(IStorageDevice device, uint number, SegmentSiz
         bool wasWritten = _handle.IsPinned;
         _handle.IsPinned = false;
         await lease.File.SyncAsync();
-        // Some file systems allocate blocks only now.
+        // Measure the size again, because some file systems allocate blocks only during the sync.
         if (wasWritten)
             sizes.Invalidate(number, this);
     }
@@ -130,8 +130,8 @@ internal sealed class SegmentFile(IStorageDevice device, uint number, SegmentSiz
     }
 
     /// <summary>
-    /// Opens the file for a read. An I/O error makes readers recover the entry, so errors such as a lack of handles or permissions are
-    /// thrown as a different exception.
+    /// Opens the file for reading. Errors that do not indicate damage, such as a lack of handles or permissions, are wrapped in a different
+    /// exception, because readers treat an I/O error as a lost entry.
     /// </summary>
     private Lease AcquireForReading()
     {

@@ -90,7 +90,7 @@ internal sealed class SegmentSizes
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
-            // Reads and writes will report a failing disk, and the scrub will trigger a new measurement.
+            // Keep the last known size. Reads and writes will report a failing disk, and the scrub triggers a new measurement.
             return known;
         }
     }

@@ -250,7 +250,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             segment.File.Dispose();
     }
 
-    /// <summary>Evicts old data from the page cache. Segments are never removed during a sync, so the ones found here stay valid.</summary>
+    /// <summary>Evicts old data from the page cache. This runs during a sync, so no segment can be removed concurrently.</summary>
     private void TrimCache()
     {
         while (_cached.TryTakeOldest(out CachedStretch old))

@@ -17,7 +17,7 @@ internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, 
     // A suspect segment is checked after at most this many further segments, which is nine hours at the default rate.
     private const int MaxSuspectDelay = 1024;
 
-    // The number of bytes that a blob lookup counts for in the rate limit.
+    // The rate limit counts each blob lookup as this many bytes.
     private const int BytesPerLookup = 1 << 10;
 
     private readonly EvidenceSlots _slots = new(device, "scrub");

@@ -18,7 +18,9 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
 
     private bool IsErased => _use is { HasUnerased: false, PendingGarbage: 0 };
 
-    /// <summary>Returns whether every live record was found. A deletion during the check can also make that false.</summary>
+    /// <summary>
+    /// Checks the segment, and returns whether every live record was found. A concurrent deletion can also make this false.
+    /// </summary>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
         try
@@ -65,7 +67,9 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
             await writer.Queue.RunAsync(() => log.MendHeaderAsync(segment), cancellationToken);
     }
 
-    /// <summary>If all deleted records in the segment have been erased, the remaining ones are live and need no index lookup.</summary>
+    /// <summary>
+    /// Returns whether the current record is live. If all deleted records in the segment are erased, no lookup is needed.
+    /// </summary>
     private bool IsLive(LogWalk walk) => IsErased
         ? walk.Header.Kind is LogRecordKind.Put or LogRecordKind.End
         : writer.Index.Ask(walk, static (books, walk) => books.Catalog.IsLive(walk.Header, walk.Location));
@@ -90,7 +94,7 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
             checksum = Checksum.Of(piece.Span, checksum);
         }
 
-        // The record may have just been erased. A normal read distinguishes that from damage.
+        // The record may have just been erased. On a mismatch, a normal read determines whether it is really damaged.
         return checksum == walk.Header.PayloadChecksum
             ? new ScrubReport(Entries: 1, payload.Length, Damaged: 0)
             : await BlobOrderScrub.CheckAsync(store, walk.Header.Key, callbacks, cancellationToken);
