@@ -13,7 +13,7 @@ public sealed class ManifestTests
     public static TheoryData<string> ProcessNames => [.. Manifest.Processes.Keys];
 
     [Theory, MemberData(nameof(ProcessNames))]
-    public void A_process_gets_options_and_variables_that_the_server_accepts(string name)
+    public void The_server_accepts_the_options_and_variables_of_each_process(string name)
     {
         JsonElement process = Manifest.Processes[name];
         string[] arguments = Manifest.Arguments(process);

@@ -31,7 +31,7 @@ public sealed class ProjectTests
             select $"{project.Name} → {reference}");
 
     [Fact]
-    public void Only_shared_test_libraries_are_referenced_and_only_by_tests() =>
+    public void Test_projects_are_referenced_only_as_shared_libraries_of_other_tests() =>
         Findings.None(
             "References to a test project that is none of the libraries of tests",
             from project in ProjectFile.All

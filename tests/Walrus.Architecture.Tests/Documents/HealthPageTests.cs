@@ -6,7 +6,7 @@ namespace Walrus.Architecture.Tests.Documents;
 public sealed partial class HealthPageTests
 {
     [Fact]
-    public void The_page_lists_exactly_the_problems_that_can_be_reported()
+    public void The_health_page_lists_exactly_the_problems_that_can_be_reported()
     {
         IEnumerable<string> reported =
             from path in Repository.ProductSources

@@ -10,7 +10,7 @@ public sealed partial class AlertRuleTests
         Path.Combine(Repository.Root, "tests", "Walrus.Cluster.Tests", "Deployments", "alerts.test.yml");
 
     [Fact]
-    public async Task Each_rule_fires_when_it_should_and_not_before()
+    public async Task Each_alert_rule_fires_when_expected_and_not_earlier()
     {
         string[] rules = NamesIn(Path.Combine(Repository.Root, "deploy", "alerts.yml"));
         Assert.NotEmpty(rules);

@@ -7,7 +7,7 @@ namespace Walrus.Cluster.Tests.Deployments;
 public sealed class ContainerImageTests
 {
     [Theory, InlineData("Walrus.Server"), InlineData("Walrus.Server.Azure")]
-    public async Task The_manifests_match_the_tag_user_and_ports_of_the_image(string program)
+    public async Task The_manifests_use_the_container_images_tag_user_and_ports(string program)
     {
         ToolRun project = await ToolRun.OfAsync(
             "dotnet", "msbuild", Path.Combine(Repository.Root, "src", program), "-target:ComputeContainerBaseImage",

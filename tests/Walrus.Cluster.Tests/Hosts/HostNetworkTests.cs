@@ -10,7 +10,7 @@ namespace Walrus.Cluster.Tests.Hosts;
 public sealed class HostNetworkTests
 {
     [Fact]
-    public async Task A_partition_drops_packets_until_it_is_healed_and_hosts_have_no_external_route()
+    public async Task Hosts_are_isolated_from_outside_and_a_partition_drops_packets_until_healed()
     {
         await using HostNetwork network = await HostNetwork.CreateAsync();
         (TestHost here, TestHost there) = (await network.AddHostAsync("here"), await network.AddHostAsync("there"));
@@ -26,7 +26,7 @@ public sealed class HostNetworkTests
     }
 
     [Fact]
-    public async Task A_delay_applies_in_both_directions_and_can_change()
+    public async Task A_link_delay_applies_in_both_directions_and_can_be_changed()
     {
         await using HostNetwork network = await HostNetwork.CreateAsync();
         (TestHost here, TestHost there) = (await network.AddHostAsync("here"), await network.AddHostAsync("there"));

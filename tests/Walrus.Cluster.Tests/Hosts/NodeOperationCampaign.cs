@@ -70,7 +70,7 @@ public sealed class NodeOperationCampaign(ITestOutputHelper output) : IAsyncLife
     }
 
     [Fact]
-    public async Task A_partitioned_node_reports_degraded_health_and_is_usable_right_after_a_move()
+    public async Task A_partitioned_node_reports_degraded_health_and_works_after_changing_its_address()
     {
         await _cluster.StartAsync();
         TestHost host = _cluster.Nodes[3];

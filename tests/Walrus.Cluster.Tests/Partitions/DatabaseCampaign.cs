@@ -63,7 +63,7 @@ public sealed class DatabaseCampaign
     }
 
     [Fact]
-    public async Task During_a_database_outage_in_a_challenge_blob_reads_succeed_and_S3_fails_fast()
+    public async Task Blob_reads_succeed_and_S3_fails_fast_if_the_database_is_down_during_a_challenge()
     {
         // Short epochs have challenges only if the allowed clock skew is small.
         GenesisParameter skew = new(GovernedParameter.ChallengeSkewMillis, 250);

@@ -25,7 +25,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
     [InlineData(Release10)]
     [InlineData(Release11)]
     [InlineData(Release12)]
-    public async Task New_features_require_all_operators_to_upgrade_and_old_clients_keep_working(string release)
+    public async Task New_features_are_enabled_only_after_all_operators_have_upgraded(string release)
     {
         _old = await Release.BuildAsync(release);
         await _network.FoundAsync(operators: 4, epoch: "40s", _old);

@@ -11,7 +11,7 @@ public sealed class MixedShardMoveCampaign(ITestOutputHelper output)
     [Theory]
     [InlineData(ReleasedServer.Release11)]
     [InlineData(ReleasedServer.Release12)]
-    public async Task Shards_are_transferred_in_both_directions(string release)
+    public async Task Shards_move_between_old_and_new_releases_in_both_directions(string release)
     {
         await using OperatorNetwork network = await OperatorNetwork.CreateAsync(output);
         await network.FoundAsync(operators: 4, epoch: "20s", await Release.BuildAsync(release));

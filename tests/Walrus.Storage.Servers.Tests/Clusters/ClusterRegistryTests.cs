@@ -94,7 +94,7 @@ public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_later_host_gets_the_next_name_unless_a_node_had_its_address()
+    public async Task A_host_that_joins_later_gets_the_next_name_unless_it_reuses_a_nodes_address()
     {
         await _registry.AnnounceAsync(Host(1), Cancellation);
         await RefusedAsync("conflicts with node-0", () => _registry.AnnounceAsync(Host(2) with { Name = "node-0" }, Cancellation));
@@ -109,7 +109,7 @@ public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_existing_network_imports_its_keys_and_they_are_stored_encrypted()
+    public async Task Keys_imported_from_an_existing_network_are_stored_encrypted()
     {
         (string keys, Genesis genesis) = FoundWithFiles("old");
         await RefusedAsync("the database has no ledger", () => _registry.ImportAsync(keys, null, Cancellation));

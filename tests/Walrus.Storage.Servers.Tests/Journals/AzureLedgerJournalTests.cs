@@ -111,7 +111,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
     }
 
     [Fact]
-    public async Task Damage_is_detected_by_readers_and_the_scrub_and_by_the_writer_in_the_last_segment()
+    public async Task Readers_detect_damage_in_any_segment_but_the_writer_only_in_the_last()
     {
         await Journal.AcquireWriterAsync(Cancel);
         for (int i = 0; i < 12; i++)

@@ -130,7 +130,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     }
 
     [Fact]
-    public async Task Another_instance_follows_the_writer()
+    public async Task A_second_instance_sees_the_records_that_the_writer_appends()
     {
         await Journal.AcquireWriterAsync(Cancel);
         await using ILedgerJournal reader = Create();

@@ -47,7 +47,7 @@ public sealed class AzureSliverStoreTests(AzuriteServer server) : SliverStoreCon
     }
 
     [Fact]
-    public async Task Externally_deleted_or_replaced_entries_are_reported_as_damaged_and_can_be_restored()
+    public async Task Entries_changed_outside_the_store_are_reported_as_damaged_and_can_be_restored()
     {
         foreach (byte number in (byte[])[1, 2, 3])
             await Store.PutSliverAsync(Bytes.Key(number), Bytes.Random(number, 100), Cancel);

@@ -11,7 +11,7 @@ public sealed class BundleFormatTests
     private static readonly BundleName Name = new(Store, Generation: 10, Number: 11, Bytes.Blob(0xcd));
 
     [Fact]
-    public void A_bundle_has_the_specified_name_and_table()
+    public void A_bundles_name_and_table_match_the_specification()
     {
         Assert.Equal($"00112233445566778899aabbccddeeff/bundle/0000000a/0000000b-cd{new string('0', 62)}", Name.Path);
         Assert.Equal(Name, BundleName.TryParse(Name.Path));
@@ -31,7 +31,7 @@ public sealed class BundleFormatTests
     }
 
     [Fact]
-    public void A_stamp_has_the_specified_bytes()
+    public void A_store_stamp_matches_the_golden_bytes()
     {
         StoreStamp stamp = new(Store, Guid.AllBitsSet, Generation: 10);
         byte[] bytes = Convert.FromHexString(

@@ -29,7 +29,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     public ValueTask DisposeAsync() => _bench.DisposeAsync();
 
     [Fact]
-    public async Task A_renewal_sends_no_request_and_survives_a_kill_without_a_blob_check()
+    public async Task A_renewal_survives_a_kill_without_any_request_to_Azure()
     {
         Assert.Empty(await _bench.Traffic.RecordAsync(async () =>
         {
@@ -50,7 +50,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     [Theory]
     [InlineData("another host")]
     [InlineData("old copy")]
-    public async Task An_index_that_has_missed_a_deletion_is_rebuilt_from_listings_alone(string cause)
+    public async Task A_stale_index_is_rebuilt_without_downloading_bundles(string cause)
     {
         await _store.DisposeAsync();
         AzureBundleStore meanwhile = await _bench.OpenAsync(cause == "old copy" ? BundleBench.Home : cause);
@@ -66,7 +66,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_process_whose_store_was_taken_over_deletes_nothing_and_stops_confirming()
+    public async Task A_process_cannot_write_or_delete_after_another_takes_over_its_store()
     {
         AzureBundleStore successor = await _bench.OpenAsync("another host");
         await _store.DeleteBlobAsync(Bytes.Blob(1));
@@ -110,7 +110,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_index_that_fails_while_in_use_throws_instead_of_reporting_not_found_and_is_rebuilt()
+    public async Task A_failed_index_throws_on_queries_until_it_is_rebuilt()
     {
         Directory.Move(_bench.IndexOf(BundleBench.Home), _bench.IndexOf(BundleBench.Home) + "-gone");
         await _store.DeleteSliverAsync(First[0]);
@@ -153,7 +153,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_takeover_during_the_deletion_of_a_failed_rewrite_loses_nothing()
+    public async Task No_data_is_lost_if_the_store_is_taken_over_while_a_failed_copy_is_deleted()
     {
         await _store.DeleteSliverAsync(First[0]);
         _bench.Traffic.Fault = static request => request.IsWrite ? AzureFault.LostResponse : AzureFault.None;
@@ -204,7 +204,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Deleting_shards_causes_one_background_rewrite_and_a_concurrent_read_succeeds()
+    public async Task A_bundle_is_rewritten_once_after_shard_deletions_and_stays_readable_meanwhile()
     {
         AzureRequest[] dropping = await _bench.Traffic.RecordAsync(async () =>
         {
@@ -240,7 +240,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_upload_that_outlasts_two_generations_survives_a_kill()
+    public async Task A_slow_upload_that_spans_two_store_generations_survives_a_kill()
     {
         InterruptNext(HttpMethod.Put, async () =>
         {
@@ -268,7 +268,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Old_format_entries_can_be_verified_and_deleted_and_the_old_store_rejects_the_new_format()
+    public async Task A_release_1_1_store_is_upgraded_in_place_and_then_rejected_by_the_old_code()
     {
         await using BundleBench bench = await BundleBench.CreateAsync(server);
         AzureSliverStore old = await AzureSliverStore.OpenAsync(bench.Container, BundleBench.Prefix);

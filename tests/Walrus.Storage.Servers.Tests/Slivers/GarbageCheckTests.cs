@@ -79,7 +79,7 @@ public sealed class GarbageCheckTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Released_shards_and_rejected_or_damaged_slivers_are_freed()
+    public async Task Space_is_freed_for_released_shards_and_for_rejected_or_damaged_slivers()
     {
         _bench.Ledger.ReleasedShards.Add(new ShardIndex(0));
         await _store.DeleteShardAsync(new ShardIndex(0));

@@ -69,7 +69,7 @@ public sealed class DiskReaderTests : IDisposable
     }
 
     [Fact]
-    public async Task A_range_that_the_system_evicts_is_cached_again_only_periodically()
+    public async Task An_evicted_range_is_cached_again_only_after_many_more_reads()
     {
         List<int> caching = [];
         for (int read = 1; read <= 40; read++)
@@ -98,7 +98,7 @@ public sealed class DiskReaderTests : IDisposable
     [Theory]
     [InlineData(2, 70_000)]
     [InlineData(70, 66_000)]
-    public async Task Scattered_pieces_bypass_the_cache(int count, int length)
+    public async Task Scattered_reads_bypass_the_page_cache(int count, int length)
     {
         (long Offset, Memory<byte> Target)[] pieces = Pieces(count, length);
         Assert.True(await _reader.TryReadScatteredAsync(_file, pieces));
@@ -117,7 +117,7 @@ public sealed class DiskReaderTests : IDisposable
     }
 
     [Fact]
-    public async Task A_piece_beyond_the_end_fails_the_batch() =>
+    public async Task A_scattered_read_fails_if_a_piece_extends_past_the_end_of_the_file() =>
         Assert.False(await _reader.TryReadScatteredAsync(_file, [(0, new byte[Long]), (_bytes.Length - Long + 1, new byte[Long])]));
 
     public void Dispose() => _file.Dispose();

@@ -7,7 +7,7 @@ public sealed class DiskThreadsTests
     [Theory]
     [InlineData(0)]
     [InlineData(1000)]
-    public async Task Calls_run_concurrently_regardless_of_the_idle_timeout(int idleMilliseconds)
+    public async Task Blocking_calls_run_concurrently_regardless_of_the_idle_timeout(int idleMilliseconds)
     {
         DiskThreads threads = new(TimeSpan.FromMilliseconds(idleMilliseconds));
         for (int round = 0; round < 40; round++)

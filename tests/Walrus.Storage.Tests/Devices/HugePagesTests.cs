@@ -7,7 +7,7 @@ public sealed class HugePagesTests
     private readonly HugePages _pages = new();
 
     [Fact]
-    public void Short_reads_share_a_page_until_the_last_is_disposed()
+    public void Small_buffers_share_a_huge_page_until_the_last_is_disposed()
     {
         RunBuffer[] buffers = [.. Enumerable.Range(0, 9).Select(_ => _pages.Rent(250_000))];
         Assert.Equal(2, _pages.Count);
@@ -18,7 +18,7 @@ public sealed class HugePagesTests
     }
 
     [Fact]
-    public void A_second_disposal_does_not_free_the_next_owners_memory()
+    public void Disposing_a_buffer_twice_does_not_free_memory_that_was_rented_again()
     {
         using RunBuffer kept = _pages.Rent(1);
         RunBuffer first = _pages.Rent(1);

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Tests.Devices;
 public sealed class PendingCallsTests
 {
     [Fact]
-    public void The_longest_wait_resets_when_the_oldest_call_completes_but_not_when_a_later_call_does()
+    public void The_longest_wait_resets_only_when_the_oldest_call_completes()
     {
         TimeSpan age = TimeSpan.FromMilliseconds(20);
         PendingCalls calls = new();

@@ -134,7 +134,7 @@ public abstract class StorageDeviceConformance
     }
 
     [Fact]
-    public async Task Files_are_listed_in_order_opened_and_deleted()
+    public async Task Files_can_be_listed_opened_and_deleted()
     {
         Device.Create("b").Dispose();
         Device.Create("a").Dispose();
@@ -179,7 +179,7 @@ public sealed class MemoryDeviceTests : StorageDeviceConformance
     protected override IStorageDevice Device { get; } = new MemoryDevice();
 
     [Fact]
-    public async Task A_copy_is_independent_and_unlocked()
+    public async Task A_device_copy_shares_neither_later_writes_nor_locks()
     {
         var device = new MemoryDevice();
         using IStorageFile file = device.Create("file");

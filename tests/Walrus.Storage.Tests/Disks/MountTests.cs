@@ -19,6 +19,6 @@ public sealed class MountTests
     [InlineData("/mnt/ab", "8:1")]
     [InlineData("/mnt/b", "8:1")]
     [InlineData("/mnt/my photos/walrus", "tank")]
-    public void A_folder_belongs_to_the_innermost_and_latest_mount(string folder, string fileSystem) =>
+    public void A_folder_resolves_to_the_innermost_and_most_recent_mount(string folder, string fileSystem) =>
         Assert.Equal(fileSystem, Mount.Find(folder, Table.Select(Mount.Parse))?.FileSystem);
 }

@@ -172,7 +172,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_returning_disk_drops_its_duplicates_and_the_later_end_epoch_wins()
+    public async Task Duplicates_on_a_returning_disk_are_merged_using_the_later_end_epoch()
     {
         await FillAloneAsync(_a);
         DiskRoster without;
@@ -223,7 +223,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_move_copies_an_original_again_if_its_duplicate_is_damaged()
+    public async Task Moving_a_blob_replaces_a_damaged_duplicate_on_the_target_disk()
     {
         await FillAloneAsync(_a);
         await FillAloneAsync(_b);
@@ -234,7 +234,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_move_keeps_an_original_that_could_not_be_read()
+    public async Task Moving_a_blob_keeps_an_original_that_could_not_be_read()
     {
         await FillAloneAsync(_a, count: 1);
         await using MultiDiskStore store = new([await _a.OpenAsync(isLeaving: true), await _b.OpenAsync()]);

@@ -23,7 +23,7 @@ public sealed class CachedTailTests
     }
 
     [Fact]
-    public void Data_written_before_the_log_was_opened_is_not_tracked()
+    public void Data_written_before_the_log_was_opened_is_not_counted_as_cached()
     {
         LogSegment opened = new(_device.Create("opened"), 3, end: 1_000);
         Assert.Empty(Synced(opened, 1_100));
@@ -31,7 +31,7 @@ public sealed class CachedTailTests
     }
 
     [Fact]
-    public void A_truncated_log_is_tracked_from_its_new_end()
+    public void Cached_bytes_are_counted_from_the_new_end_after_a_truncation()
     {
         LogSegment segment = Segment(1);
         Assert.Empty(Synced(segment, 90));

@@ -45,7 +45,7 @@ public sealed class DiskOrderScrubTests
     }
 
     [Fact]
-    public async Task Deleted_and_renewed_blobs_need_no_index_lookups()
+    public async Task The_scrub_needs_no_index_lookups_after_deletions_and_renewals()
     {
         await using EmbeddedSliverStore store = await FillAsync(_disk);
         await store.DeleteBlobAsync(Bytes.Blob(3), Cancel);
@@ -59,7 +59,7 @@ public sealed class DiskOrderScrubTests
     }
 
     [Fact]
-    public async Task Deleted_records_that_are_not_yet_erased_are_skipped()
+    public async Task The_scrub_skips_deleted_records_that_are_not_yet_erased()
     {
         await using EmbeddedSliverStore store = await FillAsync(_disk);
         await store.DeleteBlobAsync(Bytes.Blob(3), Cancel);
@@ -73,7 +73,7 @@ public sealed class DiskOrderScrubTests
     [InlineData("overwritten")]
     [InlineData("truncated")]
     [InlineData("unreadable")]
-    public async Task Every_sliver_of_a_destroyed_range_is_reported(string fault)
+    public async Task The_scrub_reports_every_sliver_in_a_destroyed_range(string fault)
     {
         const int From = 1000, Length = 1500;
         bool hasBadSector = false;
@@ -96,7 +96,7 @@ public sealed class DiskOrderScrubTests
     }
 
     [Fact]
-    public async Task A_damaged_segment_header_is_rewritten()
+    public async Task The_scrub_rewrites_a_damaged_segment_header()
     {
         await using EmbeddedSliverStore store = await FillAsync(_disk);
         byte[] whole = _disk.Read(Second);

@@ -128,7 +128,7 @@ public sealed class EmbeddedStoreBundleTests
     }
 
     [Fact]
-    public async Task A_torn_copy_of_a_bundle_part_keeps_the_original_and_its_bundle_header()
+    public async Task The_original_bundle_survives_a_torn_write_during_a_rewrite()
     {
         var device = new RecordingDevice();
         SliverKey[] keys = Bytes.Keys(1, 3);

@@ -43,7 +43,7 @@ public sealed class EmbeddedStoreReclaimTests
     }
 
     [Fact]
-    public async Task A_segment_of_deletions_is_kept_until_the_erasure_is_durable()
+    public async Task A_segment_with_deletion_records_is_kept_until_the_deleted_data_is_durably_erased()
     {
         bool failsSync = false;
         DeviceOperation syncOfFirst = new(DeviceOperationKind.Sync, LogFormat.SegmentName(1));

@@ -77,7 +77,7 @@ public sealed class EmbeddedStoreRewriteTests
     }
 
     [Fact]
-    public async Task Without_hole_punching_one_deleted_sliver_does_not_pin_later_segments()
+    public async Task Without_hole_punching_one_deleted_sliver_does_not_block_removing_later_segments()
     {
         FaultyDevice disk = new(new MemoryDevice(), step => step.Kind == DeviceOperationKind.Punch ? new(DeviceFaultKind.Error) : default);
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk, null, Small, Cancel);

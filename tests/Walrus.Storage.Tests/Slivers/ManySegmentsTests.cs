@@ -73,7 +73,7 @@ public sealed class ManySegmentsTests : IDisposable
     [Theory]
     [InlineData(13, 0)]
     [InlineData(117, 1)]
-    public async Task The_scrub_skips_a_forbidden_segment_and_drops_one_with_a_corrupt_inode(int errno, int damaged)
+    public async Task The_scrub_skips_a_segment_if_access_is_denied_but_drops_it_if_its_inode_is_corrupt(int errno, int damaged)
     {
         await using (EmbeddedSliverStore filled = await OpenAsync(_disk, "index"))
             await FillAsync(filled, 0, 20);

@@ -223,7 +223,7 @@ public sealed class WrongIndexTests : IDisposable
     }
 
     [Fact]
-    public async Task Records_left_unerased_by_an_earlier_release_are_erased_before_their_deletion_records()
+    public async Task Deleted_data_left_by_an_earlier_release_is_erased_before_its_deletion_records()
     {
         await FillAsync(_disk, 0..4, SmallSegments);
         byte[] unerased = _disk.Read(First);

@@ -17,7 +17,7 @@ public sealed class RocksStateStoreTests : IDisposable
     [InlineData(7, 24)]
     [InlineData(5, 5)]
     [InlineData(2990, 4010)]
-    public void A_scan_returns_its_range_in_both_directions(int first, int end)
+    public void A_scan_returns_the_keys_in_its_range_in_ascending_or_descending_order(int first, int end)
     {
         using RocksStateStore store = Fill();
         store.Write([new(Key(3000), null, Key(4000)), new(Key(3500), [])]);
