@@ -32,7 +32,9 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
         Task.FromResult(_problem is { } problem ? HealthCheckResult.Unhealthy(problem) : HealthCheckResult.Healthy());
 
-    /// <summary>Called when the chain starts. anvil reloads its blocks, but resets its clock to the machine's time.</summary>
+    /// <summary>
+    /// Records that the chain is starting and its clock must be set again. anvil reloads its blocks, but uses the machine's time.
+    /// </summary>
     public Task ChainStartsAsync()
     {
         (_problem, _hasOwnTime) = ("The chain is starting.", true);
@@ -40,7 +42,8 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
     }
 
     /// <summary>
-    /// Called when the network starts. An in-memory network is recreated at each start, and the old light client would reject its proofs.
+    /// Schedules a chain reset when an in-memory network restarts. The network is recreated, so the old light client would reject its
+    /// proofs.
     /// </summary>
     public Task NetworkStartsAsync()
     {
@@ -94,7 +97,7 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
     {
         JsonNode info = await SendAsync(HttpMethod.Get, $"{GatewayUrl}/v1/ledger/info", null, cancellationToken);
         long machine = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
-        // The ledger's newest block may be old, but the network's lead never decreases.
+        // The ledger's newest block may be old, so keep the largest clock offset seen so far. The real offset never decreases.
         long lead = Math.Max(Volatile.Read(ref _lead), ((DateTimeOffset)info["head"]!["time"]!).ToUnixTimeSeconds() - machine);
         Volatile.Write(ref _lead, lead);
 

@@ -89,7 +89,8 @@ public static partial class WalrusBuilderExtensions
         return text.Build();
     }
 
-    // Aspire propagates state to the children of a container, but not of an executable. Health checks run only in the Running state.
+    // Copies the network's state to the bucket, because health checks run only in the Running state. Aspire does this for the children of a
+    // container, but not for those of an executable.
     private static async Task FollowNetworkAsync(
         WalrusBucketResource bucket, InitializeResourceEvent initialized, CancellationToken cancellationToken)
     {

@@ -12,8 +12,8 @@ namespace Walrus.Keeper;
 /// </summary>
 internal sealed class KeeperDriver(KeeperSettings settings, ChainWatch watch, KeeperHealth health, IGrainFactory grains) : IJob
 {
-    // Proofs are accepted only while the network and chain clocks agree. That is before the network clock moves if the chain's clock moves
-    // second, and after it if the chain's clock moves first.
+    // Proofs are accepted only while the network and chain clocks agree. A test may advance either clock first, so this job runs both
+    // before and after the network's clock moves.
     public JobOptions Options { get; } = new("keeper_transactions")
     {
         Problem = KeeperHealth.Failing,

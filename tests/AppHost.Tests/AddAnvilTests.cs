@@ -118,7 +118,9 @@ public sealed class AddAnvilTests : IDisposable
             app.ResourceNotifications.TryGetCurrentState("chain", out var now) ? now.Snapshot.HealthReports.FirstOrDefault() : null;
     }
 
-    /// <summary>Returns null while anvil is being reset, and until the light client is deployed again.</summary>
+    /// <summary>
+    /// Reads the light client's network id. Returns null from the start of a reset until the light client is deployed again.
+    /// </summary>
     private async Task<string?> NetworkOfClientAsync(Dictionary<string, string> chain)
     {
         JsonNode body = await PostAsync(chain, "eth_call", [new { to = chain["LightClient"], data = NetworkSelector }, "latest"]);

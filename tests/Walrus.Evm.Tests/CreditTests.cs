@@ -169,7 +169,9 @@ public sealed class CreditTests
     private static async Task<OutlookEntry[]> ReadOutlookAsync(KeeperRig rig) =>
         [.. await rig.Server!.Services.GetServices<IOutlookSource>().OfType<KeeperOutlook>().Single().ReadOutlookAsync(default)];
 
-    /// <summary>The base fee falls with each empty block, so it is raised for each epoch.</summary>
+    /// <summary>
+    /// Advances epochs with a high gas price. The base fee falls with each empty block, so it is raised again for each epoch.
+    /// </summary>
     private static async Task AdvanceWithExpensiveGasAsync(KeeperRig rig, int epochs)
     {
         for (int epoch = 0; epoch < epochs; epoch++)

@@ -69,7 +69,9 @@ public sealed class FaultyProviderCampaign
         return terms;
     }
 
-    /// <summary>On one day in five, all requests or all transactions fail for almost a quarter of the trusting period.</summary>
+    /// <summary>
+    /// Simulates one day. On one day in five, all requests or all transactions fail for almost a quarter of the trusting period.
+    /// </summary>
     private async Task PassDayAsync(KeeperRig rig)
     {
         await rig.Anvil.CallAsync("evm_mine");

@@ -50,7 +50,7 @@ internal static class Locks
     public static async Task<S3ReceiptBody> GetReceiptAsync(this TestBucket bucket, string key) =>
         (await bucket.GetAsync($"{key}?walrus-receipt")).Json(S3Json.Default.S3ReceiptBody);
 
-    /// <summary>The number of epochs for which a blob cannot be deleted, or null if it is not permanent.</summary>
+    /// <summary>Returns the number of epochs for which a blob cannot be deleted, or null if it is not permanent.</summary>
     public static uint? PermanentEpochsOf(this TestBucket bucket, string blob) =>
         bucket.Network.Ledger.Read(machine => machine.FindBlob(BlobId.Parse(blob))?.PermanentCertified?.End.Value - machine.Epoch.Value);
 

@@ -8,7 +8,7 @@ namespace Walrus.S3.Tests;
 
 public enum Database { Sqlite, Postgres }
 
-/// <summary>One shared network for each database, and fresh ones for tests that move the clock or break something.</summary>
+/// <summary>Provides a shared network for each database, and new networks for tests that move the clock or inject faults.</summary>
 public sealed class Networks : IAsyncDisposable
 {
     private readonly Dictionary<Database, Lazy<Task<WalrusNetwork>>> _shared;
@@ -26,7 +26,7 @@ public sealed class Networks : IAsyncDisposable
 
     public PostgresServer Postgres { get; } = new();
 
-    /// <summary>With 10 shards, a quilt holds six files and a blob 1.8 MB.</summary>
+    /// <summary>Starts a new network. With its 10 shards, a quilt holds six files and a blob holds 1.8 MB.</summary>
     public async Task<WalrusNetwork> StartAsync(Database database, TimeSpan? epoch = null, long nodeCapacity = 1L << 30) =>
         await WalrusNetwork.StartAsync(new()
         {

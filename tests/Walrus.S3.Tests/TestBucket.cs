@@ -15,7 +15,7 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests;
 
-/// <summary>A bucket as the holder of one key sees it; without a key, requests are not signed.</summary>
+/// <summary>A client for one bucket that uses one access key. Without a key, requests are not signed.</summary>
 public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credentials? Key)
 {
     public static async Task<TestBucket> CreateAsync(WalrusNetwork network, string name = "bucket", bool isPublic = false)
@@ -82,7 +82,7 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
 
     public Task SetAsync(string target, string root, string content) => PutAsync(target, $"<{root}>{content}</{root}>".ToUtf8());
 
-    /// <summary>"ARN" in a statement stands for this bucket.</summary>
+    /// <summary>Sets a policy with the given statements. "ARN" in a statement is replaced with this bucket's ARN.</summary>
     public async Task SetPolicyAsync(params string[] statements)
     {
         string policy = $"{{\"Statement\": [{string.Join(',', statements)}]}}".Replace(
@@ -94,7 +94,9 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
     public Task<Reply> SendLinkAsync(string target, HttpMethod? method = null) =>
         SendAsync(new HttpRequestMessage(method ?? HttpMethod.Get, $"{Network.S3.Url}/{Name}/{target}"));
 
-    /// <summary>Posts a form, signed if there is a key. Its own headers ask for a public object, which must have no effect.</summary>
+    /// <summary>
+    /// Posts a form, which is signed if there is a key. The request's headers ask for a public object, which the server must ignore.
+    /// </summary>
     public async Task<Reply> PostFormAsync(
         Dictionary<string, string> fields, byte[] file, string conditions = "[\"starts-with\", \"$key\", \"\"]")
     {
@@ -141,12 +143,12 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
 
     internal async Task<S3PlacementBody> LocateAsync(string key) => (await GetAsync($"{key}?walrus")).Json(S3Json.Default.S3PlacementBody);
 
-    /// <summary>The blob objects of the S3 account on the ledger: its snapshots, or all others.</summary>
+    /// <summary>Returns the S3 account's blob objects on the ledger: either its snapshots or all other blobs.</summary>
     internal BlobObject[] OwnedBlobs(bool snapshots = false) =>
         [.. Service<BlobAccount>().ListObjects(after: null, int.MaxValue).OfType<BlobObject>().Where(
             blob => blob.Attributes?.Find("s3-snapshot") is not null == snapshots)];
 
-    /// <summary>The names of S3's problems in <c>/health</c>.</summary>
+    /// <summary>Returns the names of S3's problems in <c>/health</c>.</summary>
     internal string[] Problems() =>
         [.. Service<HealthBoard>().Check().Select(static active => active.Problem.Name).Where(static name => name is ['s', '3', ..])
             .Order()];

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The admin API of a server that was not started for development.</summary>
+/// <summary>Tests the admin API of a server that is not in development mode.</summary>
 public sealed class AdminTests : IDisposable
 {
     private const string Token = "0123456789-a-secret";

@@ -6,7 +6,7 @@ namespace Walrus.Server.Tests;
 /// <summary>Runs the <c>walrus</c> command inside the test process. A separate process would spend a second on JIT compilation.</summary>
 internal static class HostedCommand
 {
-    /// <summary>The command blocks, so it gets a thread of its own.</summary>
+    /// <summary>Runs a command on a dedicated thread, because the command blocks.</summary>
     public static Task<CommandRun> RunAsync(params string[] arguments) =>
         Task.Factory.StartNew(() => Run(arguments), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 

@@ -13,8 +13,8 @@ using Walrus.Hosting.Process;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// The server's host inside the test's process, with real options, files and sockets. Its code is compiled once for all tests, so it starts
-/// in a fraction of the time. Tests of kills, signals, exit codes and output use <see cref="ServerProcessHandle"/>.
+/// Runs the server inside the test process, with real options, files and sockets. It starts quickly, because its code is compiled once for
+/// all tests. Tests of kills, signals, exit codes and output use <see cref="ServerProcessHandle"/> instead.
 /// </summary>
 internal sealed class HostedServer(ServerOptions options, ServerProcess process, IHost host, IReadOnlyCollection<string> log)
     : IAsyncDisposable

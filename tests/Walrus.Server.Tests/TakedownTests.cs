@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The manual's steps for a takedown, on a server behind a proxy.</summary>
+/// <summary>Tests the manual's takedown procedure on a server behind a proxy.</summary>
 [Needs(Tool.Shell)]
 public sealed class TakedownTests
 {

@@ -4,7 +4,7 @@ using Walrus.Server.Tests.Backups;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The test acts as the proxy: it connects from 127.0.0.1 and sends the forwarding headers.</summary>
+/// <summary>Tests forwarded headers. The test acts as the proxy by connecting from 127.0.0.1 and sending those headers.</summary>
 public sealed class TrustedProxyTests : IAsyncDisposable
 {
     private const string Https = "X-Forwarded-Proto: https";

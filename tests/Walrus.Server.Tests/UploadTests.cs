@@ -40,7 +40,7 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
         WalrusTestClient client = new(Http);
         byte[] bytes = await Body(300).ReadAsByteArrayAsync();
         StoredBlob[] stored = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => client.StoreAsync(bytes, permanent: true)));
-        // A store that arrives after the others have ended gets no object, because the blob is permanent.
+        // An upload that arrives after the others have finished creates no object, because the blob is already stored permanently.
         Assert.Single(stored.Select(static blob => blob.Object).OfType<ObjectId>().Distinct());
     }
 

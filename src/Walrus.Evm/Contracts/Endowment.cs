@@ -19,7 +19,7 @@ internal sealed record Endowment(
     /// <summary>How long the endowment must go unclaimed before the owner may request a withdrawal, or 0 if it never lapses.</summary>
     public ulong Lapse { get; init; }
 
-    /// <summary>Time before this date does not count towards the lapse.</summary>
+    /// <summary>The earliest time from which the period without claims is measured for <see cref="Lapse"/>.</summary>
     public ulong LapseFrom { get; init; }
 
     /// <summary>

@@ -28,7 +28,10 @@ internal sealed class AzureLedgerStore(ServerOptions options) : LedgerStore(opti
             ? $"A server on {host} uses the ledger in {Place}, or was killed less than a minute ago"
             : null;
 
-    /// <summary>Blobs cannot be renamed, so this method copies all segments before it deletes any.</summary>
+    /// <summary>
+    /// Marks the restore as unfinished and optionally moves the old journal aside. Blobs cannot be renamed, so all segments are copied
+    /// before any is deleted.
+    /// </summary>
     public override Task<string?> BeginRestoreAsync(string? aside, CancellationToken cancellationToken) => AskAsync(async () =>
     {
         await _container.CreateIfNotExistsAsync(cancellationToken: cancellationToken);

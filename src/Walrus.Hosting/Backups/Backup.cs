@@ -53,7 +53,7 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         }
     }
 
-    /// <summary>Returns null if no hold was requested or S3 is not in use.</summary>
+    /// <summary>Asks the S3 server to place a hold. Returns null if no hold was requested or S3 is not in use.</summary>
     private async Task<S3HoldBody?> HoldAsync(RunningS3? server, string name, CancellationToken cancellationToken)
     {
         if (HoldTime is not { } duration || S3Parts.OpenCatalog(options) is not { } catalog)
@@ -115,7 +115,10 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         BackupEntry Entry(string name) => write => archive.AddAsync(name, write);
     }
 
-    /// <summary>A refused connection does not prove that the server has stopped: S3 may be starting, disabled, or in a container.</summary>
+    /// <summary>
+    /// Checks the locks and heartbeats for a running server. A refused S3 connection does not prove that the server has stopped, because S3
+    /// may be starting, disabled, or in a container.
+    /// </summary>
     private async Task<bool> IsServerRunningAsync(LedgerStore? store, CancellationToken cancellationToken) =>
         new LedgerTraces(options).IsAnySliverFolderLocked() || store switch
         {
@@ -125,7 +128,8 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         };
 
     /// <summary>
-    /// Tests only the lock file. Acquiring the journal's writer would repair the journal, and block a starting server meanwhile.
+    /// Returns whether the journal's lock file is held. Acquiring the journal's writer instead would repair the journal, and block a
+    /// starting server in the meantime.
     /// </summary>
     private static bool IsLocked(string ledgerFolder)
     {
@@ -141,7 +145,9 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         }
     }
 
-    /// <summary>Rejects any ledger that the server would reject, such as a local one left over from a move to PostgreSQL.</summary>
+    /// <summary>
+    /// Finds the genesis. Rejects any ledger that the server would reject, such as a local ledger left over from a move to PostgreSQL.
+    /// </summary>
     private async Task<Genesis> FindGenesisAsync(LedgerStore? store, CancellationToken cancellationToken)
     {
         if (options.Ledger is not null)
@@ -209,7 +215,9 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         return files.Length;
     }
 
-    /// <summary>A cluster with a secret keeps its genesis and any imported keys in the database, sealed with that secret.</summary>
+    /// <summary>
+    /// Adds the cluster's genesis and imported keys to the archive. They come from the database, and are sealed with the cluster secret.
+    /// </summary>
     private async Task SaveClusterAsync(BackupArchive.Writer archive, ClusterSecret secret, CancellationToken cancellationToken)
     {
         await using ClusterRegistry registry = new(options.RegistryConnection!, secret);

@@ -77,7 +77,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
 
     private static TimeSpan? ParseHold(ArgumentResult given)
     {
-        // The minimum also catches 1m, meant as a month.
+        // The one-hour minimum also rejects "1m" (one minute), which a user may have meant as one month.
         string text = given.Tokens[0].Value;
         if (Quantity.TryParseDuration(text, out TimeSpan time) && time >= TimeSpan.FromHours(1) && time <= S3HoldBody.MaxDuration)
             return time;
@@ -173,7 +173,10 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         return Done;
     }
 
-    /// <summary>Root often restores for a service's user, who must be able to open the new files, also after a failure.</summary>
+    /// <summary>
+    /// Runs the restore. When root runs it, the new files are given to the folder's owner, even after a failure, so that the service can
+    /// open them.
+    /// </summary>
     private async Task<RestoreResult> RunForOwnerAsync(Restore restore, ServerOptions options, CancellationToken cancellationToken)
     {
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)

@@ -20,7 +20,7 @@ internal abstract class LedgerStore(ServerOptions options)
     /// <summary>Names the store in messages.</summary>
     public abstract string Place { get; }
 
-    /// <summary>Returns null if the ledger is in memory, or belongs to another cluster.</summary>
+    /// <summary>Returns the ledger's store, or null if the ledger is in memory or belongs to another cluster.</summary>
     public static LedgerStore? Of(ServerOptions options) => options.Ledger is null ? OfJournal(options) : null;
 
     /// <summary>
@@ -36,7 +36,7 @@ internal abstract class LedgerStore(ServerOptions options)
 
     public ILedgerJournal OpenJournal() => new StorageFactory(options).CreateJournal();
 
-    /// <summary>Whether there is a journal, even a damaged one. Creates nothing.</summary>
+    /// <summary>Returns whether a journal exists, even if it is damaged. This method does not create a journal.</summary>
     public virtual async Task<bool> HasJournalAsync(CancellationToken cancellationToken)
     {
         await using ILedgerJournal journal = OpenJournal();
@@ -70,7 +70,7 @@ internal abstract class LedgerStore(ServerOptions options)
         }
     }
 
-    /// <summary>The time at which this ledger was restored; null if it never was.</summary>
+    /// <summary>Returns the time at which this ledger was restored, or null if it never was.</summary>
     /// <exception cref="OptionException">A restore has not finished.</exception>
     public async Task<DateTimeOffset?> FindRestoreAsync(CancellationToken cancellationToken)
     {
@@ -105,7 +105,10 @@ internal sealed class LocalLedgerStore(ServerOptions options) : LedgerStore(opti
     public override Task<bool> HasJournalAsync(CancellationToken cancellationToken) =>
         Task.FromResult(Directory.Exists(Place) && JournalFiles.Any());
 
-    /// <summary>The files move into a subfolder, because the folder itself may be a mount point.</summary>
+    /// <summary>
+    /// Marks the restore as unfinished and optionally moves the old journal into a subfolder. The folder itself is not renamed, because it
+    /// may be a mount point.
+    /// </summary>
     public override async Task<string?> BeginRestoreAsync(string? aside, CancellationToken cancellationToken)
     {
         await WriteNoteAsync(Unfinished, cancellationToken);

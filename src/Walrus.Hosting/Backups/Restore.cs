@@ -129,7 +129,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         return parts;
     }
 
-    /// <summary>The sealed genesis and imported keys of a cluster with a secret; null for a network with key files.</summary>
+    /// <summary>Opens the sealed genesis and imported keys of a cluster with a secret. Returns null for a network with key files.</summary>
     private async Task<SealedFounding?> OpenFoundingAsync(CancellationToken cancellationToken)
     {
         if (options.ClusterSecret is not { } secret)
@@ -213,12 +213,15 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         if (names?.BelongsTo(Manifest.Network) == false)
             throw Refuse($"S3's names in {catalog!.Place} belong to another network. Restore into an empty folder or database.");
 
-        // A server that starts without its database creates an empty one.
+        // Ignore an empty catalog of the same owner, because a server that starts without its database creates one.
         bool hasNames = names is not null && !(names.IsEmpty && names.Owner == Manifest.Names?.Owner);
         return (hasLedger && parts.HasFlag(BackupParts.Ledger), hasNames && parts.HasFlag(BackupParts.Names));
     }
 
-    /// <summary>A server whose ledger was deleted while it was running still holds its sliver folders and its S3 port.</summary>
+    /// <summary>
+    /// Describes a server that is still running, or returns null. The sliver locks and the S3 port are checked too, because the ledger may
+    /// have been deleted while the server was running.
+    /// </summary>
     private async Task<string?> FindRunningServerAsync(bool hasLedger, CancellationToken cancellationToken)
     {
         if (hasLedger && await _store!.FindUserAsync(cancellationToken) is { } user)
@@ -300,7 +303,10 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         }
     }
 
-    /// <summary>A quilt that is not held may have been compacted since the backup, so its files are restored as pending files.</summary>
+    /// <summary>
+    /// Imports S3's catalog. Files in quilts without a hold are restored as pending files, because those quilts may have been compacted
+    /// since the backup.
+    /// </summary>
     private async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {
         progress.Report($"Restoring S3's names", cancellationToken);

@@ -24,7 +24,9 @@ internal sealed class RunningS3 : IDisposable
     private RunningS3(Uri endpoint, string accessKey, string secretKey, TimeProvider time) =>
         (_client, _time) = (new S3Client(_network, endpoint, accessKey, secretKey, time), time);
 
-    /// <summary>Returns null if no S3 server has ever started in this folder.</summary>
+    /// <summary>
+    /// Finds the S3 server from the data folder's <c>s3.env</c>. Returns null if no S3 server has ever started in this folder.
+    /// </summary>
     public static RunningS3? Find(ServerOptions options, TimeProvider time)
     {
         if (options.DataFolder is not { } data || Path.Combine(data, "s3.env") is var file && !File.Exists(file))
@@ -163,7 +165,10 @@ internal sealed class RunningS3 : IDisposable
 
     private static bool IsLarge(PackedExtent extent) => extent is { PlainPlace: not null, Length: > S3ExtentBody.MaxBytes / 2 };
 
-    /// <summary>A public file whose extent is gone may have been encrypted instead of deleted, so it is read from its old place.</summary>
+    /// <summary>
+    /// Reads a batch of packed files. If a public file's extent is gone, the file is read from its old location, because it may have been
+    /// encrypted rather than deleted.
+    /// </summary>
     private async Task<Dictionary<long, byte[]?>> ReadBatchAsync(List<PackedExtent> batch, CancellationToken cancellationToken)
     {
         long[] ids = [.. batch.Where(static extent => !IsLarge(extent)).Select(static extent => extent.Id)];
@@ -174,7 +179,10 @@ internal sealed class RunningS3 : IDisposable
         return files;
     }
 
-    /// <summary>Returns null if the network cannot deliver the bytes, or if the server runs release 1.0, which lacks this call.</summary>
+    /// <summary>
+    /// Reads a file by its location. Returns null if the network cannot deliver it, or if the server runs release 1.0, which lacks this
+    /// call.
+    /// </summary>
     private async Task<byte[]?> TryReadPlaceAsync(S3BlobPlace place, CancellationToken cancellationToken)
     {
         try

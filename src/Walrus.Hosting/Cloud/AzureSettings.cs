@@ -21,10 +21,12 @@ internal sealed record AzureSettings
     /// <summary>All PostgreSQL connection strings if <c>--postgres-auth entra</c> is set; otherwise empty.</summary>
     public IReadOnlyList<string> EntraDatabases { get; init; } = [];
 
-    /// <summary>Lazy, so that a server without Azure does not load its libraries.</summary>
+    /// <summary>
+    /// The Azure identity and clients. They are created lazily, so that a server without Azure does not load the Azure libraries.
+    /// </summary>
     public Lazy<AzureAccess> Access { get; init; } = new(static () => new AzureAccess());
 
-    /// <summary>The name of a node's own connection string. It is valid in an environment variable.</summary>
+    /// <summary>Returns the name of a node's own connection string, in a form that is valid in an environment variable.</summary>
     public static string AccountName(string node) =>
         AccountPrefix + string.Concat(node.Select(static letter => char.IsAsciiLetterOrDigit(letter) ? letter : '_'));
 

@@ -8,8 +8,8 @@ using Walrus.Storage;
 namespace Walrus.Hosting.Cloud;
 
 /// <summary>
-/// Signs in to PostgreSQL with Microsoft Entra tokens. Npgsql keeps its old token when a renewal fails, and open connections outlive
-/// that. So this job reports such a failure before new connections are refused.
+/// Signs in to PostgreSQL with Microsoft Entra tokens. When a token renewal fails, Npgsql keeps the old token and open connections keep
+/// working. This job reports the failure before new connections are refused.
 /// </summary>
 internal sealed class EntraSignIn(AzureAccess access) : IJob
 {

@@ -5,7 +5,10 @@ using Walrus.Storage;
 
 namespace Walrus.Hosting.Cloud;
 
-/// <summary>A store in Azure has no lock. Each running process therefore rewrites an empty blob, which a restore looks for.</summary>
+/// <summary>
+/// Marks an Azure store as in use, since it has no lock. Each running process periodically rewrites an empty blob, which a restore looks
+/// for.
+/// </summary>
 internal sealed class InUseMarks(BlobContainerClient container, string prefix)
 {
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(20), MaxSilence = 3 * Heartbeat;

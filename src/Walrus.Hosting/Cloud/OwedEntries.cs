@@ -30,7 +30,9 @@ internal sealed class OwedEntries(NodeUpkeep upkeep, LedgerReplica replica, Comm
 
     public bool IsLive(BlobId blob) => replica.Read(machine => machine.FindEnd(blob) is not null);
 
-    /// <summary>A lost shard is kept until a later owner has attested (control plane 5.3).</summary>
+    /// <summary>
+    /// Returns whether the node must keep a shard. A reassigned shard is kept until a later owner has attested (control plane 5.3).
+    /// </summary>
     public bool IsOwed(ShardIndex shard)
     {
         CommitteeSnapshot current = committees.Current;

@@ -20,11 +20,13 @@ internal sealed class SliverAccounts(ServerOptions options)
         return await AzureBundleStore.OpenAsync(ContainerOf(node), node + "/", IndexFolder(options, node), cancellationToken);
     }
 
-    /// <summary>The folder of a node's index; null without a data folder.</summary>
+    /// <summary>Returns the folder of a node's index, or null if there is no data folder.</summary>
     public static string? IndexFolder(ServerOptions options, string node) =>
         options.DataFolder is { } data ? Path.Combine(data, "azure-index", node) : null;
 
-    /// <summary>The marks are outside the node's own prefix, so a copy of its slivers does not look as if it were in use.</summary>
+    /// <summary>
+    /// Returns a node's in-use markers. They are outside the node's own prefix, so that a copy of its slivers does not appear to be in use.
+    /// </summary>
     public InUseMarks MarksOf(string node) => new(ContainerOf(node), $"in-use/{node}/");
 
     public ILedgerBookmark CreateBookmark(string node) => new AzureLedgerBookmark(ContainerOf(node), node + "/");

@@ -122,8 +122,8 @@ internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, Tex
     }
 
     /// <summary>
-    /// Rejects a loopback address that other hosts cannot reach, as is guessed on the database's own machine. A founded cluster may still
-    /// be moved to loopback explicitly.
+    /// Rejects a loopback address if the cluster has remote hosts. Address detection picks loopback on the database's own machine. An
+    /// explicit loopback address is allowed once the cluster has been founded.
     /// </summary>
     private void RequireReachable(ClusterState state, IPAddress address)
     {

@@ -73,7 +73,8 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
     internal Task<WebApplication> PrepareAsync() => _prepared ??= Task.Run(() => Build(parts.Endpoint));
 
     /// <summary>
-    /// Browsers share cookies between the ports of a host, so a site could set the cookies of a dashboard with the same host name.
+    /// Returns whether a host name belongs to a published site. Browsers share cookies between the ports of a host, so that site could set
+    /// the cookies of a dashboard with the same host name.
     /// </summary>
     private static bool IsOfSite(SiteHosts sites, string host) =>
         sites.IsOrigin(host, out _) || host.Contains($"{S3Settings.WebsiteLabel}.", StringComparison.OrdinalIgnoreCase);

@@ -53,7 +53,7 @@ internal sealed class DiskBookmark(DiskSet disks, NetworkId network, IDiskHardwa
         IsWritten = true;
     }
 
-    /// <summary>The bookmark on one disk. Its caller is the node's grain, whose turn must not block on that disk.</summary>
+    /// <summary>The bookmark on one disk. The node's grain calls this class, so its methods must not block on the disk.</summary>
     private sealed class Copy(DiskSet disks, DiskStore disk, IDiskHardware hardware)
     {
         private readonly LocalLedgerBookmark _file = new(disk.Folder)
@@ -93,7 +93,9 @@ internal sealed class DiskBookmark(DiskSet disks, NetworkId network, IDiskHardwa
             await write;
         }
 
-        /// <summary>A first write would create a missing folder again, perhaps on the system's disk.</summary>
+        /// <summary>
+        /// Checks that the store is still present. Otherwise the first write would recreate a missing folder, possibly on the system disk.
+        /// </summary>
         private void RequirePresent()
         {
             try

@@ -16,7 +16,10 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
 
     private IEnumerable<KnownDisk> Unmatched => known.Where(disk => !_found.Exists(found => found.Known.Number == disk.Number));
 
-    /// <summary>A disk that is neither listed nor found counts as missing until it is released: it may hold the only copies.</summary>
+    /// <summary>
+    /// Finds the disks. A known disk that is neither listed nor found counts as missing until it is released, because it may hold the only
+    /// copies.
+    /// </summary>
     /// <exception cref="OptionException">A new folder cannot be used, or two folders are the same disk.</exception>
     public List<Disk> Run()
     {
@@ -85,7 +88,7 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         });
     }
 
-    /// <summary>A missing disk keeps its nodes, so that nothing moves between the other disks while it is away.</summary>
+    /// <summary>Adds a missing disk. The disk keeps its nodes, so that no data moves between the other disks while it is missing.</summary>
     private void AddMissing(Sighting sighting)
     {
         KnownDisk before = Unmatched.FirstOrDefault(disk => disk.Folder == sighting.Folder)
@@ -123,7 +126,10 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         }
     }
 
-    /// <summary>A mount point without its disk is an empty folder on the system's disk. A development server may use it.</summary>
+    /// <summary>
+    /// Returns whether a folder looks like an unused mount point, because it is unexpectedly on the system disk. A development server may
+    /// use such a folder.
+    /// </summary>
     private bool LooksUnmounted(string folder, Mount mount)
     {
         bool belongsThere = known.FirstOrDefault(disk => disk.Folder == folder)?.IsOnSystemDisk ?? options.Dev;
@@ -131,8 +137,8 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
     }
 
     /// <summary>
-    /// Detects empty mount points in a container, which are on the host's file system: they share a file system with another disk although
-    /// they did not before.
+    /// Detects unused mount points in a container, which are on the host's file system. Such a folder now shares a file system with another
+    /// disk, although it did not before.
     /// </summary>
     private Sighting RejectMountPoint(Sighting sighting, List<Sighting> listed)
     {

@@ -19,7 +19,7 @@ internal sealed partial class EmergencySpace(string[] folders, ILogger<Emergency
     private const long MaxHalfBytes = 32 << 20, NearlyFullBytes = 2 << 20;
     private const int HalvesPerDisk = 50;
 
-    // A program that fails on the full disk has stopped writing by then.
+    // After this many checks, a program that fails on the full disk has stopped writing.
     private const int FullChecksBeforeRelease = 3;
 
     private readonly Reserve[] _reserves = Array.ConvertAll(folders, static folder => new Reserve(folder));

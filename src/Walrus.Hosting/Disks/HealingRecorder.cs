@@ -52,8 +52,8 @@ internal sealed partial class HealingRecorder(
     }
 
     /// <summary>
-    /// A backlog alone does not mean that slivers are missing. Every node has one under load, and while it checks blobs that prove
-    /// complete.
+    /// Returns whether a node is missing slivers. A backlog alone does not prove this, because every node has a backlog under load and
+    /// while it checks blobs that turn out to be complete.
     /// </summary>
     private static bool LacksSlivers(LocalNode node, NodeHealer healer) =>
         !healer.Repair.IsComplete

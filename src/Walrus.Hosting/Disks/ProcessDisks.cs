@@ -37,7 +37,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
-    /// <summary>The free bytes on the listed disks.</summary>
+    /// <summary>Measures the free space on the listed disks, in bytes.</summary>
     public static long MeasureFreeSpace(ServerOptions options) => new DiskSearch(options, DiskRecord.Read(options.DataFolder!).Disks).Run()
         .Where(static disk => disk.IsListed).DistinctBy(static disk => disk.Mount?.FileSystem).Sum(static disk => disk.Space.Free);
 

@@ -15,7 +15,7 @@ internal static class ClusterGateways
     /// <summary>The key of the silo metadata entry.</summary>
     public const string MetadataKey = "gateway";
 
-    /// <summary>The metadata value for a gateway.</summary>
+    /// <summary>Builds the silo metadata value that describes a gateway.</summary>
     public static string Describe(string spoolFolder, IPEndPoint endpoint, string? fingerprint = null) =>
         $"{GatewayName.Of(spoolFolder)} {endpoint} {fingerprint}".TrimEnd();
 

@@ -4,7 +4,7 @@ using Walrus.Grains.Ledger;
 namespace Walrus.Hosting.Health;
 
 /// <summary>
-/// Reports that this process is, or may be, behind the committee. Problems derived from its outdated state are suppressed.
+/// Reports that this process is, or may be, behind the committee. Problems that are derived from the outdated state are suppressed.
 /// </summary>
 internal static class CatchUpProblems
 {

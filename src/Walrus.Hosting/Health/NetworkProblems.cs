@@ -33,7 +33,7 @@ internal sealed class NetworkProblems(
     private static readonly Problem NoQuorum = new("no_quorum") { Grace = TwoProbes };
     private static readonly Problem CutOff = new("cut_off", Stops: ListenerRoles.Gateway | ListenerRoles.S3) { Grace = TwoProbes };
 
-    // A starting node of this cluster responds shortly before the cluster knows about it.
+    // The grace period is needed because a starting node responds shortly before its cluster knows about it.
     private static readonly Problem RulesOutdated = new("rules_outdated") { Grace = TwoProbes };
 
     public JobOptions Options { get; } = new("node_probes");

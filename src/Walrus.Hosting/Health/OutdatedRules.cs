@@ -12,10 +12,14 @@ internal static class OutdatedRules
     private const string Risk = "This network still has the rules of release 1.0, under which anybody with a few WAL can stop it.";
     private const string Propose = $"`walrus node enable-feature {nameof(Feature.OpenNetwork)} --propose --keys DIR`";
 
-    /// <summary>Returns null if no action is needed. The message contains only public ledger data, so anybody may see it.</summary>
+    /// <summary>
+    /// Describes the next step, or returns null if no action is needed. The message contains only public ledger data, so anyone may see it.
+    /// </summary>
     public static string? Explain(LedgerMachine machine) => ExplainOpenNetwork(machine) ?? ExplainNewRules(machine);
 
-    /// <summary>Returns null until enough members have upgraded to win the vote.</summary>
+    /// <summary>
+    /// Explains how to adopt the new rules. Returns null if they are adopted, or if too few members have upgraded to win the vote.
+    /// </summary>
     private static string? ExplainNewRules(LedgerMachine machine)
     {
         if (Features.NewRules.All(machine.HasAdopted))

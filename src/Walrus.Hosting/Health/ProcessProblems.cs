@@ -105,7 +105,8 @@ internal sealed class ProcessProblems(
     }
 
     /// <summary>
-    /// Returns null before the first committee, when prices and capacity are unknown, and while the process is catching up.
+    /// Runs a check against the ledger. Returns null while the process is catching up, and before the first committee, when prices and
+    /// capacity are still unknown.
     /// </summary>
     private string? Read(Func<LedgerMachine, string?> find) =>
         replica.Position == 0 ? null : replica.Read(machine => machine.Epoch.Value == 0 || IsBehind(machine) ? null : find(machine));

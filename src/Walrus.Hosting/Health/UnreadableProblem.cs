@@ -73,7 +73,8 @@ internal sealed class UnreadableProblem : IJob
     }
 
     /// <summary>
-    /// After many disks were restored from older copies, a repair may check millions of blobs before it finds a lost one.
+    /// Warns if too few shards are known to be complete. After many disks were restored from older copies, a repair may check millions of
+    /// blobs before it finds a lost blob.
     /// </summary>
     private string? FindTooFewShards()
     {

@@ -56,7 +56,10 @@ internal sealed class NodeAddresses(
         }));
     }
 
-    /// <summary>Skips nodes without a configured URL or TLS setting, so that they can start even if the ledger is unreachable.</summary>
+    /// <summary>
+    /// Finds the nodes whose profile on the ledger is outdated. Nodes without a configured URL or TLS setting are skipped, so that they can
+    /// start even if the ledger is unreachable.
+    /// </summary>
     private async Task<HostedNode[]> FindOutdatedAsync(CancellationToken cancellationToken)
     {
         HostedNode[] told = [.. nodes.Where(

@@ -73,7 +73,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
             services.GetRequiredService<IGrainFactory>().GetGrain<INodeGrain>(hosted.Node.Name).WakeAsync().Ignore();
     }
 
-    /// <summary>Returns false if it is listening already.</summary>
+    /// <summary>Starts the listener. Returns false if the node is already listening.</summary>
     private async Task<bool> ListenAsync(CancellationToken cancellationToken)
     {
         await _switch.WaitAsync(cancellationToken);

@@ -30,7 +30,7 @@ internal sealed class AccessOptions(IConfiguration configuration)
         return files;
     }
 
-    /// <summary>Returns null if the dashboard does not require sign-in.</summary>
+    /// <summary>Reads the dashboard's sign-in options. Returns null if sign-in is not required.</summary>
     public SignInOptions? ReadSignIn()
     {
         (bool? isOn, string? token) = (Get(OptionTable.DashboardSignIn), Get(OptionTable.DashboardToken));

@@ -16,7 +16,9 @@ internal static partial class ClaimRules
     public static ValueFormat<IReadOnlyList<(string Claim, string Value)>?> Format { get; } =
         new("a comma-separated list of claim=value; double quotes keep the commas of a value", TryParse);
 
-    /// <summary>Returns null if the string is malformed, or if the rest of a distinguished name would be parsed as another rule.</summary>
+    /// <summary>
+    /// Parses the rules. Returns null if the string is malformed, or if the rest of a distinguished name would be parsed as another rule.
+    /// </summary>
     private static IReadOnlyList<(string Claim, string Value)>? TryParse(string text)
     {
         string list = text.TrimEnd(',', ' ');
@@ -28,7 +30,10 @@ internal static partial class ClaimRules
 
     private static (string Claim, string Value) Split(Match rule) => (rule.Groups["claim"].Value.Trim(), rule.Groups["value"].Value.Trim());
 
-    /// <summary>An unquoted value with an equals sign may be a distinguished name with attributes that we do not know.</summary>
+    /// <summary>
+    /// Returns whether a rule's value may continue after the comma. An unquoted value with an equals sign may be a distinguished name with
+    /// unknown attributes.
+    /// </summary>
     private static bool MayContinue(Match rule) => !rule.Groups["quoted"].Success && rule.Groups["value"].ValueSpan.Contains('=');
 
     private static bool IsNamePart(string rule) => StartOfName().IsMatch(rule);

@@ -7,7 +7,7 @@ namespace Walrus.Hosting.Options;
 /// <summary>Reads the options of the keeper, which depend on each other.</summary>
 internal static class KeeperOptions
 {
-    /// <summary>Returns null if no keeper is configured.</summary>
+    /// <summary>Reads the keeper's settings. Returns null if no keeper is configured.</summary>
     public static KeeperSettings? Read(IConfiguration configuration, ServerRoles roles)
     {
         var given = (

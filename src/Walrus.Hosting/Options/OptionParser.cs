@@ -18,7 +18,7 @@ using Walrus.S3;
 namespace Walrus.Hosting.Options;
 
 /// <summary>
-/// Puts each option of <see cref="OptionTable"/> into the settings of its role, and picks defaults that depend on others.
+/// Converts the options of <see cref="OptionTable"/> into each role's settings, and chooses the defaults that depend on other options.
 /// </summary>
 internal sealed class OptionParser(IConfiguration configuration)
 {
@@ -187,7 +187,9 @@ internal sealed class OptionParser(IConfiguration configuration)
         }
     }
 
-    /// <summary>Rules for upload tokens; null when no option asks for them. Errors never show the secret.</summary>
+    /// <summary>
+    /// Reads the rules for upload tokens, or returns null if no option enables tokens. Error messages never include the secret.
+    /// </summary>
     private TokenOptions? ReadTokens()
     {
         TokenAlgorithm algorithm = Get(OptionTable.JwtAlgorithm);

@@ -22,8 +22,8 @@ using Bytes32 = Walrus.Core.Identifiers.Bytes32;
 namespace Walrus.Hosting.Options;
 
 /// <summary>
-/// Every option of the server with its name, values, default and help. The command line, the configuration, <c>--help</c> and the
-/// reference page all come from here. A default that a role's settings already have is taken from them.
+/// Declares every server option with its name, values, default and help text. The command line, the configuration, <c>--help</c> and the
+/// reference page all use this table. Defaults are taken from the role's settings where possible.
 /// </summary>
 internal static class OptionTable
 {

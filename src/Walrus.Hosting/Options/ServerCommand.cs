@@ -65,7 +65,7 @@ internal sealed class ServerArguments
         }
     }
 
-    /// <summary>The values on the command line, by their configuration keys.</summary>
+    /// <summary>Returns the values from the command line, keyed by their configuration keys.</summary>
     public Dictionary<string, string?> Given(ParseResult parsed) => _options
         .Where(pair => parsed.GetResult(pair.Key) is { Implicit: false })
         .ToDictionary(static pair => pair.Value.Key, pair => (string?)(parsed.GetValue(pair.Key) ?? "true"));

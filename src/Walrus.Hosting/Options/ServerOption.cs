@@ -25,11 +25,11 @@ public sealed record ServerOption(string Name, string Default, string Meaning)
 internal sealed record TypedOption<T>(ServerOption Option, Func<string, T> Parse, T Default)
 {
     /// <summary>
-    /// Whether a blank value, as from an unset variable, is rejected. Using the default instead would disable a protection.
+    /// Whether a blank value, such as from an unset variable, is rejected because falling back to the default would disable a protection.
     /// </summary>
     public bool IsGuard { get; init; }
 
-    /// <summary>The configured value, or the default.</summary>
+    /// <summary>Reads the option's value from the configuration, or returns the default.</summary>
     /// <exception cref="OptionException">The value is invalid.</exception>
     public T From(IConfiguration configuration)
     {

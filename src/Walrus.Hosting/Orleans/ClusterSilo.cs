@@ -26,7 +26,8 @@ internal static class ClusterSilo
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
     private const int MissedProbes = 3;
 
-    // Orleans does not suspect a silo that was heard from within MissedProbes times this timeout. This makes it 15 s instead of a minute.
+    // Orleans does not suspect a silo that has responded within MissedProbes times this timeout. This value shortens that window from a
+    // minute to 15 seconds.
     private static readonly TimeSpan MaxProbeTimeout = ProbeTimeout;
     private static readonly TimeSpan AliveSign = TimeSpan.FromSeconds(5);
 

@@ -31,7 +31,9 @@ internal sealed partial class DeadSilos(
 
     public TimeSpan Period => TimeSpan.FromMilliseconds(400);
 
-    /// <summary>Each provider of the membership table has its own exceptions, and <see cref="MembersWatch"/> reports them.</summary>
+    /// <summary>
+    /// Treats every failure as an outage, because each membership provider has its own exceptions. <see cref="MembersWatch"/> reports them.
+    /// </summary>
     public bool IsOutage(Exception failure) => true;
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
@@ -77,7 +79,7 @@ internal sealed partial class DeadSilos(
         string peers = string.Join(", ", silent.Select(static silo => silo.Endpoint));
         string reason = $"No response from the cluster's processes at {peers}. Check the network.";
         health.Report(PeerUnreachable, silent.Length == 0 ? null : reason);
-        // If this is the process that is cut off, it must soon learn that it was declared dead: it may hold the journal's lock.
+        // This process may be the disconnected one. It may hold the journal's lock, so it must soon learn whether it was declared dead.
         if (silent.Length > 0)
             membership.Refresh().AsTask().Ignore();
     }

@@ -38,7 +38,7 @@ internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainSt
     public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
         ChangeAsync(() => storage.ClearStateAsync(stateName, grainId, grainState), grainState);
 
-    /// <summary>The storage opens its database when the silo starts.</summary>
+    /// <summary>Forwards the silo's lifecycle to the inner storage, which opens its database when the silo starts.</summary>
     public void Participate(ISiloLifecycle lifecycle) => (storage as ILifecycleParticipant<ISiloLifecycle>)?.Participate(lifecycle);
 
     private async Task ChangeAsync<T>(Func<Task> change, IGrainState<T> grainState)

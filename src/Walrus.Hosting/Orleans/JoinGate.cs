@@ -68,7 +68,10 @@ internal sealed class JoinGate(
 
     private static string Describe(MembershipEntry member) => $"{member.HostName} ({member.SiloAddress.Endpoint})";
 
-    /// <summary>Ignores members on this machine. They cannot be cut off by the network, so one that does not respond has exited.</summary>
+    /// <summary>
+    /// Returns whether a member is running on another machine. A member on this machine cannot be cut off by the network, so it has exited
+    /// if it does not respond.
+    /// </summary>
     private bool IsRunningElsewhere(MembershipEntry member)
     {
         IPAddress address = member.SiloAddress.Endpoint.Address;

@@ -26,7 +26,7 @@ internal static class KeyedAzureClients
             Add(builder, providerType, serviceKey, azure.Access.Value);
     }
 
-    /// <summary>This is a separate method so that a server without Azure does not load the Azure libraries.</summary>
+    /// <summary>Registers one client. This is a separate method so that a server without Azure does not load the Azure libraries.</summary>
     private static void Add(IHostApplicationBuilder builder, string providerType, string serviceKey, AzureAccess access)
     {
         if (providerType == "AzureBlobStorage")

@@ -22,7 +22,7 @@ internal sealed class OneWriterGrainStorage(IGrainStorage storage) : IGrainStora
     public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
         InTurnAsync(() => storage.ClearStateAsync(stateName, grainId, grainState));
 
-    /// <summary>The storage opens its database when the silo starts.</summary>
+    /// <summary>Forwards the silo's lifecycle to the inner storage, which opens its database when the silo starts.</summary>
     public void Participate(ISiloLifecycle lifecycle) => (storage as ILifecycleParticipant<ISiloLifecycle>)?.Participate(lifecycle);
 
     /// <inheritdoc/>

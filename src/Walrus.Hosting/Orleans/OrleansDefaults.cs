@@ -62,7 +62,7 @@ public static class OrleansDefaults
             select KeyValuePair.Create(ConfigurationPath.Combine(section, setting.Key), setting.Value));
     }
 
-    /// <summary>The connection strings of the providers that use PostgreSQL.</summary>
+    /// <summary>Lists the connection strings of the providers that use PostgreSQL.</summary>
     internal static IEnumerable<string> ListPostgresDatabases(IConfiguration configuration) => new[] { Clustering, GrainStorage, Reminders }
         .Select(configuration.GetSection)
         .Where(static section => section["ProviderType"] == "AdoNet" && section["Invariant"] == Npgsql)

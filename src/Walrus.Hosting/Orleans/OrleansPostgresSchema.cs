@@ -17,8 +17,8 @@ public static class OrleansPostgresSchema
     private const long LockKey = 0x574C_5253_4143_5452;
 
     /// <summary>
-    /// A role that cannot write to <c>public</c> gets a schema named after it, which comes first in PostgreSQL's default search path.
-    /// Existing tables are not moved. The timeout ensures that a frozen process blocks the others for only a few seconds.
+    /// Creates a schema named after the role if the role cannot write to <c>public</c>. That schema comes first in the default search path,
+    /// and existing tables are not moved. The timeout keeps a frozen process from blocking the others for long.
     /// </summary>
     private const string MakeRoom = """
         SET LOCAL idle_in_transaction_session_timeout = '15s';

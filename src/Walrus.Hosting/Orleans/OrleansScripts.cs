@@ -13,7 +13,7 @@ internal sealed class OrleansScripts(string database)
     private const string Extension = ".sql";
     private static readonly Assembly Home = typeof(OrleansScripts).Assembly;
 
-    /// <summary>The script that upgrades the tables from the previous version to <paramref name="version"/>.</summary>
+    /// <summary>Returns the script that upgrades the tables from the previous version to <paramref name="version"/>.</summary>
     public string Schema(int version) => Read(string.Create(CultureInfo.InvariantCulture, $"{database}/Schema/{version}{Extension}"));
 
     /// <summary>The script that adds the membership tables if they are missing.</summary>

@@ -28,7 +28,7 @@ internal sealed class PostgresConnections(ServerOptions options) : IDisposable
         services.AddJob<ConnectionBudget>();
     }
 
-    /// <summary>The pools of the journal and of Orleans.</summary>
+    /// <summary>Lists the connection pools of the journal and of Orleans.</summary>
     public PostgresPool[] List()
     {
         if (options is { Journal: StorageKind.Postgres, Ledger: null, PostgresConnection: { } journal })
@@ -43,7 +43,9 @@ internal sealed class PostgresConnections(ServerOptions options) : IDisposable
             pool.Dispose();
     }
 
-    /// <summary>A provider takes either a connection string or a data source.</summary>
+    /// <summary>
+    /// Replaces a PostgreSQL connection string with the shared data source, because a provider accepts only one of the two.
+    /// </summary>
     private (string?, DbDataSource?) Share(string? invariant, string? connectionString, DbDataSource? source) =>
         invariant == "Npgsql" && !string.IsNullOrEmpty(connectionString)
             ? (null, Acquire(connectionString).Source)

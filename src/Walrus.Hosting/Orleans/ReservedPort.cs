@@ -5,8 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// A port that the system chose for a silo. Orleans needs the number seconds before it listens, and the system would give a released
-/// port to the next program that asks. So the port stays bound until the silo listens on it.
+/// Reserves a free port for a silo. Orleans needs the port number seconds before it listens, so the port stays bound until then. Otherwise
+/// the operating system could give it to another program.
 /// </summary>
 internal sealed class ReservedPort : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
@@ -15,7 +15,7 @@ internal sealed class ReservedPort : ILifecycleParticipant<ISiloLifecycle>, IDis
     public ReservedPort()
     {
         _socket.Bind(new IPEndPoint(IPAddress.Any, 0));
-        // This lets the silo bind as well. If it were set first, Linux could choose the port of another silo.
+        // Address reuse lets the silo bind this port too. If it were enabled before binding, Linux could choose another silo's port.
         _socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
         Number = ((IPEndPoint)_socket.LocalEndPoint!).Port;
     }
@@ -30,7 +30,7 @@ internal sealed class ReservedPort : ILifecycleParticipant<ISiloLifecycle>, IDis
         return port.Number;
     }
 
-    /// <summary>The silo starts to listen one stage earlier.</summary>
+    /// <summary>Releases the reservation one lifecycle stage after the silo has started to listen.</summary>
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(nameof(ReservedPort), ServiceLifecycleStage.RuntimeInitialize, _ =>
         {

@@ -44,7 +44,7 @@ internal sealed class IdleS3Outlook(KeyRing keys, LedgerReplica replica, HealthB
         return _outlook.ReadOutlookAsync(cancellationToken);
     }
 
-    /// <summary>Returns null if there is no key, or if S3 has never used it.</summary>
+    /// <summary>Creates a survey of S3's account. Returns null if there is no key, or if S3 has never used the key.</summary>
     private AccountSurvey? OpenSurvey()
     {
         if (_account is not { } account)

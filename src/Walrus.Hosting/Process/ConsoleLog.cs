@@ -6,9 +6,9 @@ using OpenTelemetry.Logs;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// Filters the logs. The console shows Walrus warnings, and library errors only while the server is serving: a failed start is summarized
-/// in one line, and aborted connections are expected during shutdown. A collector always receives library errors, and library warnings
-/// while the server is serving. Levels configured in <c>Logging:LogLevel</c> replace these filters.
+/// Filters the logs. The console shows Walrus warnings. It shows library errors only while the server is serving, because a failed start is
+/// summarized in one line and aborted connections are expected during shutdown. A collector always receives library errors, and receives
+/// library warnings while the server is serving. Levels in <c>Logging:LogLevel</c> replace these filters.
 /// </summary>
 internal sealed class ConsoleLog
 {

@@ -16,7 +16,7 @@ namespace Walrus.Hosting.Process;
 /// </summary>
 internal static class FollowerRewind
 {
-    /// <summary>Returns whether the journal has blocks to compare the slivers with.</summary>
+    /// <summary>Truncates the journal if necessary, and returns whether it has blocks that the slivers can be compared with.</summary>
     /// <exception cref="OptionException">The orderer cannot be queried, or the journal is in use. Nothing was changed.</exception>
     public static async Task<bool> RunAsync(ServerOptions options, TimeProvider time, CancellationToken cancellationToken)
     {

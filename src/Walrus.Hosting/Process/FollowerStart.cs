@@ -37,7 +37,9 @@ internal sealed class FollowerStart : IDisposable
         }
     }
 
-    /// <summary>The contacts, for use before the ledger is open. A node of the genesis is reached with its network key.</summary>
+    /// <summary>
+    /// Returns the contacts for use before the ledger is open. Connections to genesis nodes are pinned to their network keys.
+    /// </summary>
     public IEnumerable<LedgerSource> Reach(Genesis genesis, IStorageNodeConnector nodes) => Settings.Contacts.Select(contact =>
         genesis.Nodes.FirstOrDefault(node => !node.NetworkKey.IsEmpty && new Uri(node.Url) == contact.Url) is { } pinned
             ? LedgerSource.OfNode(nodes, contact.Url, pinned.NetworkKey)

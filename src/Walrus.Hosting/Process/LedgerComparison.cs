@@ -120,7 +120,9 @@ internal sealed class LedgerComparison(ServerOptions options)
             _takeover.Remember();
     }
 
-    /// <summary>After a power failure, the last blocks look lost until a writer has opened the journal.</summary>
+    /// <summary>
+    /// Recovers the journal by opening it as a writer. After a power failure, the last blocks appear lost until a writer opens it.
+    /// </summary>
     private static async Task RecoverAsync(LocalLedgerJournal journal, CancellationToken cancellationToken)
     {
         try
@@ -218,7 +220,7 @@ internal sealed class LedgerComparison(ServerOptions options)
         {
             await using LocalCheckpointStore checkpoints = new(Path.Combine(data, "checkpoints"));
             await checkpoints.ForgetFromAsync(end?.Epoch ?? new Epoch(0));
-            // Snapshots of lost blocks would be taken for newer than those to come.
+            // Delete the snapshots, because those of lost blocks would appear newer than the snapshots that are taken from now on.
             string snapshots = Path.Combine(data, "ledger", "snapshots");
             if (Directory.Exists(snapshots))
                 Directory.Delete(snapshots, recursive: true);
@@ -240,6 +242,8 @@ internal sealed class LedgerComparison(ServerOptions options)
         }
     }
 
-    /// <summary>The process that hosts such a node must find the bookmark unchanged, or it would not learn of the restore.</summary>
+    /// <summary>
+    /// Returns whether another process hosts the node. That process must find the bookmark unchanged, or it would not detect the restore.
+    /// </summary>
     private bool IsHostedElsewhere(LedgerTrace trace) => trace.AzureNode is not null && !_takeover.OpensSlivers;
 }

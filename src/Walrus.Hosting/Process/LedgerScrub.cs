@@ -55,7 +55,7 @@ internal sealed partial class LedgerScrub(
         return bytes.IsEmpty ? default : ((long)reader.U64(), DateTimeOffset.FromUnixTimeSeconds((long)reader.U64()));
     }
 
-    /// <summary>Position 0 marks the end of a pass.</summary>
+    /// <summary>Saves the scrub position and the current time. Position 0 marks the end of a pass.</summary>
     private ValueTask SaveAsync(long position, CancellationToken stopping)
     {
         BcsWriter writer = new();

@@ -76,7 +76,7 @@ internal sealed class LedgerTraces(ServerOptions options)
         return traces;
     }
 
-    /// <summary>A container may serve many nodes. This checks only those of this process.</summary>
+    /// <summary>Reads the bookmarks of this process's nodes from Azure. The container may also hold the data of other nodes.</summary>
     private async Task<List<LedgerTrace>> OfAzureAsync(CancellationToken cancellationToken)
     {
         List<LedgerTrace> traces = [];
@@ -95,7 +95,9 @@ internal sealed class LedgerTraces(ServerOptions options)
         return traces;
     }
 
-    /// <summary>Only the process that hosts a node depends on that node's own account.</summary>
+    /// <summary>
+    /// Returns whether this process should check a node's storage account. A dedicated account is checked only by the node's own host.
+    /// </summary>
     private bool HasAccount(string node) => options.AzureSettings.FindAccount(node) is null
         ? options.AzureConnection is not null
         : options.Roles.HasFlag(ServerRoles.Node) && (options.HostsOneNode || options.ClusterSecret is null);

@@ -7,11 +7,11 @@ namespace Walrus.Hosting.Process;
 /// <summary>Computes the endpoints on which the roles of a process listen.</summary>
 internal sealed class Listeners(ServerOptions options)
 {
-    /// <summary>An address at which this machine reaches a listener. Clients cannot dial the wildcards 0.0.0.0 and [::].</summary>
+    /// <summary>Returns an address at which this machine reaches a listener. Clients cannot connect to 0.0.0.0 or [::].</summary>
     public static IPAddress Reachable(IPAddress bind) =>
         bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? IPAddress.Loopback : bind;
 
-    /// <summary>The URL to give to users of a listener.</summary>
+    /// <summary>Returns the URL to show to the users of a listener.</summary>
     public static Uri UrlOf(IPAddress bind, int port, ListenerTls? tls) => tls is null
         ? new Uri($"http://{new IPEndPoint(Reachable(bind), port)}")
         : new UriBuilder(Uri.UriSchemeHttps, tls.HostFor(Reachable(bind)), port).Uri;
@@ -23,7 +23,7 @@ internal sealed class Listeners(ServerOptions options)
     /// <summary>Returns the URL of a node that has no configured URL.</summary>
     public Uri DefaultNodeUrl(int index) => UrlOf(options.Bind, Node(index).Port, tls: null);
 
-    /// <summary>The URL of a node in a network that this process founds.</summary>
+    /// <summary>Returns the URL of a node in a network that this process founds.</summary>
     public Uri NodeUrl(int index) => options.PublicUrl is { } own && index == options.NodeIndex ? own : DefaultNodeUrl(index);
 
     /// <summary>Checks the ports that must be free, so that the error can name the option.</summary>

@@ -16,17 +16,17 @@ internal sealed class MemberKeys(KeyRing keys, Genesis genesis)
     /// <summary>Whether another operator founded the network.</summary>
     public bool IsFollower { get; init; }
 
-    /// <summary>The account of a node or gateway.</summary>
+    /// <summary>Opens the account of a node or gateway.</summary>
     public Ed25519Account Account(string name, bool joins) => joins ? keys.Account(name) : keys.ExistingAccount(name, IsFounder);
 
-    /// <summary>The key with which a node signs.</summary>
+    /// <summary>Opens the key with which a node signs.</summary>
     public BlsSecretKey Protocol(string node, bool joins) =>
         joins ? keys.Protocol(node) : keys.ExistingProtocol(node, key => genesis.Nodes.Any(founder => founder.BlsKey == key));
 
     /// <inheritdoc cref="KeyRing.FindRotated"/>
     public BlsSecretKey? FindRotated(string node, int number) => keys.FindRotated(node, number);
 
-    /// <summary>The key of a node's TLS certificate. Any node may get a new one, which it then registers.</summary>
+    /// <summary>Opens the key of a node's TLS certificate. Any node may get a new key, which it then registers on the ledger.</summary>
     /// <exception cref="OptionException">The key folder cannot be used.</exception>
     public NetworkKey Network(string node)
     {
@@ -40,7 +40,9 @@ internal sealed class MemberKeys(KeyRing keys, Genesis genesis)
         }
     }
 
-    /// <summary>The development account. A follower, or a network that was founded without one, gets one that has no money.</summary>
+    /// <summary>
+    /// Opens the development account. A follower, or a network that was founded without this account, gets a new account without funds.
+    /// </summary>
     public Ed25519Account Development() => Account(
         NetworkFounder.DevelopmentAccount,
         joins: IsFollower || genesis.Accounts.All(static account => account.Balance != GenesisDefaults.DevelopmentBalance));

@@ -4,8 +4,8 @@ using Walrus.Grains.Jobs;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// Keeps glibc's heap near the size that is in use. RocksDB fills its caches from every thread, and glibc keeps freed memory in up to
-/// eight arenas for each core. Without this, they grow to several times the size of the caches.
+/// Keeps glibc's heap close to the size that is in use. RocksDB fills its caches from every thread, and glibc keeps freed memory in up to
+/// eight arenas per core. Without this job, the arenas grow to several times the size of the caches.
 /// </summary>
 internal sealed class NativeHeap : IJob
 {
@@ -18,7 +18,7 @@ internal sealed class NativeHeap : IJob
 
     public TimeSpan Period => TimeSpan.FromSeconds(20);
 
-    /// <summary>Call this before the process has many threads. A limit that the operator has set takes precedence.</summary>
+    /// <summary>Limits the number of arenas, unless the operator has set a limit. Call this before the process has many threads.</summary>
     public static void LimitArenas()
     {
         if (IsGlibc && Environment.GetEnvironmentVariable("MALLOC_ARENA_MAX") is null)

@@ -34,7 +34,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     /// <summary>One sentence for each node that could not be opened.</summary>
     public IReadOnlyList<string> Faults => _faults;
 
-    /// <summary>Null without <c>--disks</c>, or without nodes.</summary>
+    /// <summary>The disks of the nodes, or null if <c>--disks</c> is not set or the process hosts no nodes.</summary>
     public ProcessDisks? Disks { get; private set; }
 
     private Uri? NotedUrl => OperatorNote.Find(options.KeysFolder) is { } note && note.Name == options.NodeName ? note.Url : null;
@@ -63,7 +63,9 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         return new DriveInfo(options.DataFolder!).AvailableFreeSpace / 10 * 9;
     }
 
-    /// <summary>All nodes of the genesis, or the one that the options name, which may have joined later.</summary>
+    /// <summary>
+    /// Returns the nodes to host: all genesis nodes, or the single node that the options select, which may have joined later.
+    /// </summary>
     /// <exception cref="OptionException">The genesis has no such node.</exception>
     public IReadOnlyList<PlannedNode> Plan()
     {
@@ -199,7 +201,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         return new MemoryLedgerBookmark();
     }
 
-    /// <summary>Windows has no <see cref="DriveInfo"/> for a network share.</summary>
+    /// <summary>Returns the drive that holds a folder, or null for a Windows network share, which has no <see cref="DriveInfo"/>.</summary>
     private static DriveInfo? FindDisk(string folder) => folder.StartsWith(@"\\", StringComparison.Ordinal) ? null : new DriveInfo(folder);
 
     private static string Explain(string folder, Exception failure) =>

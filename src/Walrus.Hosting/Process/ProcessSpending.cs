@@ -6,7 +6,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Hosting.Process;
 
-/// <summary>Opens what a server needs to limit its fees and to refill S3's account.</summary>
+/// <summary>Opens the resources that a server needs to limit its fees and to refill S3's account.</summary>
 internal static class ProcessSpending
 {
     /// <exception cref="OptionException">Refills are configured, but the treasury's key is missing or unusable.</exception>

@@ -79,7 +79,7 @@ public sealed class ServerProcess : IAsyncDisposable
             options = ClusterEntry.RecallName(options);
         else
             options = RecallOperator(options);
-        // A follower's journal may be empty or behind. Its nodes compare once it has been filled.
+        // A follower's journal may be empty or behind, so its nodes compare their slivers with the ledger only after it has caught up.
         bool compares = options.Ledger is null || (options.LedgerWasRestored && await FollowerRewind.RunAsync(options, time, cancellation));
         bool restored = compares && await new LedgerComparison(options).RunAsync(cancellation);
         restored |= new PendingGrace(options).IsNoted;
@@ -244,7 +244,7 @@ public sealed class ServerProcess : IAsyncDisposable
         bool isShared = _options.IsCluster && (_options.Journal != StorageKind.Local || _options.LedgerFolder is not null);
         if (!_options.JoinsFromSnapshot || isShared || LedgerFolder is null || await _journal.GetHeadAsync(cancellationToken) > 1)
             return;
-        // A follower of an earlier release has snapshots but no journal. It replays, and so keeps its events.
+        // A follower from an earlier release has snapshots but no journal. It replays the ledger instead, which preserves its events.
         LocalLedgerSnapshots snapshots = SnapshotsIn("");
         if ((await snapshots.ListAsync(cancellationToken)).Any(static position => position != EpochSnapshots.JoinedPosition))
             return;

@@ -7,8 +7,8 @@ using Walrus.Storage.States;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// <c>ledger/state</c> in the data folder: a lock, the store, and a marker without which the store is discarded. Deleting a file works even
-/// on a full disk, so that is how damage is recorded.
+/// The folder <c>ledger/state</c>, which holds a lock, the store and a marker file. The store is discarded if the marker is missing. Damage
+/// is recorded by deleting the marker, because that works even on a full disk.
 /// </summary>
 internal sealed class StateFolder : IStateFolder, IDisposable
 {
@@ -128,7 +128,9 @@ internal sealed class StateFolder : IStateFolder, IDisposable
 
     private static bool IsOfFiles(Exception failure) => failure is IOException or UnauthorizedAccessException;
 
-    /// <summary>The store may be missing, so the snapshots and events beside it count too.</summary>
+    /// <summary>
+    /// Returns whether the state fits in memory. The snapshots and events are counted too, because the store may be missing.
+    /// </summary>
     private static bool IsSmall(string folder)
     {
         string ledger = Path.GetDirectoryName(folder)!;
@@ -158,7 +160,9 @@ internal sealed class StateFolder : IStateFolder, IDisposable
         return null;
     }
 
-    /// <summary>The marker is missing while the old files are deleted, so that a crash cannot leave a part of them in use.</summary>
+    /// <summary>
+    /// Replaces the store with an empty one. The marker is deleted first, so that a crash cannot leave a partly deleted store in use.
+    /// </summary>
     private RocksStateStore Create()
     {
         try

@@ -23,12 +23,12 @@ internal sealed class StorageFactory(ServerOptions options)
         _ => new MemoryLedgerJournal(),
     };
 
-    /// <summary>The container of a journal in Azure.</summary>
+    /// <summary>Creates a client for the Azure container that holds the journal.</summary>
     public BlobContainerClient CreateLedgerContainer() =>
         Connect(ServerOptions.AzureName, () => options.AzureSettings.Access.Value.ConnectToBlobs(options.AzureConnection!, ForShortCalls()))
             .GetBlobContainerClient(LedgerContainer);
 
-    /// <summary>The sliver store of a node.</summary>
+    /// <summary>Opens the sliver store of a node.</summary>
     /// <exception cref="OptionException">A connection string is malformed.</exception>
     public async ValueTask<ISliverStore> OpenSliversAsync(string node, CancellationToken cancellationToken) => options.Slivers switch
     {
@@ -69,8 +69,8 @@ internal sealed class StorageFactory(ServerOptions options)
     public static string SliverFolder(ServerOptions options, string node) => Path.Combine(SliverFolder(options), node);
 
     /// <summary>
-    /// The client's defaults suit large uploads, but callers of the ledger wait only a few seconds. The timeout for a lost response is
-    /// therefore just long enough to send a block over a slow link.
+    /// Creates client options for ledger calls, whose callers wait only a few seconds. The default timeout suits large uploads, but this
+    /// one is just long enough to send a block over a slow link.
     /// </summary>
     private static BlobClientOptions ForShortCalls() => new()
     {

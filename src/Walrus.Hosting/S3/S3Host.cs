@@ -30,7 +30,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
 {
     private WebApplication? _application;
 
-    /// <summary>The address at which this process reaches it; null before it has started.</summary>
+    /// <summary>The URL at which this process reaches S3, or null before S3 has started.</summary>
     public Uri? LocalUrl { get; private set; }
 
     /// <summary>The address for clients.</summary>
@@ -85,7 +85,9 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
 
     private string FormatVariables() => string.Concat(Variables.Select(static variable => $"{variable.Name}={variable.Value}\n"));
 
-    /// <summary>A full disk must not keep the server from starting and serving reads.</summary>
+    /// <summary>
+    /// Writes the environment file. A failure, such as a full disk, does not prevent the server from starting and serving reads.
+    /// </summary>
     private async Task WriteEnvironmentAsync(string file)
     {
         try

@@ -21,7 +21,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
     /// <summary>Whether the port was set explicitly. If not, a free port is used when this one is taken.</summary>
     public bool IsPortGiven { get; init; }
 
-    /// <summary>The address of a proxy in front of it.</summary>
+    /// <summary>The URL of a proxy in front of S3.</summary>
     public Uri? PublicUrl { get; init; }
 
     /// <summary>The file from which <c>walrus s3</c> takes the address and the root key.</summary>
@@ -95,7 +95,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
         _ => null,
     };
 
-    /// <summary>The connection string for the names; null if they are in the data folder.</summary>
+    /// <summary>Returns the PostgreSQL connection string for S3's catalog, or null if the catalog is in the data folder.</summary>
     internal static string? PostgresOf(ServerOptions options)
     {
         if (options.S3Connection is not { } own)

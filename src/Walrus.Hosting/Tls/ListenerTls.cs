@@ -59,7 +59,9 @@ internal sealed class ListenerTls(PemFiles files, TimeProvider time)
         });
     }
 
-    /// <summary>A host that clients can verify: the address if the certificate covers it, otherwise a name from the certificate.</summary>
+    /// <summary>
+    /// Returns a host that clients can verify: the address if the certificate covers it, or else a name from the certificate.
+    /// </summary>
     public string HostFor(IPAddress address)
     {
         X509Certificate2 certificate = Certificate;

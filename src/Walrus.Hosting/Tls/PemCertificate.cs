@@ -47,14 +47,16 @@ internal sealed class PemCertificate
     /// <summary>Formats a certificate's time for messages.</summary>
     public static string Show(DateTime time) => $"{time.ToUniversalTime():yyyy-MM-dd HH:mm} UTC";
 
-    /// <summary>Windows cannot serve with a key that exists only in memory, so the key goes through PKCS #12 there.</summary>
+    /// <summary>
+    /// Prepares a certificate for TLS. On Windows, it is reimported through PKCS #12, because an in-memory key cannot be used there.
+    /// </summary>
     public static X509Certificate2 ForServing(X509Certificate2 certificate) => OperatingSystem.IsWindows()
         ? X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null)
         : certificate;
 
     /// <summary>
-    /// .NET sends only the shortest path to a root that this machine trusts, without the cross-signed certificates that old clients need.
-    /// It has no setting for that (dotnet/runtime#59906), so the rest of the file is appended to the path. Only OpenSSL sends that list.
+    /// Creates a context that sends the whole chain in the file. .NET sends only the shortest path to a trusted root, and omits the
+    /// cross-signed certificates that old clients need (dotnet/runtime#59906). The workaround has an effect only with OpenSSL.
     /// </summary>
     private static SslStreamCertificateContext CreateContext(X509Certificate2 leaf, X509Certificate2Collection rest)
     {

@@ -18,6 +18,6 @@ public sealed record HostedNode(LocalNode Node, IPEndPoint Endpoint)
     /// <summary>Whether the operator has explicitly turned TLS off. Merely omitting the option must not remove the key.</summary>
     internal bool RemovesNetworkKey { get; init; }
 
-    /// <summary>The URL with https or http, and the same port.</summary>
+    /// <summary>Returns the URL with its scheme set to https or http, keeping the port.</summary>
     internal static Uri WithScheme(Uri url, bool tls) => new UriBuilder(url) { Scheme = tls ? Uri.UriSchemeHttps : Uri.UriSchemeHttp }.Uri;
 }

@@ -97,8 +97,8 @@ public sealed class SocketTransport : INodeTransport, IInProcessNodes, IDisposab
     }
 
     /// <summary>
-    /// Sends through memory if this process has the node's key and address, otherwise through TLS. It decides for each request, since
-    /// clients are made before the nodes listen.
+    /// Sends requests through memory if this process has the node's key and address, and otherwise over TLS. The route is chosen for each
+    /// request, because clients are created before the nodes start listening.
     /// </summary>
     private sealed class PinnedRoute(SocketTransport transport, Uri url, ReadOnlyMemory<byte> networkKey) : HttpMessageHandler
     {

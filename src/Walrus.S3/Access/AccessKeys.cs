@@ -14,7 +14,7 @@ internal sealed class AccessKeys(S3Setup setup)
     public S3KeyBody Root { get; } =
         new(setup.RootKey.AccessKey, SecretKey: null, S3Setup.RootUser, Bucket: null, ReadOnly: false, IsRoot: true, Created: null);
 
-    /// <summary>The key and its secret. <paramref name="stored"/> is the catalog's row for this id.</summary>
+    /// <summary>Returns an access key and its decrypted secret. <paramref name="stored"/> is the catalog's row for this id.</summary>
     public (S3KeyBody Key, string Secret) Open(string id, StoredKey? stored)
     {
         if (id == Root.AccessKey)

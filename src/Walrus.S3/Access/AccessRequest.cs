@@ -91,7 +91,7 @@ internal sealed record AccessContext
     /// <summary>Headers and parameters, by their condition keys in lower case.</summary>
     public ImmutableDictionary<string, string> Values { get; init; } = ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>The maximum number of characters that a condition on this key compares.</summary>
+    /// <summary>Returns the maximum number of characters that a condition on this key compares.</summary>
     public int MaxLengthOf(string key) => key switch
     {
         "s3:requestobjecttagkeys" => MaxTagKeysLength,
@@ -104,7 +104,7 @@ internal sealed record AccessContext
     public AccessContext With(string key, string? value) =>
         this with { Values = value is null ? Values.Remove(key) : Values.SetItem(key, value) };
 
-    /// <summary>Null if the request has no value for this key.</summary>
+    /// <summary>Returns the request's values for a condition key, or null if it has none.</summary>
     public string[]? Find(string key)
     {
         if (key == "s3:requestobjecttagkeys")

@@ -89,19 +89,24 @@ internal static class AccessRules
     }
 
     /// <summary>
-    /// A lock must also bind the application that writes to the bucket, so a single-bucket key can lift it only if a policy allows that.
+    /// Returns whether a single-bucket key is trying to lift a lock. This requires a policy that allows it, because a lock must also
+    /// protect against the application that writes to the bucket.
     /// </summary>
     private static bool LiftsLock(AccessRequest request) => request.Caller.Key?.Bucket is not null && request
         is { Action: S3Action.BypassGovernanceRetention }
         or { Action: S3Action.PutObjectLegalHold, Object.LegalHold: true, Context.LegalHold: false };
 
     /// <summary>
-    /// As on Amazon S3, <c>RestrictPublicBuckets</c> with a public statement blocks all other users, even if the policy names them.
+    /// Returns whether <c>RestrictPublicBuckets</c> is set and the policy is public. As on Amazon S3, this blocks all other users, even if
+    /// the policy names them.
     /// </summary>
     private static bool IsRestricted(Bucket bucket) =>
         bucket.Settings.PublicAccess is { RestrictPublicBuckets: true } && BucketPolicy.Of(bucket)?.IsPublic == true;
 
-    /// <summary>Everyone may list a bucket that was created public, and read those of its current objects that have no ACL.</summary>
+    /// <summary>
+    /// Returns whether a bucket that was created public allows the request. Anyone may list it and read its current objects that have no
+    /// ACL.
+    /// </summary>
     private static bool IsOpenTo(AccessRequest request) => request.Bucket!.IsOpen && request.Action switch
     {
         S3Action.ListBucket or S3Action.GetBucketLocation => true,

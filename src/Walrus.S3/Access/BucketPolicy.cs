@@ -95,7 +95,7 @@ internal sealed class BucketPolicy
         return Parsed.TryGetValue(text, out BucketPolicy? known) ? known : Parsed.GetValue(text, _ => new BucketPolicy(text, bucket.Name));
     }
 
-    /// <summary>The policy that clients see.</summary>
+    /// <summary>Returns the policy that clients see for a bucket, or null if it has none.</summary>
     public static string? TextOf(Bucket bucket) => bucket.Settings.Policy ?? (bucket.Settings.IsOpen ? OfOpenBucket(bucket.Name) : null);
 
     /// <summary>
@@ -130,7 +130,7 @@ internal sealed class BucketPolicy
         return effect;
     }
 
-    /// <summary>The maximum number of steps that <see cref="Evaluate"/> takes.</summary>
+    /// <summary>Returns the maximum number of steps that <see cref="Evaluate"/> takes for a request.</summary>
     public long StepsFor(AccessRequest request) => _resourceCost.For(_bucketArn.Length + request.Key.Length)
         + _conditionCosts.Sum(test => test.Cost.For(request.Context.MaxLengthOf(test.Key)));
 
@@ -138,7 +138,7 @@ internal sealed class BucketPolicy
     public bool CanAllow(S3Action action, string? user) =>
         _statements.Any(statement => statement.Effect == Effect.Allow && statement.Covers(action, user));
 
-    /// <summary>The parts of statements that can never match, each with its statement's effect and the reason.</summary>
+    /// <summary>Finds the parts of statements that can never match. Returns the statement's effect and the reason for each.</summary>
     public IEnumerable<(Effect Effect, string Reason)> FindDeadParts(IReadOnlySet<string> knownUsers) =>
         from numbered in _statements.Index()
         from reason in FindDeadParts(numbered.Item, knownUsers)
@@ -231,7 +231,7 @@ internal sealed class BucketPolicy
         _ => principal,
     };
 
-    /// <summary>Actions are not case-sensitive.</summary>
+    /// <summary>Creates a predicate that tests whether a pattern matches an action, ignoring case.</summary>
     private static Func<PolicyPattern, bool> Names(string action)
     {
         string name = $"s3:{action}".ToUpperInvariant();

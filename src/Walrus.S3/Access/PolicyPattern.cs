@@ -33,7 +33,8 @@ internal sealed class PolicyPattern
     public string? Expand(string? user) => _plain ?? (Tokenize(user) is { } tokens ? Join(tokens) : null);
 
     /// <summary>
-    /// The first and last runs are anchored to the ends of the string. Each other run matches at the earliest remaining position.
+    /// Returns whether a string matches the pattern. The first and last runs are anchored to the ends of the string, and each other run
+    /// matches at the earliest remaining position.
     /// </summary>
     public bool Matches(ReadOnlySpan<char> text, string? user)
     {

@@ -109,7 +109,7 @@ internal static class S3Actions
         _ => action,
     };
 
-    /// <summary>The bucket ACL permission that allows the action. No ACL lets a non-owner delete a version.</summary>
+    /// <summary>Returns the bucket ACL permission that allows the action. No ACL lets a non-owner delete a version.</summary>
     public static Permission? BucketPermission(this S3Action action) => action switch
     {
         ListBucket or ListBucketVersions or ListBucketMultipartUploads => Permission.Read,
@@ -119,7 +119,7 @@ internal static class S3Actions
         _ => null,
     };
 
-    /// <summary>The object ACL permission that allows the action.</summary>
+    /// <summary>Returns the object ACL permission that allows the action.</summary>
     public static Permission? ObjectPermission(this S3Action action) => action switch
     {
         GetObject or GetObjectVersion => Permission.Read,

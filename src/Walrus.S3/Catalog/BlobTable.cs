@@ -30,7 +30,10 @@ internal static class BlobTable
     /// <summary>The bucket id for snapshots and for blobs that no upload has claimed.</summary>
     public const long NoBucket = 0;
 
-    /// <summary>An empty blob that is not released belongs to an upload or a hold. A partial index has this condition.</summary>
+    /// <summary>
+    /// The condition for blobs that are still needed, which matches a partial index. An empty blob that is not released belongs to an
+    /// upload or a hold.
+    /// </summary>
     public const string IsNeeded = $"state = {Kept} AND size > 0 AND (live > 0 OR released = 0)";
 
     public const string CreateSparseIndex = $"CREATE INDEX blob_sparse ON blob (touched) WHERE {IsSparse}";

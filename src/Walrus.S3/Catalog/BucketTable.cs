@@ -33,7 +33,7 @@ internal static class BucketTable
     public static async Task<Bucket> RequireBucketAsync(this SqlSession db, Bucket bucket) =>
         await db.FindBucketAsync(bucket.Name) is { } now && now.Id == bucket.Id ? now : throw S3Exception.NoSuchBucket(bucket.Name);
 
-    /// <summary>The buckets whose objects maintenance has to look at.</summary>
+    /// <summary>Lists the buckets whose objects need to be scanned by maintenance.</summary>
     public static Task<List<Bucket>> ListWalkedBucketsAsync(this SqlSession db) => db.QueryAsync(SelectWalked, Read);
 
     public static Task<Bucket?> FindWalkedBucketAsync(this SqlSession db, long id) =>

@@ -204,7 +204,8 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
     }
 
     /// <summary>
-    /// A pooler or a failover can put another database behind a connection string, and a newer release can migrate this one.
+    /// Throws if the database was replaced or migrated. A pooler or a failover can put another database behind the connection string, and a
+    /// newer release can change the schema.
     /// </summary>
     private void RequireSameDatabase(CatalogIdentity found)
     {

@@ -49,7 +49,9 @@ internal static class CatalogSchema
 
     public static int Version => Migrations.Length;
 
-    /// <summary>The tables to save from a database of this version. Without holds, release 1.1 can load them.</summary>
+    /// <summary>
+    /// Returns the tables to save from a database of this version. Release 1.1 can load the result if there are no holds.
+    /// </summary>
     public static (string Table, string Filter)[] SavedTablesOf(long version, bool hasHolds) => hasHolds
         ? [.. SavedTables]
         : [.. SavedTables.Take(FirstSavedTables + version switch { < 3 => 0, 3 => 2, _ => 3 })];

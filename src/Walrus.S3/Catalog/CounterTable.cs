@@ -32,7 +32,9 @@ internal sealed record CounterTable(string Name, string Source, string Key, stri
         {CreateTrigger(engine, "DELETE", "OLD", sign: -1)}
         """;
 
-    /// <summary>Triggers fire in no particular order, so a count may be negative for a moment.</summary>
+    /// <summary>
+    /// Builds a trigger that updates the counters. Triggers fire in no particular order, so a count may be briefly negative.
+    /// </summary>
     private string CreateTrigger(ISqlEngine engine, string change, string row, int sign)
     {
         string add = $"""

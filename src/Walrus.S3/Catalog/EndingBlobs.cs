@@ -27,7 +27,7 @@ internal static class EndingBlobs
     private static readonly string CountOfEachKind =
         ForEachKind(static due => $"SELECT count(*) AS blobs, min(end_epoch) AS earliest FROM {due}");
 
-    /// <summary>One page of the due blobs of all buckets, earliest end first.</summary>
+    /// <summary>Returns one page of the due blobs of all buckets, sorted by end epoch.</summary>
     public static Task<List<EndingBlob>> FindEndingBlobsAsync(this SqlSession db, Renewal renewal, EndingBlob? after, int limit) =>
         db.QueryAsync(
             $"{FirstOfEachKind} ORDER BY end_epoch, id LIMIT $6",

@@ -47,7 +47,7 @@ internal static class HoldTable
         WHERE {BlobTable.IsDead} AND EXISTS (SELECT 1 FROM held_blob q WHERE q.object_id = blob.object_id)
         """;
 
-    // No row records whether a deleted file was encrypted, so a quilt with dead bytes must belong to a fully encrypted bucket.
+    // A quilt with dead bytes can be held only if its bucket is fully encrypted, because no row records whether a deleted file was.
     private const string CanBeHeld = """
         l.live > 0 AND l.state = 0 AND l.locked_epoch IS NULL
         AND (l.live = l.size OR (SELECT is_public FROM bucket WHERE id = l.bucket) = 0)
@@ -55,7 +55,7 @@ internal static class HoldTable
             FROM extent e WHERE e.blob IS NOT NULL AND e.blob = l.id) = 1
         """;
 
-    /// <summary>Snapshots and backups have these tables once there has been a hold.</summary>
+    /// <summary>The tables that snapshots and backups include once a hold has been created.</summary>
     public static readonly IReadOnlyList<(string Table, string Filter)> SavedTables = [(Holds, "id"), (Quilts, "id")];
 
     public static string Create(ISqlEngine engine) => $"""

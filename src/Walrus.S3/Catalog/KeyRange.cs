@@ -86,7 +86,7 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
         ? db.QueryAsync(Scan, ReadSummary, bucket.Id, Max(start, _prefix), End, limit)
         : db.QueryAsync(SkipScan, ReadSummary, bucket.Id, Max(start, _prefix), End, limit, _prefix.Length, _delimiter);
 
-    /// <summary>Versions and delete markers by key, the newest first.</summary>
+    /// <summary>Lists versions and delete markers by key, newest first.</summary>
     public Task<List<ObjectSummary>> ScanVersionsAsync(SqlSession db, VersionPosition start, int limit)
     {
         start = start.Key.AsSpan().SequenceCompareTo(_prefix) < 0 ? new VersionPosition(_prefix) : start;

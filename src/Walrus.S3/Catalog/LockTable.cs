@@ -60,7 +60,7 @@ internal static class LockTable
             WHERE l.locked_epoch IS NOT NULL AND l.state = {(int)BlobState.Gone} AND l.live > 0)
         """);
 
-    /// <summary>The buckets with locks that are overdue for a record, or whose date has passed by the machine's clock.</summary>
+    /// <summary>Finds the buckets that have a lock whose record is overdue, or whose date has passed on the machine's clock.</summary>
     public static Task<List<long>> FindBucketsWithDueLocksAsync(this SqlSession db, DateTimeOffset now) =>
         db.QueryAsync($"SELECT DISTINCT bucket FROM ({Due}) due", static row => row.GetInt64(0), db.Now - RequestTime, now);
 

@@ -21,9 +21,9 @@ internal sealed record Lookup(StoredKey? Key, Bucket? Bucket, StoredObject? Obje
 internal sealed record KeyState(Bucket Bucket, string Key, StoredObject? Current);
 
 /// <summary>
-/// The tables <c>object</c>, with the current version of every key, and <c>object_version</c>, with old versions and delete markers.
-/// A listing of objects therefore never skips a row. A version keeps its id when it moves between them, and later versions have
-/// higher ids. Versioning, locks and quotas all attach to the one put and the one delete here.
+/// The tables <c>object</c>, which has the current version of every key, and <c>object_version</c>, which has old versions and delete
+/// markers. Listing objects therefore never skips a row. A version keeps its id when it moves between the tables, and later versions have
+/// higher ids. Versioning, locks and quotas are all enforced by this class's put and delete methods.
 /// </summary>
 internal static class ObjectTable
 {
@@ -241,7 +241,10 @@ internal static class ObjectTable
 
     private static string SuffixOf(ObjectSummary version) => version.Version?[16..] ?? "00000000";
 
-    /// <summary>Without versioning, a new version replaces the version "null". Any other latest version becomes an old one.</summary>
+    /// <summary>
+    /// Prepares a key for a new version. Unless versioning is enabled, the version "null" is removed. Any other latest version becomes
+    /// noncurrent.
+    /// </summary>
     private static async Task MakeWayAsync(this SqlSession db, KeyState state, DateTimeOffset now)
     {
         (Bucket bucket, string key, StoredObject? current) = state;

@@ -15,7 +15,9 @@ internal sealed class PlainVersions
     // Maps each extent in the backup to its replacement, which is null until its bytes have been read.
     private readonly Dictionary<long, Segment?> _extents = [];
 
-    /// <summary>Returns the number of new extents. To bound its memory, it may read the copies several times.</summary>
+    /// <summary>
+    /// Restores the versions and returns the number of new extents. The copies may be read several times, to limit memory use.
+    /// </summary>
     public static async Task<long> RestoreAllAsync(SqlSession db, Stream savedRows, IEnumerable<ExtentCopy> copies)
     {
         long restored = 0;

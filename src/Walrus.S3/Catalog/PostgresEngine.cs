@@ -30,7 +30,7 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
     // IF NOT EXISTS would require permission to create schemas, even if an administrator has already created this one.
     public string CreateSchema => "DO 'BEGIN IF to_regnamespace(''walrus_s3'') IS NULL THEN CREATE SCHEMA walrus_s3; END IF; END';";
 
-    /// <summary><c>next_key</c> equals <see cref="KeyRange.NextKey"/>.</summary>
+    /// <summary>The script that creates the SQL functions. <c>next_key</c> is the equivalent of <see cref="KeyRange.NextKey"/>.</summary>
     public string CreateFunctions => """
         CREATE FUNCTION next_key(key bytea, skip bigint, mark bytea) RETURNS bytea LANGUAGE sql IMMUTABLE AS $$
             SELECT coalesce(

@@ -32,7 +32,7 @@ internal sealed class AccessKeyReader(SqlColumns columns)
     private readonly int _created = columns["k.created"];
     private readonly int _secret = columns["k.secret"];
 
-    /// <summary>Null if an outer join found no key.</summary>
+    /// <summary>Reads an access key, or returns null if the outer join found none.</summary>
     public StoredKey? Find(DbDataReader row) => row.IsDBNull(_name) ? null : Read(row);
 
     public StoredKey Read(DbDataReader row) => new(
@@ -51,7 +51,7 @@ internal sealed class BucketReader(SqlColumns columns)
     private readonly int _settings = columns["s.document"];
     private readonly int _used = columns["s.used"];
 
-    /// <summary>Null if an outer join found no bucket.</summary>
+    /// <summary>Reads a bucket, or returns null if the outer join found none.</summary>
     public Bucket? Find(DbDataReader row) => row.IsDBNull(_id) ? null : Read(row);
 
     public Bucket Read(DbDataReader row)
@@ -99,7 +99,7 @@ internal sealed class ObjectReader(SqlColumns columns)
     private readonly int _parts = columns["o.parts"];
     private readonly int _upload = columns["o.upload"];
 
-    /// <summary>Null if an outer join found no version.</summary>
+    /// <summary>Reads a version, or returns null if the outer join found none.</summary>
     public StoredObject? Find(DbDataReader row) => row.IsDBNull(_key) ? null : Read(row);
 
     public StoredObject Read(DbDataReader row) =>
@@ -119,7 +119,7 @@ internal sealed class ExtentReader(SqlColumns columns)
     private readonly int _objectId = columns["l.object_id"];
     private readonly int _endEpoch = columns["l.end_epoch"];
 
-    /// <summary>Null if an outer join found no extent.</summary>
+    /// <summary>Reads an extent, or returns null if the outer join found none.</summary>
     public Extent? Find(DbDataReader row) => row.IsDBNull(_id) ? null : Read(row);
 
     public Extent Read(DbDataReader row) =>

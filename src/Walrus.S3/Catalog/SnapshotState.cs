@@ -40,7 +40,9 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
             LastHold = row.GetNumber("last_hold"),
         }))!;
 
-    /// <summary>Gives an attempt a number above both the last one and <paramref name="newest"/>.</summary>
+    /// <summary>
+    /// Starts a snapshot attempt with a number that is higher than both the last attempt's number and <paramref name="newest"/>.
+    /// </summary>
     public static Task<(long Number, string Token)> StartAttemptAsync(SqlSession db, long newest, string token) => db.FindAsync(
         """
         UPDATE state SET snapshot_number = CASE WHEN snapshot_number > $1 THEN snapshot_number ELSE $1 END + 1,
@@ -64,7 +66,7 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
         Record(db, number, head, taken);
     }
 
-    /// <summary>Records that the rows come from a backup. The next snapshot is due at once, and has all of them.</summary>
+    /// <summary>Records that the rows come from a backup. A full snapshot is then due immediately.</summary>
     public static void RecordRestored(SqlSession db) =>
         db.Execute("UPDATE state SET snapshot_head = NULL, snapshot_time = NULL, snapshot_token = $1", RestoredToken);
 

@@ -42,7 +42,7 @@ internal interface ISqlEngine : IDisposable
     /// <summary>A query that counts the tables with the name in <c>$1</c>.</summary>
     string CountTables { get; }
 
-    /// <summary>A trigger that runs statements after each row of a change, such as <c>INSERT ON blob</c>.</summary>
+    /// <summary>Builds a trigger that runs statements after each row of a change, such as <c>INSERT ON blob</c>.</summary>
     string CreateTrigger(string name, string change, string condition, string statements);
 
     /// <summary>
@@ -140,12 +140,12 @@ internal abstract class SqlSession : IAsyncDisposable
 }
 
 /// <summary>
-/// Reads what <see cref="SqlSession"/> binds. The overloads that take a name look it up at every call, so rows that requests read in
-/// bulk go through <see cref="SqlColumns"/> instead.
+/// Reads the value types that <see cref="SqlSession"/> binds. The overloads that take a column name look it up on every call, so use
+/// <see cref="SqlColumns"/> for rows that requests read in bulk.
 /// </summary>
 internal static class SqlRows
 {
-    /// <summary>The sum of no rows is null, and counts as 0.</summary>
+    /// <summary>Reads a number. A null, such as the sum of no rows, is returned as 0.</summary>
     public static long GetNumber(this DbDataReader row, int column) => row.IsDBNull(column) ? 0 : row.GetInt64(column);
 
     public static long GetNumber(this DbDataReader row, string column) => row.GetNumber(row.GetOrdinal(column));
@@ -161,7 +161,7 @@ internal static class SqlRows
 
     public static ObjectId GetObjectId(this DbDataReader row, string column) => row.GetObjectId(row.GetOrdinal(column));
 
-    /// <summary>Keys are stored as bytes, because S3 sorts them by their UTF-8.</summary>
+    /// <summary>Reads an object key. Keys are stored as bytes, because S3 sorts them by their UTF-8 encoding.</summary>
     public static string GetKey(this DbDataReader row, int column) => Encoding.UTF8.GetString((byte[])row[column]);
 
     public static byte[] ToUtf8(this string key) => Encoding.UTF8.GetBytes(key);

@@ -8,7 +8,9 @@ using Walrus.Core.Files;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>The catalog of a single process, in one file. Connections are pooled here, because each keeps its statements.</summary>
+/// <summary>
+/// The catalog of a single process, stored in one file. This class pools the connections, because each caches its statements.
+/// </summary>
 internal sealed class SqliteEngine(string folder) : ISqlEngine
 {
     // auto_vacuum returns the space of small files to the file system once they are packed.
@@ -92,7 +94,7 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
         return connection;
     }
 
-    /// <summary>There are no round trips to save, so every statement runs at once.</summary>
+    /// <summary>A session that runs every statement immediately, because SQLite has no round trips to save.</summary>
     private sealed class Session(SqliteConnection connection, SqliteEngine engine, ConcurrentStack<Session> pool) : SqlSession
     {
         private readonly Dictionary<string, SqliteCommand> _commands = [];
@@ -108,7 +110,7 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
             await command.ExecuteNonQueryAsync();
         }
 
-        /// <summary>SQLite cannot disable a trigger, so all are dropped and created again.</summary>
+        /// <summary>Drops all triggers, because SQLite cannot disable them. Returns the script that recreates them.</summary>
         public override async Task<string> SuspendTriggersAsync()
         {
             List<(string Name, string Sql)> triggers = await QueryAsync(
@@ -182,8 +184,8 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
     }
 
     /// <summary>
-    /// One statement inside a write, bound by position. A <see cref="SqliteCommand"/> looks every parameter up by name on each run, and all
-    /// other writes wait for that.
+    /// A statement inside a write, with parameters that are bound by position. A <see cref="SqliteCommand"/> would look up every parameter
+    /// by name on each run, which delays all other writes.
     /// </summary>
     private sealed class Change : IDisposable
     {

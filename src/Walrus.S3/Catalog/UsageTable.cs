@@ -12,8 +12,8 @@ internal sealed record BucketUsage(long Blobs = 0, long Units = 0, long LostBlob
 }
 
 /// <summary>
-/// The table <c>blob_usage</c> counts the blobs with live bytes, by bucket and state. Triggers maintain it, so it also follows the
-/// writes of older releases. A restore suspends triggers; <see cref="ISqlEngine.LoadStamp"/> reveals that, and the blobs are recounted.
+/// The table <c>blob_usage</c>, which counts the blobs with live bytes by bucket and state. Triggers maintain it, so it also reflects
+/// writes by older releases. A restore suspends the triggers, so the blobs are recounted when <see cref="ISqlEngine.LoadStamp"/> changes.
 /// </summary>
 internal static class UsageTable
 {
@@ -60,14 +60,16 @@ internal static class UsageTable
             """);
     }
 
-    /// <summary>The storage units that the account pays for.</summary>
+    /// <summary>Counts the storage units that the account pays for.</summary>
     public static Task<long> CountUnitsAsync(this SqlSession db) => db.NumberAsync(
         $"SELECT sum(units) FROM (SELECT units FROM blob_usage WHERE state = $1 UNION ALL SELECT total FROM {HoldTable.Retained}) paid",
         (int)BlobState.Kept);
 
     public static Task<long> CountLiveBlobsAsync(this SqlSession db) => db.NumberAsync("SELECT sum(blobs) FROM blob_usage");
 
-    /// <summary>The usage of each bucket, by its id. Only the files that wait for a quilt are visited.</summary>
+    /// <summary>
+    /// Returns the usage of each bucket by its id. It reads the counters, and scans only the files that are waiting to be packed.
+    /// </summary>
     public static async Task<Dictionary<long, BucketUsage>> MeasureUsageAsync(this SqlSession db)
     {
         List<(long Bucket, BucketUsage Usage)> rows = await db.QueryAsync(

@@ -49,14 +49,14 @@ internal sealed partial class BlobAccount(
 
     public ulong CostPerEpoch(long units) => ulong.CreateSaturating((UInt128)units * Prices.Storage);
 
-    /// <summary>The cost of writing this many units and keeping them, by default for the maximum lifetime.</summary>
+    /// <summary>Returns the cost of writing and storing the given number of units, by default for the maximum lifetime.</summary>
     public ulong CostOfStoring(long units, uint? epochs = null) =>
         ulong.CreateSaturating((UInt128)CostPerEpoch(units) * (epochs ?? MaxEpochs) + (UInt128)units * Prices.Write);
 
-    /// <summary>The number of epochs for which the balance covers this many units, or null if they cost nothing.</summary>
+    /// <summary>Returns the number of epochs for which the balance covers the given units, or null if they cost nothing.</summary>
     public ulong? EpochsCovered(long units) => CostPerEpoch(units) is > 0 and var cost ? Balance / cost : null;
 
-    /// <summary>A blob object of this account.</summary>
+    /// <summary>Finds a blob object that this account owns.</summary>
     public BlobObject? Find(ObjectId id) =>
         replica.Read(machine => machine.FindObject(id)) is BlobObject blob && blob.Owner == Address ? blob : null;
 
@@ -74,7 +74,7 @@ internal sealed partial class BlobAccount(
 
     public bool IsDenied(BlobId blob) => replica.Read(machine => machine.FindBlob(blob)?.Denied is not null);
 
-    /// <summary>A page of the account's objects of all kinds, by id.</summary>
+    /// <summary>Lists one page of the account's objects of all kinds, sorted by id.</summary>
     public LedgerObject[] ListObjects(ObjectId? after, int limit) =>
         replica.Read(machine => machine.OwnedObjects(Address, after).Take(limit).Select(id => machine.FindObject(id)!).ToArray());
 
@@ -92,7 +92,7 @@ internal sealed partial class BlobAccount(
         }
     }
 
-    /// <summary>One page of the reservations that hold no blob and can be used now.</summary>
+    /// <summary>Lists one page of the reservations that hold no blob and can be used now.</summary>
     public List<StorageReservation> ListSpareSpace() => replica.Read(
         machine =>
             machine.OwnedReservations(Address).Where(space => space.Size > 0 && space.Covers(machine.Epoch)).Take(PageSize).ToList());
@@ -161,7 +161,9 @@ internal sealed partial class BlobAccount(
         return Balance >= balance;
     }
 
-    /// <summary>A refill that fails must not stop the renewals that the present balance pays for.</summary>
+    /// <summary>
+    /// Refills the account. A failure is only logged, so that it does not stop the renewals that the current balance covers.
+    /// </summary>
     private async Task RefillAsync(ulong balance)
     {
         try

@@ -84,13 +84,13 @@ internal sealed class BlobNetwork
     /// <summary>The maximum number of files in a quilt. One column is reserved for the index.</summary>
     public int FilesPerQuilt => _parameters.SecondarySymbols - 1;
 
-    /// <summary>Whether a store was refused for lack of space, and would be again.</summary>
+    /// <summary>Whether a store was rejected for lack of space and would be rejected again.</summary>
     public bool LacksSpace => Volatile.Read(ref _refusedBytes) is > 0 and var bytes && !_account.HasSpaceFor(bytes);
 
     // The number of content bytes that cost as much as a blob's metadata. Encoding expands content 4.5 times.
     private long MetadataCost => _parameters.EncodedLength(0) * 2 / 9;
 
-    /// <summary>The storage units that a body of this length needs.</summary>
+    /// <summary>Returns the number of storage units that a body of the given length needs.</summary>
     public long UnitsFor(long length) => length / ExtentBytes * UnitsOfBlob(ExtentBytes) + UnitsOfBlob(length % ExtentBytes);
 
     /// <summary>Splits files, in order, into groups that each form a quilt with little padding.</summary>
@@ -265,7 +265,9 @@ internal sealed class BlobNetwork
         }
     }
 
-    /// <summary>A blob that was stored only up to a sold-out epoch gets its full lifetime before the store is acknowledged.</summary>
+    /// <summary>
+    /// Extends a blob whose reservation ended at a sold-out epoch, so that it has its full lifetime before the store is acknowledged.
+    /// </summary>
     private async Task<BlobObject> ExtendAsync(BlobObject blob, Epoch end, CancellationToken cancellationToken)
     {
         await _account.ExtendNowAsync([new DueBlob(blob.Id, end)], cancellationToken);

@@ -18,7 +18,7 @@ internal sealed class ContentAudit(
     // A node that has failed once is not queried again, because each request would wait for the same timeout.
     private readonly ConcurrentDictionary<ObjectId, bool> _unreachable = [];
 
-    /// <summary>Returns null if the blob is safe.</summary>
+    /// <summary>Checks a blob against the ledger and the nodes. Returns the problem, or null if there is none.</summary>
     public async Task<BlobTrouble?> CheckAsync(BlobLocation blob, CancellationToken cancellationToken)
     {
         // Another gateway may have stored it a moment ago.

@@ -13,17 +13,19 @@ internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
     /// <summary>The minimum number of epochs that a permanent blob has left, as long as the server runs and has funds.</summary>
     public uint Margin => MarginFor(account.EpochDuration, account.MaxEpochs);
 
-    /// <summary>The <see cref="Margin"/> on a network with these epochs.</summary>
+    /// <summary>Computes the <see cref="Margin"/> for a network with the given epoch duration and maximum lifetime.</summary>
     public static uint MarginFor(TimeSpan epochDuration, uint maxEpochs) =>
         (uint)Math.Min(Math.Max(Math.Ceiling(StoreBudget.Reserve / epochDuration), 2), Math.Max(maxEpochs / 2, 1));
 
-    /// <summary>The first epoch in which a lock with this date has certainly ended. The current epoch may end at any moment.</summary>
+    /// <summary>
+    /// Returns the first epoch in which a lock with this date has certainly ended, even if the current epoch ends right now.
+    /// </summary>
     public long EpochAfter(DateTimeOffset until) => account.Epoch.Value + EpochsIn(until - clock.Underlying.GetUtcNow()) + 1;
 
-    /// <summary>The number of epochs to buy now for a blob whose locks end in the given epoch.</summary>
+    /// <summary>Returns the number of epochs to buy now for a blob whose locks end in the given epoch.</summary>
     public uint LifetimeFor(long lockedEpoch) => (uint)Math.Min(Math.Max(lockedEpoch - account.Epoch.Value, 2 * Margin), account.MaxEpochs);
 
-    /// <summary>The end epoch that a blob should have now if its locks end in the given epoch.</summary>
+    /// <summary>Returns the end epoch that a blob should have now if its locks end in the given epoch.</summary>
     public Epoch EndFor(long lockedEpoch) => account.Epoch.Plus(LifetimeFor(lockedEpoch));
 
     /// <summary>

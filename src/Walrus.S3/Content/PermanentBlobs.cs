@@ -86,7 +86,7 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, L
         }
         catch (Exception lacking) when (absent.WasNeeded && lacking is IOException or InsufficientConfirmationsException)
         {
-            // The second attempt uses the registration of the first.
+            // A retry reuses the registration from the first attempt.
             await using BlobSpool bytes = new(space);
             Extent whole = new(Id: 0, absent.Length, SealedKey: null, Data: null, new(blob, Object: default, Columns: null, EndEpoch: 0));
             await network.ReadAsync(

@@ -104,7 +104,7 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
         return commands;
     }
 
-    /// <summary>The latest end up to which the missing epochs and bytes are for sale.</summary>
+    /// <summary>Finds the latest end epoch up to which the missing epochs and bytes can be bought.</summary>
     private Epoch FindEnd(List<StorageReservation> pieces, ulong size, Epoch now)
     {
         uint owned = pieces.Min(static piece => piece.End.Value);

@@ -26,7 +26,9 @@ internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAc
             return _usage = usage;
     }
 
-    /// <summary>The balance that is needed to finish the stores in progress, and then to keep everything for this long.</summary>
+    /// <summary>
+    /// Returns the balance that is needed to finish the stores in progress, and then to keep all data for the given time.
+    /// </summary>
     public ulong BalanceFor(TimeSpan time)
     {
         lock (_lock)

@@ -33,7 +33,7 @@ internal sealed class AccountEvents(BlobAccount account, LedgerReplica replica, 
         return await TryReadAsync(cursor.Next - 1, limit: 1, cancellationToken) is [var last] && Hash(last) == cursor.LastHash;
     }
 
-    /// <summary>The objects in the next page of events; null if this process does not have those events.</summary>
+    /// <summary>Returns the objects that the next page of events affects, or null if this process does not have those events.</summary>
     public async Task<(ObjectId[] Objects, EventCursor Next)?> ReadPageAsync(EventCursor cursor, CancellationToken cancellationToken)
     {
         if (await TryReadAsync(cursor.Next, PageSize, cancellationToken) is not [.., var last] events)

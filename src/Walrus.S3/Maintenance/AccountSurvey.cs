@@ -9,7 +9,7 @@ using Walrus.S3.Content;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>What the ledger says about the certified blobs of S3's account.</summary>
+/// <summary>A summary of the certified blobs that S3's account has on the ledger.</summary>
 internal sealed record AccountBlobs
 {
     /// <summary>The earliest end among the blobs that are still stored.</summary>
@@ -146,14 +146,16 @@ internal sealed class AccountSurvey(Address account, LedgerReplica replica, Netw
         return now - _suspect!.Value.Since >= patience;
     }
 
-    /// <summary>During a price spike, a working database postpones renewals on purpose.</summary>
+    /// <summary>
+    /// Returns whether a blob's renewal is overdue. Renewals that a working database would postpone during a price spike are not.
+    /// </summary>
     private bool IsOverdue(LedgerMachine machine, BlobObject blob)
     {
         bool waitsForPrice = machine.IsPriceSpike && blob.End > PriceSpikes.UrgentUntil(machine.State);
         return !waitsForPrice && machine.Epoch.Value >= OverdueEpoch(machine, blob) && IsUnchanged(machine, blob);
     }
 
-    /// <summary>Returns false if the pass is complete.</summary>
+    /// <summary>Reads the next page of the account's objects. Returns false if the pass is complete.</summary>
     private bool ReadPage(LedgerMachine machine, Pass pass)
     {
         ObjectId[] page = [.. machine.OwnedObjects(account, pass.After).Take(PageSize)];

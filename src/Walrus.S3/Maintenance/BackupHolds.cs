@@ -10,7 +10,7 @@ internal sealed class BackupHolds(CatalogDatabase catalog, CatalogSnapshots snap
     // Holds are written in pages, so that uploads wait for at most one page.
     private const int BlobsPerPage = 500;
 
-    /// <summary>Holds every quilt that has only encrypted files. It returns when that is durable.</summary>
+    /// <summary>Holds every quilt that contains only encrypted files, and returns once the hold is durable.</summary>
     public async Task<S3HoldBody> CreateAsync(string name, TimeSpan duration, CancellationToken cancellationToken)
     {
         long number = await catalog.WriteAsync(db => db.AddHoldAsync(name, duration), cancellationToken);
@@ -29,7 +29,7 @@ internal sealed class BackupHolds(CatalogDatabase catalog, CatalogSnapshots snap
         }
     }
 
-    /// <summary>Returns false if there is no such hold, or it has ended.</summary>
+    /// <summary>Ends a hold early. Returns false if the hold does not exist or has already ended.</summary>
     public Task<bool> ReleaseAsync(long number, CancellationToken cancellationToken) =>
         catalog.WriteAsync(db => db.EndHoldAsync(number), cancellationToken);
 

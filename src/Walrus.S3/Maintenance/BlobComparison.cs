@@ -68,7 +68,8 @@ internal sealed class BlobComparison(CatalogDatabase catalog, BlobAccount accoun
     private bool IsRight(BlobRow row) => row.State == BlobState.Kept && account.FindHeld(row.Object)?.End.Value == row.EndEpoch;
 
     /// <summary>
-    /// After a restore, the catalog may refer to a different object of a blob than the ledger has. Locked blobs are handled separately.
+    /// Returns whether the rescue of a lost blob must be scheduled or canceled. After a restore, the catalog and the ledger may have
+    /// different objects for the same blob. Locked blobs are handled separately.
     /// </summary>
     private bool NeedsRescuePlan(BlobRow row) => row is { Live: > 0, IsPermanent: false }
         && !account.Holds(row.Object) && row.IsScheduled != account.IsCertified(row.Blob);

@@ -129,8 +129,8 @@ internal sealed partial class BlobMaintenance(
     }
 
     /// <summary>
-    /// Moves files into new quilts, which are permanent if a lock's epoch is given. Sorted by length, the files of a quilt fill their
-    /// columns about equally. Returns how many were moved.
+    /// Moves files into new quilts and returns the number moved. The quilts are permanent if a lock epoch is given. The files are sorted by
+    /// length, so that they fill a quilt's columns about equally.
     /// </summary>
     public async Task<int> MoveAsync(long bucket, List<ExtentSummary> files, long? lockedEpoch, CancellationToken cancellationToken)
     {

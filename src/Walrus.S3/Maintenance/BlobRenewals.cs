@@ -7,8 +7,8 @@ using Walrus.S3.Content;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Tells the renewal service which of S3's blobs are due: deletable ones with half of the longest lifetime left, and permanent ones
-/// by their <see cref="LockTerms"/>.
+/// Tells the renewal service which of S3's blobs are due. Deletable blobs are due when half of the maximum lifetime is left, and permanent
+/// blobs according to their <see cref="LockTerms"/>.
 /// </summary>
 internal sealed class BlobRenewals(
     CatalogDatabase catalog, BlobAccount account, BlobMaintenance maintenance, RenewalService renewals, LockTerms terms,

@@ -28,7 +28,7 @@ internal sealed partial class CatalogSnapshots(
     /// </summary>
     public static readonly TimeSpan Retention = TimeSpan.FromDays(14);
 
-    // Versions that were locked after a snapshot can come back under their old ids, so new rows skip this many.
+    // Versions that were locked after a snapshot can be restored under their old ids, so new rows skip this many ids.
     private const long IdsSinceSnapshot = 1L << 32;
 
     private const string SnapshotExpired = "The S3 database is empty, and its last snapshot has expired. Put the database or a backup "
@@ -107,7 +107,7 @@ internal sealed partial class CatalogSnapshots(
         await catalog.WriteAsync(db => db.KeepSnapshotsAsync(needed.Values), cancellationToken);
     }
 
-    /// <summary>The newest snapshot, if the database is older than that.</summary>
+    /// <summary>Returns the newest snapshot if it is newer than the database, and otherwise null.</summary>
     public async Task<SnapshotLabel?> FindNewerAsync(CancellationToken cancellationToken)
     {
         SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
@@ -163,7 +163,7 @@ internal sealed partial class CatalogSnapshots(
 
     private bool IsBehind(SnapshotState state) => state.HasChanges || IsMissing(state);
 
-    /// <summary>A process of release 1.1 leaves the holds out of its snapshots.</summary>
+    /// <summary>Returns whether the last snapshot omits the catalog's holds, as snapshots from release 1.1 do.</summary>
     private bool LacksHolds(SnapshotState state) => state.LastHold > 0 && index.Find(state.Head) is { Label.LastHold: null };
 
     /// <summary>
@@ -201,7 +201,8 @@ internal sealed partial class CatalogSnapshots(
         if (newest.Label.Token is not { } token || token == state.Token)
             return true;
 
-        // If this replica lacks the head, the head is newer than any it knows: the replica is behind, or the ledger was restored.
+        // If this replica lacks the head snapshot, the head is newer than any that it knows. The replica is then behind, or the ledger was
+        // restored.
         return state.Head is not null && (index.Find(state.Head) is not { } head || head.Rank.CompareTo(newest.Rank) >= 0);
     }
 
@@ -274,8 +275,8 @@ internal sealed partial class CatalogSnapshots(
     }
 
     /// <summary>
-    /// If there are too many increments, the next snapshot starts with a copy of them and takes their place in the chain. Returns the
-    /// head up to which they were copied, or null.
+    /// Copies the increments into the next snapshot if there are too many, so that it replaces them in the chain. Returns the head up to
+    /// which they were copied, or null.
     /// </summary>
     private async Task<ObjectId?> CopyIncrementsAsync(FileStream file, CancellationToken cancellationToken)
     {
@@ -362,7 +363,7 @@ internal sealed partial class CatalogSnapshots(
         file.Position = 0;
     }
 
-    /// <summary>Returns false if the nodes cannot deliver a blob.</summary>
+    /// <summary>Appends a snapshot chain to a file. Returns false if the nodes cannot deliver one of its blobs.</summary>
     private async Task<bool> TryAppendAsync(List<SnapshotLink> chain, FileStream file, CancellationToken cancellationToken)
     {
         try

@@ -26,7 +26,9 @@ internal sealed class DeclaredBuckets(
 
     public bool IsOutage(Exception failure) => failure is S3Exception;
 
-    /// <summary>If this attempt fails, the runner repeats it at once and logs the cause.</summary>
+    /// <summary>
+    /// Makes the first attempt to create the buckets. If it fails, the job runner retries immediately and logs the cause.
+    /// </summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         await replica.WaitForPositionAsync(1, cancellationToken);

@@ -76,8 +76,8 @@ internal sealed class DiskRelief(
         if (failure is not InsufficientConfirmationsException upload)
             return failure is SpoolFullException { IsDiskFull: true } || DiskFull.Is(failure);
 
-        // Room on the full nodes must be enough to complete a quorum. An unfinished node may be broken, so it counts only if the
-        // full ones alone prevent a quorum.
+        // Freeing space helps only if the full nodes would then complete a quorum. A node that has not finished may be broken, so it counts
+        // only if the full nodes alone prevent a quorum.
         bool countsUnfinished = !IsQuorum(static node => !IsDiskFull(node));
         return upload.Nodes.Any(IsDiskFull) && IsQuorum(
             node => IsDiskFull(node) || node.State == NodeUploadState.Confirmed || (countsUnfinished && node.Failure is null));
@@ -86,14 +86,18 @@ internal sealed class DiskRelief(
             upload.Nodes.Where(counts).Sum(static node => node.Member.Weight), upload.Nodes.Sum(static node => node.Member.Weight));
     }
 
-    /// <summary>Only attempts with nothing to delete back off, so a deletion never waits for this pause.</summary>
+    /// <summary>
+    /// Schedules the next attempt at a postponed snapshot. The backoff applies only if there is nothing to delete, so deletions never wait.
+    /// </summary>
     private void PlanCatchUp(bool hasFailed)
     {
         _catchUpPause = hasFailed ? TimeSpan.FromTicks(Math.Min(2 * _catchUpPause.Ticks, MaxCatchUpPause.Ticks)) : Pause;
         _nextCatchUp = hasFailed ? clock.GetUtcNow() + _catchUpPause : default;
     }
 
-    /// <summary>Deleting blobs frees nothing on a disk that has no slivers.</summary>
+    /// <summary>
+    /// Returns whether the spool's disk is full and also holds slivers. On any other disk, deleting blobs frees no space.
+    /// </summary>
     private bool IsSharedSpoolFull() => spool.IsDiskFull && sliverDisks?.ShareSpaceWith(spool.Folder) == true;
 
     private bool MayLackSpace() =>

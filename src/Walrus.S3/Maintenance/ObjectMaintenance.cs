@@ -47,8 +47,8 @@ internal sealed class ObjectMaintenance(
     }
 
     /// <summary>
-    /// Handles the next pages, and returns the number of versions on them. In the middle of a walk it returns 0 if none was due, so
-    /// that the next step waits for the next round.
+    /// Processes the next pages, and returns the number of versions on them. During a walk, it returns 0 if no version was due, so that the
+    /// next step waits for the next round.
     /// </summary>
     public async Task<int> WalkAsync(long id, CancellationToken cancellationToken)
     {
@@ -98,7 +98,7 @@ internal sealed class ObjectMaintenance(
         await catalog.WriteAsync(db => ReplaceContentAsync(db, bucket, version.Summary.Id, copies), cancellationToken);
     }
 
-    /// <summary>A bucket is walked four times a day, and when its settings change.</summary>
+    /// <summary>Returns whether a walk is due. A bucket is walked four times a day, and whenever its settings change.</summary>
     private bool IsDue(Bucket bucket, Walk? last) => last is not { Position: null }
         || (Now - last.Started).Duration() >= setup.Settings.Day / 4
         || (last.Revision != bucket.Settings.Revision && (Now - last.Started).Duration() >= last.FullPages * RestPerPage);
@@ -184,7 +184,7 @@ internal sealed class ObjectMaintenance(
         if (bucket.Settings.HasExposedObjects)
             await catalog.WriteAsync(ClearAsync, cancellationToken);
 
-        // Every object that becomes exposed counts as a change of the settings.
+        // Clear the flag only if the revision is unchanged. Every newly exposed object increments the revision.
         async Task ClearAsync(SqlSession db)
         {
             Bucket now = await db.RequireBucketAsync(bucket);

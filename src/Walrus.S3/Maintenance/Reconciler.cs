@@ -108,7 +108,9 @@ internal sealed partial class Reconciler(
         progress.UrgentAudits = progress.Row == 0 ? 1 : 2;
     }
 
-    /// <summary>Only full pages count, so a small catalog is audited completely in every sweep.</summary>
+    /// <summary>
+    /// Audits the next pages. Only full pages count against the limit, so a small catalog is audited completely in every sweep.
+    /// </summary>
     private async Task<int> AuditAsync(SweepProgress progress, CancellationToken cancellationToken)
     {
         int corrected = 0;
@@ -145,7 +147,7 @@ internal sealed partial class Reconciler(
         return (int)Math.Clamp(Math.Ceiling(allPages / sweeps), 1, MaxAuditPages);
     }
 
-    /// <summary>Returns the number of purges that it scheduled.</summary>
+    /// <summary>Cleans up the blob rows, and returns the number of purges that it scheduled.</summary>
     private async Task<int> TidyRowsAsync(SqlSession db)
     {
         db.ForgetGoneBlobs(RowRetention);

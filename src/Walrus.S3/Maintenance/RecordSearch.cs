@@ -96,7 +96,7 @@ internal sealed class RecordSearch(
         }
     }
 
-    /// <summary>Returns false if the record contradicts an earlier one.</summary>
+    /// <summary>Adds a record to the candidates. Returns false if it contradicts an earlier record.</summary>
     private bool TryAdd(LockRecord record, Quilt quilt)
     {
         (string, string, long, string?) name = (record.BucketName, record.Key, record.Id, record.Version);

@@ -90,7 +90,9 @@ internal sealed class RecordWriter(
         return counts;
     }
 
-    /// <summary>The first record is kept as well as the latest, because a restore trusts the earliest that it finds.</summary>
+    /// <summary>
+    /// Attaches a stored record to its lock. The first record is kept along with the latest, because a restore trusts the earliest record.
+    /// </summary>
     private static async Task<bool> AttachAsync(SqlSession db, NewRecord item, long file)
     {
         LockRecord record = item.Record;

@@ -60,7 +60,7 @@ internal sealed class RescueRenewals(
     private bool IsPassDue(AccountSurvey survey) => survey is { IsNeglected: true, IsRunning: false, Result: { } found }
         && found.FirstOverdue <= account.Epoch.Value && clock.GetUtcNow() >= _nextPass;
 
-    /// <summary>Returns true if the pass is complete.</summary>
+    /// <summary>Renews blobs for a limited time. Returns true if the pass is complete.</summary>
     private async Task<bool> RenewForAWhileAsync(Pass pass, CancellationToken cancellationToken)
     {
         ulong reserve = account.CostPerEpoch(pass.Units * 2 * terms.Margin);
@@ -100,7 +100,10 @@ internal sealed class RescueRenewals(
             select new DueBlob(blob.Id, new Epoch(Math.Min(wanted.Value, blob.End.Value + affordable)));
     }
 
-    /// <summary>A likely gift could still belong to S3, so it gets a minimal extension if the other blobs do not need the funds.</summary>
+    /// <summary>
+    /// Finds the due blobs that another account probably sent. They could still be S3's own, so they get a minimal extension if the other
+    /// blobs do not need the funds.
+    /// </summary>
     private DueBlob[] FindDueGifts(IEnumerable<BlobObject> gifts, ulong reserve)
     {
         Epoch until = account.Epoch.Plus(AccountSurvey.GiftMargin + 1);

@@ -47,7 +47,7 @@ internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
 
     private sealed record Sighting(SnapshotLink? Newest, ulong Nonce);
 
-    /// <summary>The last blob of every snapshot, oldest first.</summary>
+    /// <summary>Lists the last blob of every snapshot, oldest first.</summary>
     public async Task<List<SnapshotLink>> ListHeadsAsync(CancellationToken cancellationToken)
     {
         await account.CatchUpAsync(cancellationToken);
@@ -63,7 +63,9 @@ internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
         return heads;
     }
 
-    /// <summary>The newest snapshot that this replica knows. Each names its successor, so this is cheap enough for every request.</summary>
+    /// <summary>
+    /// Finds the newest snapshot that this replica knows. Each snapshot links to its successor, so this is cheap enough for every request.
+    /// </summary>
     public async ValueTask<SnapshotLink?> FindNewestAsync(CancellationToken cancellationToken)
     {
         Sighting? last = _last;

@@ -10,7 +10,9 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Follows every key from the catalog to the ledger and the nodes. It reads no content and changes nothing.</summary>
+/// <summary>
+/// Verifies that the ledger and the nodes have the blobs of every key in the catalog. It reads no content and changes nothing.
+/// </summary>
 internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalog)
 {
     private const int KeysPerPage = 500, BlobsAtOnce = 8, MaxVerdicts = 100_000;

@@ -32,7 +32,7 @@ internal sealed class VersionLocker(
     // Lock dates use the machine's clock.
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
-    /// <summary>Returns when the network enforces the version's lock, or at once if that is not in compliance mode.</summary>
+    /// <summary>Waits until the network enforces the version's lock. Returns immediately if the lock is not in compliance mode.</summary>
     public async Task<ObjectSummary> SecureAsync(ObjectSummary version, CancellationToken cancellationToken)
     {
         if (version.Attributes.CompliantUntil is not null)
@@ -98,7 +98,7 @@ internal sealed class VersionLocker(
             cancellationToken);
     }
 
-    /// <summary>Returns true when nothing is left to do.</summary>
+    /// <summary>Performs the next step of securing a lock. Returns true when no work is left.</summary>
     private async Task<bool> TakeStepAsync(Work work, CancellationToken cancellationToken)
     {
         // Another gateway may have stored a blob a moment ago.
@@ -126,7 +126,10 @@ internal sealed class VersionLocker(
     private bool FitsBesideRecord(Extent extent) =>
         !CanStay(extent) && extent.Length <= S3Settings.MaxInlineBytes && network.FitsOneQuilt([extent.Length, SmallRecordBytes]);
 
-    /// <summary>A blob that holds nothing else, or that is permanent under another owner, only needs to be registered again.</summary>
+    /// <summary>
+    /// Returns whether an extent can stay in its blob. A blob that holds nothing else, or that is already permanent under another owner,
+    /// only needs to be registered again.
+    /// </summary>
     private bool CanStay(Extent extent) => extent.Location is { } place
         && (place.Columns is null || permanent.Find(place.Blob) is not null);
 

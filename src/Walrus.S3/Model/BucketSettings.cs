@@ -44,7 +44,7 @@ internal sealed record BucketSettings
     public long Revision { get; init; }
 
     /// <summary>
-    /// The bucket was created public, and no ACL or policy has replaced that. Objects without an ACL are then public too.
+    /// Whether the bucket was created public, and no ACL or policy has overridden that. Objects without an ACL are then public too.
     /// </summary>
     public bool IsOpen { get; init; }
 
@@ -81,7 +81,7 @@ internal sealed record BucketSettings
 
     public Tag[]? Tags { get; init; }
 
-    /// <summary>New objects are encrypted even while the bucket is open.</summary>
+    /// <summary>Whether new objects are encrypted even while the bucket is open.</summary>
     public bool EncryptsAll { get; init; }
 
     /// <summary>Whether some objects are no longer public but are still stored unencrypted on the network.</summary>

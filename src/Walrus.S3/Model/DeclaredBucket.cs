@@ -13,7 +13,7 @@ internal sealed record DeclaredBucket(string Name, bool HasPublicReads, bool Has
     private const int MaxPolicyBytes = 20 << 10;
     private const string Label = "DeclaredAtStart", CorsPrefix = "cors=";
 
-    /// <summary>Returns null if any entry is invalid.</summary>
+    /// <summary>Parses a comma-separated list of buckets. Returns null if any entry is invalid.</summary>
     public static DeclaredBucket[]? TryParseList(string text)
     {
         // A repeated entry is harmless, but two different entries for the same bucket would conflict.

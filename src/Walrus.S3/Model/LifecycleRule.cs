@@ -36,7 +36,7 @@ internal sealed class Lifecycle(BucketSettings settings, TimeSpan day)
 
     public bool HasRules => _rules.Length > 0;
 
-    /// <summary>The first time at which a rule deletes this object while it is the current version.</summary>
+    /// <summary>Finds the earliest time at which a rule deletes this object while it is the current version.</summary>
     public (DateTimeOffset Time, string Rule)? FindExpiry(ObjectSummary current)
     {
         IEnumerable<(DateTimeOffset Time, string Rule)?> expiries =

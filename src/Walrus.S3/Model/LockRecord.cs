@@ -69,7 +69,7 @@ internal sealed record LockRecord(
     public bool HasSameContent(LockRecord other) => (ETag, Checksum, Modified) == (other.ETag, other.Checksum, other.Modified)
         && ExtentKeys().SequenceEqual(other.ExtentKeys());
 
-    /// <summary>The version, with the ids that its extents had when it was recorded.</summary>
+    /// <summary>Rebuilds the version, with the ids that its extents had when it was recorded.</summary>
     public StoredObject ToVersion()
     {
         Part[] parts = Array.ConvertAll(Parts, static part => new Part(

@@ -57,7 +57,7 @@ internal sealed record ObjectAttributes
 
     public string? Encode() => this == None ? null : JsonSerializer.Serialize(this, StoredJson.Default.ObjectAttributes);
 
-    /// <summary>The reason why this version cannot be deleted now; null if it can.</summary>
+    /// <summary>Returns the reason why this version cannot be deleted now, or null if it can be deleted.</summary>
     public string? FindLock(DateTimeOffset now, bool bypassesGovernance) =>
         LegalHold == true ? "The version is under a legal hold." : FindRetention(now, bypassesGovernance);
 

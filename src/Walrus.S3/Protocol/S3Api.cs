@@ -78,7 +78,9 @@ internal sealed partial class S3Api(
         await operation.RunAsync(request);
     }
 
-    /// <summary>One query finds the caller's key, the bucket and the object, since the database may be far away.</summary>
+    /// <summary>
+    /// Authenticates and authorizes a request. A single query loads the key, bucket and object, because database latency may be high.
+    /// </summary>
     private async Task AdmitAsync(S3Request request, S3Operation operation, S3Action action)
     {
         Authenticator.Claim? claim = authenticator.ReadClaim(request);

@@ -123,7 +123,7 @@ internal sealed class S3Routes(
         _ => null,
     };
 
-    /// <summary>An operation whose body, usually empty, is read and verified before it runs.</summary>
+    /// <summary>Creates an operation whose request body, which is usually empty, is read and verified before it runs.</summary>
     private S3Operation Route(string name, S3Action action, Func<S3Request, Task> run) => new(name, action, async request =>
     {
         await budget.ReadDocumentAsync(request, RequestBudget.MaxSettingBytes);

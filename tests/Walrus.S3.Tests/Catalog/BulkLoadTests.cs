@@ -3,7 +3,7 @@ using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Tests.Catalog;
 
-/// <summary>A catalog of many small files, loaded over itself as a backup and as a snapshot.</summary>
+/// <summary>Tests reloading a catalog of many small files from its own backup and from its own snapshot.</summary>
 [Needs(Tool.Postgres)]
 public sealed class BulkLoadTests(Networks networks, ITestOutputHelper output)
 {
@@ -36,7 +36,7 @@ public sealed class BulkLoadTests(Networks networks, ITestOutputHelper output)
         Assert.Contains("unfinished restore", (await Assert.ThrowsAsync<S3Exception>(() => opening)).Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Returns the time of both loads.</summary>
+    /// <summary>Loads a catalog from a backup and from a snapshot, and returns the duration of each load.</summary>
     private async Task<TimeSpan[]> LoadAsync(int names)
     {
         string database = await networks.Postgres.CreateDatabaseAsync($"bulk_{names}");

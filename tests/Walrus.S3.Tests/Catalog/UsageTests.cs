@@ -7,7 +7,9 @@ using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Tests.Catalog;
 
-/// <summary>The counters and the index that make periodic work independent of the number of blobs. Rows are written by plain SQL.</summary>
+/// <summary>
+/// Tests the counters and the index that make periodic work independent of the number of blobs. Rows are written with plain SQL.
+/// </summary>
 public sealed class UsageTests(Networks networks, ITestOutputHelper output) : IDisposable
 {
     private const string Owner = "account a of network n";
@@ -15,7 +17,9 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
 
     private readonly DataFolder _folder = new();
 
-    /// <summary><c>Work</c> counts SQLite's instructions, or the rows and index entries that PostgreSQL reads.</summary>
+    /// <summary>
+    /// The cost of a round. <c>Work</c> counts SQLite's instructions, or the rows and index entries that PostgreSQL reads.
+    /// </summary>
     private sealed record Cost(long Work, TimeSpan Time);
 
     public void Dispose() => _folder.Dispose();
@@ -82,7 +86,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
             Timing.Report($"{what} on {database}, 3 million blobs against 300,000", ratio, target: 2);
     }
 
-    /// <summary>Compares with ten times as many blobs, and returns the ratios of the times.</summary>
+    /// <summary>Runs each round on a catalog and on one with ten times as many blobs, and returns the ratios of the durations.</summary>
     private async Task<Dictionary<string, double>> CompareAsync(Database database, int blobs, int repeats)
     {
         using ISqlEngine small = await CreateAsync(database, blobs), large = await CreateAsync(database, 10 * blobs);
@@ -108,7 +112,9 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
         return ratios;
     }
 
-    /// <summary>The permanent blobs end before deletable ones would be due, but are not due themselves.</summary>
+    /// <summary>
+    /// Runs the queries of an idle round. The permanent blobs end before the threshold for deletable blobs, but are not due.
+    /// </summary>
     private static async Task IdleAsync(SqlSession db, ISqlEngine engine)
     {
         Assert.Equal(0, (await db.CountEndingBlobsAsync(new Renewal(new(27), new(15), new(48)))).Due);
@@ -133,7 +139,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
         Assert.Equal(110, await db.HoldPageAsync(hold: 1, after: 100, limit: 10));
     }
 
-    /// <summary>All deletable blobs are due.</summary>
+    /// <summary>Runs one batch of renewals at a time when all deletable blobs are due.</summary>
     private static async Task RenewAsync(SqlSession db)
     {
         List<EndingBlob> due = await db.FindEndingBlobsAsync(new Renewal(new(60), new(15), new(60)), after: null, Batch);
@@ -143,7 +149,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
         await db.FlushAsync();
     }
 
-    /// <summary>Rolls the round back afterwards.</summary>
+    /// <summary>Measures the cost of a round, and then rolls back its changes.</summary>
     private static async Task<Cost> MeasureAsync(ISqlEngine engine, Func<SqlSession, ISqlEngine, Task> round)
     {
         await using SqlSession db = await engine.BeginAsync(SessionKind.Write);
@@ -203,7 +209,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
         return engine;
     }
 
-    /// <summary>Every fourth blob is permanent.</summary>
+    /// <summary>Builds a statement that inserts blobs. Every fourth blob is permanent.</summary>
     private static string Insert(ISqlEngine engine, int first, int last)
     {
         string id = engine.IsRemote ? "CAST(lpad(CAST(n AS text), 32, '0') AS bytea)" : "CAST(printf('%032d', n) AS BLOB)";

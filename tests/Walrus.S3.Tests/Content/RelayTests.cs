@@ -94,7 +94,7 @@ public sealed class RelayTests
         },
         Test);
 
-    /// <summary>Writes its number twice, and waits after each write.</summary>
+    /// <summary>A fake segment that writes its number twice, and waits after each write.</summary>
     private sealed record Segment(byte Number, long Length = 2)
     {
         public TaskCompletionSource Continue { get; } = new();

@@ -8,7 +8,7 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Maintenance;
 
-/// <summary>Locks in compliance mode, as the ledger sees them. An epoch has 30 days unless a test says otherwise.</summary>
+/// <summary>Tests how compliance-mode locks appear on the ledger. An epoch has 30 days unless a test specifies otherwise.</summary>
 public sealed class ComplianceTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]

@@ -13,7 +13,7 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Maintenance;
 
-/// <summary>Restores under the same key. The ransom test of the client tests has real processes, and a new key.</summary>
+/// <summary>Tests restoring locked versions with the same key. <c>RansomTests</c> covers real processes and a new key.</summary>
 public sealed class LockedRestoreTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
@@ -151,7 +151,7 @@ public sealed class LockedRestoreTests(Networks networks)
     private static async Task<S3LockedRestoreBody> RestoreAsync(TestBucket bucket, S3LockedRestoreOrder order) =>
         (await SendAsync(bucket, order)).Is("200").Json(S3Json.Default.S3LockedRestoreBody);
 
-    /// <summary>All headers of a version, except those that change with every request or extension.</summary>
+    /// <summary>Returns all headers of a version, except those that change with every request or extension.</summary>
     private static async Task<string> DescribeAsync(TestBucket bucket, string target) => string.Join('\n',
         (await bucket.SendAsync($"HEAD {target}", headers: "x-amz-checksum-mode: ENABLED")).Is("200").Headers
             .Where(static header => header.Key is not ("Date" or "x-amz-request-id" or "x-walrus-end-epoch"))

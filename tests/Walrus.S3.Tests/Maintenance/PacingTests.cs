@@ -12,7 +12,7 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Maintenance;
 
-/// <summary>Sweeps and walks do a bounded amount at a time. A new instance takes each step, as after a restart.</summary>
+/// <summary>Tests that sweeps and walks do a bounded amount of work per step. Each step uses a new instance, as after a restart.</summary>
 public sealed class PacingTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
@@ -84,7 +84,7 @@ public sealed class PacingTests(Networks networks)
         return await TestBucket.CreateAsync(network);
     }
 
-    /// <summary>Stores and audits six blobs, and then gives their rows a wrong end.</summary>
+    /// <summary>Stores and audits six blobs, and then writes a wrong end epoch into their rows.</summary>
     private static async Task<TestBucket> FillAsync(WalrusNetwork network)
     {
         TestBucket bucket = await CreateWithoutMaintenanceAsync(network);
@@ -96,7 +96,7 @@ public sealed class PacingTests(Networks networks)
         return bucket;
     }
 
-    /// <summary>Returns the number of rows that are still wrong.</summary>
+    /// <summary>Runs one sweep, and returns the number of rows that still have the wrong end epoch.</summary>
     private static async Task<int> SweepAsync(TestBucket bucket)
     {
         Reconciler reconciler = ActivatorUtilities.CreateInstance<Reconciler>(bucket.Network.Services(0));

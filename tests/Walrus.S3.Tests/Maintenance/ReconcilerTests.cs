@@ -8,7 +8,7 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Maintenance;
 
-/// <summary>The catalog, the ledger and the nodes disagree, as they do after one of them was restored.</summary>
+/// <summary>Tests cases in which the catalog, the ledger and the nodes disagree, as they do after one of them was restored.</summary>
 public sealed class ReconcilerTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]

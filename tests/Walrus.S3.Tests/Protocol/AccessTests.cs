@@ -2,7 +2,7 @@ using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Tests.Protocol;
 
-/// <summary>Every route, for every kind of caller, under ACLs and policies.</summary>
+/// <summary>Tests every route with every kind of caller, under ACLs and policies.</summary>
 public sealed class AccessTests(Networks networks)
 {
     private const string Upload = "uploadId=unknown";
@@ -208,7 +208,9 @@ public sealed class AccessTests(Networks networks)
             words, (await bucket.SendAsync("PUT ?policy", policy.ToUtf8())).Is("400 MalformedPolicy").Text, StringComparison.Ordinal);
     }
 
-    /// <summary>Sends every route. The documents of bucket settings are not valid, so a request that is allowed changes none.</summary>
+    /// <summary>
+    /// Calls every route and asserts which are allowed. The bucket setting documents are invalid, so allowed requests change no setting.
+    /// </summary>
     private static async Task AssertAllowedAsync(TestBucket caller, string[] expected)
     {
         List<string> allowed = [];

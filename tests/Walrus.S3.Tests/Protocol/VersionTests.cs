@@ -110,7 +110,7 @@ public sealed class VersionTests(Networks networks)
         }
     }
 
-    /// <summary>Makes one random change, and the same in the key's list of versions, which has the newest first.</summary>
+    /// <summary>Makes one random change to a key, and applies it to the expected list of versions, which is sorted newest first.</summary>
     private static async Task ChangeAsync(TestBucket bucket, string key, List<Version> versions, string state, Random dice)
     {
         int kind = dice.Next(5);

@@ -8,7 +8,7 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Protocol;
 
-/// <summary>The ways in which web applications use S3: links, forms, and requests from other origins.</summary>
+/// <summary>Tests the ways in which web applications use S3: presigned URLs, forms and cross-origin requests.</summary>
 public sealed class WebTests(Networks networks)
 {
     private const string AllowOrigin = "Access-Control-Allow-Origin";

@@ -91,7 +91,7 @@ internal sealed class BackupNetwork : IAsyncDisposable
         await Management.CreateBucketAsync("public", isPublic: true, CancellationToken.None);
     }
 
-    /// <summary>A path may end in a subresource, such as <c>?policy</c>.</summary>
+    /// <summary>Sends a PUT request that must succeed. The path may end in a subresource, such as <c>?policy</c>.</summary>
     public Task PutAsync(string path, byte[] bytes) => RequireAsync(HttpMethod.Put, path, bytes);
 
     public Task DeleteAsync(string path) => RequireAsync(HttpMethod.Delete, path, body: null);

@@ -9,7 +9,7 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Server.Tests.Backups;
 
-/// <summary>Backups of the recorded data of an earlier release, which need no running server.</summary>
+/// <summary>Tests backups and restores on the recorded data of an earlier release, without a running server.</summary>
 public sealed class BackupRefusalTests : IAsyncLifetime
 {
     private readonly BackupNetwork _network = new();
@@ -197,7 +197,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
         Assert.Equal(before, ReadFiles());
     }
 
-    /// <summary>The hash of each file, by its path.</summary>
+    /// <summary>Returns the hash of each file, keyed by its path.</summary>
     private Dictionary<string, string> ReadFiles() => Directory.EnumerateFiles(_network.PathOf(""), "*", SearchOption.AllDirectories)
         .ToDictionary(static file => file, static file => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file))));
 

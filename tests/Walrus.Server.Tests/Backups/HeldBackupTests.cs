@@ -4,7 +4,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests.Backups;
 
-/// <summary><c>walrus backup --hold</c>: a small archive whose files stay on the nodes.</summary>
+/// <summary>Tests <c>walrus backup --hold</c>, which writes a small archive and leaves the files on the nodes.</summary>
 public sealed class HeldBackupTests(PostgresServer postgres, ITestOutputHelper output) : IAsyncDisposable
 {
     private readonly BackupNetwork _network = new();

@@ -88,7 +88,8 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
     }
 
     /// <summary>
-    /// Changes a random setting. Policy and ACL changes encrypt public objects, a lock makes one permanent, and a rule deletes some.
+    /// Changes a random setting. Policy and ACL changes encrypt public objects, a lock makes an object permanent, and a lifecycle rule
+    /// deletes objects.
     /// </summary>
     private async Task ChangeSettingAsync()
     {
@@ -111,7 +112,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
         });
     }
 
-    /// <summary>The rule deletes the keys 1, 10 and 11.</summary>
+    /// <summary>Temporarily applies a lifecycle rule that deletes the keys 1, 10 and 11.</summary>
     private async Task ExpireAsync(string bucket)
     {
         await SetAsync($"/{bucket}?lifecycle", """

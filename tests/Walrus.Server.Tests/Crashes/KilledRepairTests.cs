@@ -46,7 +46,9 @@ public sealed partial class KilledRepairTests
         Assert.InRange(int.Parse(resumed.Groups[1].Value, CultureInfo.InvariantCulture), 1, Blobs - 1);
     }
 
-    /// <summary>The cursor is saved only every few seconds, and the repair must not end meanwhile.</summary>
+    /// <summary>
+    /// Stops two nodes so that the repair cannot finish, and waits for its cursor, which is saved only every few seconds.
+    /// </summary>
     private static async Task StallAndAwaitSaveAsync(HttpClient gateway, string data)
     {
         DateTime progressed = DateTime.UtcNow;

@@ -66,7 +66,9 @@ internal static class KillingServer
 
     private sealed class KillingJournal(ILedgerJournal inner, ServerKillPoint point) : ILedgerJournal
     {
-        /// <summary>A blob's latest transaction. Only its block counts, because the network appends others at any time.</summary>
+        /// <summary>
+        /// A blob's latest transaction. Only the block with this transaction counts, because the network appends other blocks at any time.
+        /// </summary>
         public volatile byte[]? Watched;
 
         public ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default) =>

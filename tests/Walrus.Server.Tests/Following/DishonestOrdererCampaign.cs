@@ -47,7 +47,9 @@ public sealed class DishonestOrdererCampaign : IDisposable
         _folder.Dispose();
     }
 
-    /// <summary>The network has no challenges. Its clock would outrun them, and a node that misses two loses its shards.</summary>
+    /// <summary>
+    /// Founds a network without storage challenges. The fast clock would make nodes miss them, and a node that misses two loses its shards.
+    /// </summary>
     private async Task FoundAsync()
     {
         string[] urls = [.. Enumerable.Range(0, 4).SelectMany(node => new[] { "--node-url", NodeUrl(node) })];

@@ -61,7 +61,7 @@ public sealed class FollowingRuleTests : IAsyncLifetime
         using LedgerRetention retention = new(note, Genesis, _time) { SignedHeight = 7 };
         await retention.LoadAsync();
 
-        // Confirmed in epoch 3 and ending with epoch 8: four whole days, and the minute by which the time was rounded up.
+        // A blob that was confirmed in epoch 3 and ends at epoch 8 is kept for four whole days, plus one minute of rounding.
         _time.Advance(4 * Day);
         Assert.Equal((false, true), (retention.IsEarly(new Epoch(7)), retention.IsEarly(new Epoch(8))));
         _time.Advance(TimeSpan.FromMinutes(1));
@@ -134,7 +134,7 @@ public sealed class FollowingRuleTests : IAsyncLifetime
         return await new SignedBlocks(_replica, _founding, _writer).TryCopyAsync(new LedgerSource(http), TimeSpan.Zero, default);
     }
 
-    /// <summary>Serves at most two blocks at a time.</summary>
+    /// <summary>A fake committee member that serves at most two blocks at a time.</summary>
     private sealed class Member(Block[] blocks, Checkpoint checkpoint) : HttpMessageHandler
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -3,7 +3,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>A small network in one server, whose operator is about to make a mistake with its ledger.</summary>
+/// <summary>A small single-server network for testing operator mistakes with the ledger.</summary>
 internal sealed class MistakenNetwork(string data, LedgerPlace place)
 {
     private static readonly string[] Size = ["--nodes", "4", "--shards", "10"];
@@ -28,7 +28,7 @@ internal sealed class MistakenNetwork(string data, LedgerPlace place)
         return blobs;
     }
 
-    /// <summary>Starts the server with a ledger that is not its own.</summary>
+    /// <summary>Asserts that the server refuses to start with the wrong ledger and reports that nothing was changed.</summary>
     public async Task AssertRefusedAsync(string why, params string[] options)
     {
         string output = await HostedServer.RefusalAsync(Arguments(options), place.Environment);

@@ -65,9 +65,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
         await AssertGoesOnFromBackupAsync(network, place, blobs);
     }
 
-    /// <summary>
-    /// When the newest ledger is lost, the operator confirms that once, and the network continues with the blobs in the backup.
-    /// </summary>
+    /// <summary>Asserts that the network continues from an older backup after the operator has confirmed the restore once.</summary>
     private static async Task AssertGoesOnFromBackupAsync(MistakenNetwork network, LedgerPlace place, List<BlobId> blobs)
     {
         await place.RestoreAsync("older");
@@ -76,7 +74,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
         await network.AssertReadableAsync([.. blobs[..(Blobs / 2)], .. later]);
     }
 
-    /// <summary>Earlier releases stored no bookmark next to their slivers.</summary>
+    /// <summary>Asserts that slivers without a bookmark, as earlier releases stored them, also prevent a start with a new ledger.</summary>
     private static async Task AssertOlderSliversCountAsync(string data, string backups)
     {
         foreach (string bookmark in Directory.EnumerateFiles(Path.Combine(data, "slivers"), "ledger-*", SearchOption.AllDirectories))

@@ -13,7 +13,7 @@ namespace Walrus.Server.Tests;
 /// <summary>Recorded blobs of all kinds: permanent and deletable, tiny and larger, expired and deleted.</summary>
 internal static class OldBlobs
 {
-    /// <summary>A hundred years.</summary>
+    /// <summary>The lifetime of the blobs in epochs, which is a hundred years.</summary>
     public const uint Epochs = 50;
 
     private const ulong PaidAtMost = 1_000_000;

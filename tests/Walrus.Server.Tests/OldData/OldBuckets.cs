@@ -25,7 +25,7 @@ internal static class OldBuckets
         await root.CallAsync("POST /_walrus/snapshot");
     }
 
-    /// <summary>Checks what this version recorded, before and after maintenance, and then changes some of it.</summary>
+    /// <summary>Checks the data that this version recorded, before and after maintenance, and then changes some of it.</summary>
     public static async Task AssertAsync(OldNetwork network, HttpClient gateway, string version)
     {
         S3Probe root = new(network.Data);
@@ -33,7 +33,7 @@ internal static class OldBuckets
         await OldObjects.CompleteUploadAsync(root);
         await AssertUnchangedAsync();
 
-        // Maintenance packs, compacts and cleans up what the earlier version left.
+        // Maintenance packs, compacts and cleans up the data of the earlier version.
         for (int hour = 0; hour < 2; hour++)
             await AdvanceAsync(gateway, seconds: 3600);
         await AssertUnchangedAsync();

@@ -7,7 +7,7 @@ namespace Walrus.Server.Tests;
 /// <summary>The data of earlier releases stays usable for independent operators whose committee orders the ledger.</summary>
 public sealed class OldCommitteeTests
 {
-    /// <summary>These servers are not in development, so a node that could not read its signing record would not vote.</summary>
+    /// <summary>These servers are not in development mode, so a node that could not read its signing record would not vote.</summary>
     [Theory]
     [InlineData("v4")]
     [InlineData("v5")]

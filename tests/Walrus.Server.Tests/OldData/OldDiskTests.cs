@@ -63,7 +63,9 @@ public sealed class OldDiskTests
     private static string[] DiskOptions(OldNetwork network) =>
         ["--disks", string.Join(',', DiskNames.Select(name => Path.Combine(network.Root, name)))];
 
-    /// <summary>An upgrade finds the disks at their old paths, so this writes the unpacked paths into <c>disks.json</c>.</summary>
+    /// <summary>
+    /// Writes the unpacked disks' paths into <c>disks.json</c>, because in a real upgrade the disks are still at their recorded paths.
+    /// </summary>
     private static async Task<JsonArray> RelocateDisksAsync(OldNetwork network)
     {
         string file = Path.Combine(network.Data, "disks.json");

@@ -57,7 +57,9 @@ public sealed class OldHoldTests
         await network.PackAsync(output);
     }
 
-    /// <summary>Without the hold, these hours would free the old quilt.</summary>
+    /// <summary>
+    /// Runs maintenance for three hours, and asserts that the hold still keeps the old quilt, which would otherwise be deleted.
+    /// </summary>
     private static async Task RunMaintenanceAsync(OldNetwork network, HttpClient gateway)
     {
         for (int hour = 0; hour < 3; hour++)

@@ -3,7 +3,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>A keeper still works with the folder and the contracts of an earlier release.</summary>
+/// <summary>Tests that a keeper still works with the folder and the contracts of an earlier release.</summary>
 [Needs(Tool.Anvil)]
 public sealed class OldKeeperTests
 {

@@ -63,7 +63,7 @@ internal static class OldLocks
         static DateTimeOffset Date(string text) => DateTimeOffset.Parse(text, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Not even root can delete these versions or shorten their locks.</summary>
+    /// <summary>Asserts that not even the root key can delete the compliance-mode versions or shorten their locks.</summary>
     public static async Task AssertCompliantAsync(S3Probe s3)
     {
         foreach (string key in Compliant)

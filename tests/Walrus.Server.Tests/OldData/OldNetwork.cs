@@ -11,13 +11,13 @@ namespace Walrus.Server.Tests;
 /// </summary>
 internal sealed class OldNetwork : IDisposable
 {
-    /// <summary>Stopped by SIGTERM; journal and slivers in the data folder.</summary>
+    /// <summary>A server that was stopped by SIGTERM, with its journal and slivers in the data folder.</summary>
     public const string Stopped = "stopped";
 
-    /// <summary>Killed, with a voucher that was not settled; journal and slivers in the data folder.</summary>
+    /// <summary>A server that was killed with an unsettled voucher, with its journal and slivers in the data folder.</summary>
     public const string Killed = "killed";
 
-    /// <summary>Founded by <c>walrus genesis</c>; the journal was in PostgreSQL and is a dump.</summary>
+    /// <summary>A network that was founded by <c>walrus genesis</c>. Its PostgreSQL journal is saved as a dump.</summary>
     public const string Postgres = "postgres";
 
     /// <summary>The journal and slivers were in Azure Storage. Each container is saved as a folder.</summary>
@@ -35,7 +35,7 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>Independent operators, each with a folder of its own, whose committee orders the ledger.</summary>
     public const string Committee = "committee";
 
-    /// <summary>A collection, and a site with two versions whose newest is kept.</summary>
+    /// <summary>A collection, and a site with two versions. The newer version is renewed automatically.</summary>
     public const string Sites = "sites";
 
     /// <summary>A keeper's folder, and the state of the chain that has its contracts.</summary>

@@ -59,7 +59,7 @@ internal static class OldObjects
         await AssertAsOpenAsBeforeAsync(root.Variables["AWS_ENDPOINT_URL"]);
     }
 
-    /// <summary>Anyone can still read and list the public bucket, and do nothing else.</summary>
+    /// <summary>Asserts that anonymous callers can still read and list the public bucket, and can do nothing else.</summary>
     private static async Task AssertAsOpenAsBeforeAsync(string endpoint)
     {
         string[] reads = ["GET /two blobs", "HEAD /two blobs", "GET ", "GET ?list-type=2", "GET ?location"];
@@ -87,7 +87,7 @@ internal static class OldObjects
         await s3.SendAsync(HttpMethod.Get, "/private/deleted", expected: HttpStatusCode.NotFound);
     }
 
-    // The path, repeated: every object is different, and the archive stays small.
+    // The content is the repeated path, so that every object is different and the archive still compresses well.
     private static byte[] ContentOf(string path)
     {
         string pattern = Uri.EscapeDataString(path);

@@ -74,7 +74,9 @@ internal static class OldSettings
         ["x-amz-server-side-encryption-customer-key-MD5"] = "cLyPS3KoaSFGi/joRB3OUQ==",
     };
 
-    /// <summary>The bucket is public, because the encryption setting has a visible effect only on public buckets.</summary>
+    /// <summary>
+    /// Creates a bucket with all settings. The bucket is public, because the encryption setting has a visible effect only there.
+    /// </summary>
     public static async Task FillAsync(S3Probe s3)
     {
         await s3.CallAsync("PUT /configured", headers: new() { ["x-amz-acl"] = "public-read" });

@@ -68,7 +68,7 @@ public sealed class OldSiteTests
         }
     }
 
-    /// <summary>The film needs two blobs, and the versions of the site share it.</summary>
+    /// <summary>Returns the files to publish. The site's film needs two blobs, and both versions of the site share it.</summary>
     private static (string Path, byte[] Bytes)[] FilesOf(string name) =>
     [
         ("index.html", System.Text.Encoding.UTF8.GetBytes($"<h1>{name}</h1>")),

@@ -50,7 +50,7 @@ internal static class S3Calls
 
     public static string ValueOf(this string xml, string name) => Assert.Single(xml.ValuesOf(name));
 
-    /// <summary>The values of the elements with these names, in the order of the document.</summary>
+    /// <summary>Returns the values of the elements with the given names, in document order.</summary>
     public static string[] ValuesOf(this string xml, params string[] names) =>
         [.. XElement.Parse(xml).Descendants().Where(found => names.Contains(found.Name.LocalName)).Select(static found => found.Value)];
 

@@ -5,7 +5,7 @@ namespace Walrus.Server.Tests.Operators;
 [Suite(Suite.Operators)]
 public sealed class KeyCampaign
 {
-    /// <summary>Without two of four nodes, no block is decided and no blob is certified.</summary>
+    /// <summary>If two of the four nodes used a wrong key, no block would be decided and no blob would be certified.</summary>
     [Fact]
     public async Task Running_nodes_switch_to_rotated_keys_and_keep_them_after_a_restart()
     {

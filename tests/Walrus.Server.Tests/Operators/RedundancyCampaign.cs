@@ -6,7 +6,8 @@ using Walrus.Testing;
 namespace Walrus.Server.Tests.Operators;
 
 /// <summary>
-/// Seven equal operators, of which two may fail. For each state of one operator, the test fails as many others as the status allows.
+/// Tests seven equal operators, of which two may fail. For each state of one operator, the test makes as many other operators fail as the
+/// status says the network tolerates.
 /// </summary>
 [Suite(Suite.Operators)]
 public sealed class RedundancyCampaign(ITestOutputHelper output) : IAsyncLifetime
@@ -84,7 +85,7 @@ public sealed class RedundancyCampaign(ITestOutputHelper output) : IAsyncLifetim
         Assert.Contains($"{oneTooMany.Name} does not respond", refusal.Body, StringComparison.Ordinal);
     }
 
-    /// <summary>Waits until the victim is in this state, and all others work.</summary>
+    /// <summary>Waits until the victim is in the given state and all other nodes are up.</summary>
     private async Task<NetworkStatusBody> WaitForAsync(string state)
     {
         NetworkStatusBody status = null!;

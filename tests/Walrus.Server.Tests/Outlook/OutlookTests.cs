@@ -17,7 +17,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Outlook;
 
-/// <summary>The outlook and the jobs of running servers, as <c>walrus status</c> shows them.</summary>
+/// <summary>Tests the outlook and the jobs of running servers, as <c>walrus status</c> shows them.</summary>
 public sealed class OutlookTests
 {
     private static readonly string[] Small = ["--nodes", "4", "--shards", "10"];
@@ -68,7 +68,7 @@ public sealed class OutlookTests
         await RefreshAsync(network.Services(0));
         TransactionEffects payment = await gateway.SubmitAsync(new TransactionBuilder().Add(new ReserveSpace(100 << 20, 50)));
 
-        // The rest pays for ten more of these purchases, at one in 30 days.
+        // The remaining balance pays for ten more of these purchases, at a rate of one every 30 days.
         ulong amount = network.Ledger.Read(machine => machine.FindAccount(gateway.Address)!.Balance) - 10 * payment.Cost.Storage;
         await gateway.SubmitAsync(new TransactionBuilder().Add(withdrawal switch
         {

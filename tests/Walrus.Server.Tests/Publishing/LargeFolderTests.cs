@@ -6,7 +6,7 @@ using Walrus.Client.Ledger;
 
 namespace Walrus.Server.Tests.Publishing;
 
-/// <summary>The command and a default server as real processes, with 100,000 small files and one of 3 GB.</summary>
+/// <summary>Tests publishing 100,000 small files and one 3 GB file, with the command and a default server as real processes.</summary>
 [Suite(Suite.Publishing)]
 public sealed class LargeFolderTests(ITestOutputHelper output) : IDisposable
 {

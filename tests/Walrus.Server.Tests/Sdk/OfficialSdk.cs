@@ -3,7 +3,9 @@ using System.Text.Json;
 
 namespace Walrus.Server.Tests.Sdk;
 
-/// <summary>The official npm packages, run with Node.js. Their Sui node is this network's ledger API: see <c>ledger.mjs</c>.</summary>
+/// <summary>
+/// Runs the official npm packages with Node.js. <c>ledger.mjs</c> replaces their Sui node with this network's ledger API.
+/// </summary>
 internal static class OfficialSdk
 {
     private static readonly string[] Packages = ["@mysten/walrus@1.2.13", "@mysten/walrus-wasm@0.3.0"];

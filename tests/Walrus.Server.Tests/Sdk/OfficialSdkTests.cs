@@ -12,7 +12,9 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Sdk;
 
-/// <summary>The official packages <c>@mysten/walrus</c> and <c>@mysten/walrus-wasm</c> store on these nodes and read from them.</summary>
+/// <summary>
+/// Tests that the official packages <c>@mysten/walrus</c> and <c>@mysten/walrus-wasm</c> can store and read blobs on these nodes.
+/// </summary>
 [Needs(Tool.Node)]
 public sealed class OfficialSdkTests(OfficialSdkTests.Gateway gateway) : IClassFixture<OfficialSdkTests.Gateway>
 {
@@ -62,7 +64,7 @@ public sealed class OfficialSdkTests(OfficialSdkTests.Gateway gateway) : IClassF
         Assert.Equal("""{"name":"b","tags":{"k":"v"}""", files[1].GetRawText()[..28]);
     }
 
-    /// <summary>A server, and an account that registers and certifies what the SDK stores.</summary>
+    /// <summary>A server, and an account that registers and certifies the blobs that the SDK stores.</summary>
     public sealed class Gateway : IAsyncLifetime
     {
         private const int Shards = 10;

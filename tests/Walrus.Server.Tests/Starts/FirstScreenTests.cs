@@ -39,7 +39,7 @@ public sealed class FirstScreenTests
         Assert.Contains("curl -T hello.txt -H \"Authorization: Bearer $TOKEN\" 'http://", server.PrintBanner(), StringComparison.Ordinal);
     }
 
-    /// <summary>A browser sends such a cookie if the server was restarted while a page was open.</summary>
+    /// <summary>Requests a page with an invalid cookie, as a browser does if the server was restarted while the page was open.</summary>
     private static async Task BrowseWithStaleCookieAsync(int port)
     {
         using HttpClient browser = new(new HttpClientHandler { UseCookies = false }) { BaseAddress = new Uri($"http://127.0.0.1:{port}") };

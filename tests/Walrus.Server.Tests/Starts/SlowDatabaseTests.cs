@@ -3,7 +3,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>A process with little CPU can see timeouts even from a healthy database.</summary>
+/// <summary>Tests startup with database timeouts, which a process with little CPU can get even from a healthy database.</summary>
 [Needs(Tool.Postgres)]
 public sealed class SlowDatabaseTests(PostgresServer postgres)
 {

@@ -186,7 +186,7 @@ public sealed class ProblemTests : IAsyncLifetime
 
     private Task<string> AskAsync() => _network.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel);
 
-    /// <summary>The problems of a gateway whose newest block is this much older than the network's.</summary>
+    /// <summary>Returns the problems that a gateway reports when its newest block lags the network's by the given time.</summary>
     private async Task<string> FindProblemsAsync(TimeSpan behind)
     {
         using HealthBoard board = CreateBoard();

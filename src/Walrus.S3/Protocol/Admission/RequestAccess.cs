@@ -112,7 +112,9 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         return question with { Context = context, Purpose = purpose };
     }
 
-    /// <summary>Each header of an upload requires the same action as setting that value separately.</summary>
+    /// <summary>
+    /// Builds the access checks for an upload's headers. Each header requires the same action as setting that value separately.
+    /// </summary>
     private static IEnumerable<AccessRequest> AskAboutNewObject(S3Request request, AccessRequest store)
     {
         AccessRequest setUp = store with { Object = null, Purpose = Purpose.SetsUpObject };

@@ -48,7 +48,7 @@ internal static class AclDocument
         };
     }
 
-    /// <summary>The ACL of PutBucketAcl or PutObjectAcl.</summary>
+    /// <summary>Reads the ACL from a PutBucketAcl or PutObjectAcl request.</summary>
     public static Grant[] Read(S3Request request, string owner, string bucketOwner) =>
         (FromHeaders(request, owner, bucketOwner), request.Document) switch
         {
@@ -88,7 +88,7 @@ internal static class AclDocument
     public static bool RepeatsDefault(S3Request request, Grant[] sent, Bucket bucket, string owner) =>
         request.Document.Length > 0 && sent.ToHashSet().SetEquals(DefaultOf(bucket, owner));
 
-    /// <summary>Without an ACL of its own, everything in an open bucket is readable by all.</summary>
+    /// <summary>Returns the default grants. In an open bucket, everyone can read a resource that has no ACL of its own.</summary>
     private static IEnumerable<Grant> DefaultOf(Bucket bucket, string owner) =>
         Expand(bucket.Settings.IsOpen ? "public-read" : "private", owner, bucket.Owner);
 

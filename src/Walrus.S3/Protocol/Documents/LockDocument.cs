@@ -37,7 +37,7 @@ internal static class LockDocument
         retention is null ? null : Element("Rule", Element(
             "DefaultRetention", Field("Mode", NameOf(retention.Mode)), Field("Days", retention.Days), Field("Years", retention.Years))));
 
-    /// <summary>An empty document removes the retention.</summary>
+    /// <summary>Parses a retention document. Returns null for an empty document, which removes the retention.</summary>
     public static Retention? ReadRetention(byte[] document, DateTimeOffset now)
     {
         XElement root = Parse(document, "Retention");

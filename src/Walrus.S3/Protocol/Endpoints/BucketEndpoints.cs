@@ -105,7 +105,7 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
     }
 
     /// <summary>
-    /// Creating an existing bucket changes nothing, so the request fails if it specifies settings that the bucket does not have.
+    /// Throws if the request specifies settings that the existing bucket does not have, because creating it again changes nothing.
     /// </summary>
     private static void RequireSameBucket(S3Request request, Bucket existing, Bucket wanted)
     {

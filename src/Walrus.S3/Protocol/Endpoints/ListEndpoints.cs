@@ -19,7 +19,7 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
         bool isV2 = request.Number("list-type", 1, 2) == 2;
         string? marker = request.Parameter(isV2 ? "start-after" : "marker"), token = isV2 ? request.Parameter("continuation-token") : null;
 
-        // A token replaces start-after. Some clients repeat it there.
+        // A continuation token takes precedence over start-after. Some clients repeat the token in that parameter.
         byte[] start = string.IsNullOrEmpty(token) ? page.Range.After(marker ?? "") : ParseToken(token);
 
         List<ObjectSummary> rows = await catalog.QueryAsync(db => page.Range.ListObjectsAsync(db, start, page.Size + 1));
@@ -98,7 +98,7 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
     private static XElement OwnerOf(ObjectSummary row, S3Request request) =>
         User("Owner", (request.Bucket.HasAcls ? row.Attributes.Owner : null) ?? request.Bucket.Owner);
 
-    /// <summary>A token is "1" and the last key, or "2" and the last common prefix, in base64url.</summary>
+    /// <summary>Creates a continuation token, which is "1" and the last key, or "2" and the last common prefix, in base64url.</summary>
     private static string? CreateToken(string? key, string? prefix) =>
         key is null ? null : Base64Url.EncodeToString((prefix is null ? $"1{key}" : $"2{prefix}").ToUtf8());
 

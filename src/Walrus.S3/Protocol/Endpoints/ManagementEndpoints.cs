@@ -58,7 +58,7 @@ internal sealed class ManagementEndpoints(
         await request.Response.WriteAsJsonAsync(all, S3Json.Default.S3KeyBodyArray);
     }
 
-    /// <summary>A key for one bucket belongs to that bucket's owner, unless the request names a user.</summary>
+    /// <summary>Creates an access key. A single-bucket key belongs to the bucket's owner, unless the request specifies a user.</summary>
     public async Task CreateKeyAsync(S3Request request)
     {
         // A misspelled restriction must not create an unrestricted key.

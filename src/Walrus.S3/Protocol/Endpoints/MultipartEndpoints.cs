@@ -13,7 +13,9 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
-/// <summary>Multipart uploads. Each part is stored when it arrives, at any gateway; completing only moves rows.</summary>
+/// <summary>
+/// The endpoints for multipart uploads. Each part is stored when it arrives at any gateway, so completion only updates the catalog.
+/// </summary>
 internal sealed class MultipartEndpoints(
     S3Setup setup, CatalogDatabase catalog, PartReceiver receiver, VersionLocker locker, RequestBudget budget, NetworkClock clock)
 {
@@ -118,7 +120,7 @@ internal sealed class MultipartEndpoints(
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    /// <summary>The fields that ListParts and ListMultipartUploads share.</summary>
+    /// <summary>Builds the XML fields that ListParts and ListMultipartUploads share.</summary>
     public static XElement?[] Describe(MultipartUpload upload, Bucket bucket)
     {
         ObjectAttributes attributes = upload.Metadata.Attributes;

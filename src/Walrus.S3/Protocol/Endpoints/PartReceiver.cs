@@ -41,7 +41,7 @@ internal sealed class PartReceiver(CatalogDatabase catalog, CatalogSnapshots sna
             : throw new S3Exception(400, "EntityTooLarge", $"The form's policy allows {lengths.Max} bytes at most.");
     }
 
-    /// <summary>The source of a copy, if its conditions hold and the request has its key.</summary>
+    /// <summary>Returns the source of a copy, after checking its conditions and the request's encryption key.</summary>
     public static StoredObject RequireSource(S3Request request)
     {
         StoredObject source = request.Source!.Object;
@@ -56,7 +56,7 @@ internal sealed class PartReceiver(CatalogDatabase catalog, CatalogSnapshots sna
         return source;
     }
 
-    /// <summary>Whether a copy is encrypted just like its source.</summary>
+    /// <summary>Returns whether a copy can share its source's extents, which requires both to be encrypted in the same way.</summary>
     public static bool CanShare(S3Request request, ObjectAttributes target) =>
         request.Source!.Bucket.Encrypts(request.Source.Object.Summary.Attributes) == request.Bucket.Encrypts(target)
         && (FindSourceKey(request), target.CustomerKeyCheck) switch

@@ -215,7 +215,9 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
 
     private static long? PartNumberOf(S3Request request) => request.Number("partNumber", 1, Part.MaxNumber);
 
-    /// <summary>A malformed header, or one with several ranges, is ignored.</summary>
+    /// <summary>
+    /// Returns the requested range, or null for the whole object. A malformed header or a header with several ranges is ignored.
+    /// </summary>
     private static ByteRange? SelectRange(S3Request request, ObjectSummary summary)
     {
         bool isValid = RangeHeaderValue.TryParse(request.Header("Range"), out RangeHeaderValue? header)

@@ -32,7 +32,7 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
     // Use the machine's clock, because tests advance the network's clock.
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
-    /// <summary>Returns null if the request is not signed.</summary>
+    /// <summary>Reads the request's signature without verifying it. Returns null if the request is not signed.</summary>
     public Claim? ReadClaim(S3Request request) =>
         (request.Header("Authorization"), request.IsPresigned || request.Query.ContainsKey("X-Amz-Algorithm")) switch
         {
@@ -54,7 +54,7 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
         return (new Caller(key), null);
     }
 
-    /// <summary>The key that signed a form; null if none did. The names of the fields are in lower case.</summary>
+    /// <summary>Returns the access key that signed a form, or null if the form is unsigned. Field names must be in lower case.</summary>
     public static string? FindAccessKey(Dictionary<string, string> form)
     {
         string? key = form.TryGetValue("x-amz-credential", out string? credential)
@@ -113,7 +113,9 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
         return new SignatureChain(signer, expected);
     }
 
-    /// <summary>boto3 repeats the headers that it has signed in the query, so that the holder of the link need not send them.</summary>
+    /// <summary>
+    /// Verifies a version 2 signature. Signed headers may be in the query, where boto3 puts them so that a URL's user need not send them.
+    /// </summary>
     private static void VerifyV2(S3Request request, ClaimV2 claim, string secret)
     {
         CopyQueryToHeaders(request);
@@ -213,10 +215,10 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
         }
     }
 
-    /// <summary>Some SDKs move the headers of a presigned request into its query.</summary>
+    /// <summary>Copies headers from the query into the request, because some SDKs move the headers of a presigned request there.</summary>
     private static void CopyQueryToHeaders(S3Request request)
     {
-        // The holder of a link must not replace its condition with an unsigned header.
+        // Overwrite the header, so that the user of a presigned URL cannot replace its condition with an unsigned one.
         foreach ((string name, string value) in request.Query.Where(static pair => Conditions.IsCondition(pair.Key)))
             request.Http.Request.Headers[name] = value;
 

@@ -18,7 +18,9 @@ internal static class Conditions
             throw S3Exception.PreconditionFailed("If-None-Match");
     }
 
-    /// <summary>Checks the conditions of a read, or with a prefix those on the source of a copy. False means "not modified".</summary>
+    /// <summary>
+    /// Checks the conditions of a read or, with a prefix, of a copy source. Returns false if the result is "not modified".
+    /// </summary>
     public static bool IsModified(S3Request request, ObjectSummary current, string prefix = "")
     {
         if (request.Header($"{prefix}If-Match") is { } wanted)
@@ -40,7 +42,9 @@ internal static class Conditions
         return since is null || since > request.Now || current.ModifiedSecond > since;
     }
 
-    /// <summary>False if the client resumes the download of an object that has changed.</summary>
+    /// <summary>
+    /// Returns whether the range applies. It does not if the client is resuming the download of an object that has changed.
+    /// </summary>
     public static bool AllowsRange(S3Request request, ObjectSummary current) =>
         request.Header("If-Range") is not { } validator || validator == current.ETag || ParseTime(validator) == current.ModifiedSecond;
 

@@ -39,7 +39,7 @@ internal static class EncryptionHeaders
         return key.Md5 == md5 ? key : throw S3Exception.InvalidArgument("The customer's key does not have the MD5 that was sent with it.");
     }
 
-    /// <summary>The request's key, which must be exactly the one that the object or upload was created with.</summary>
+    /// <summary>Returns the customer's key from the request, after checking that the object or upload was created with it.</summary>
     public static CustomerKey? RequireCustomerKey(S3Request request, ObjectAttributes stored, string prefix = Own) =>
         (ReadCustomerKey(request, prefix), stored.CustomerKeyCheck) switch
         {

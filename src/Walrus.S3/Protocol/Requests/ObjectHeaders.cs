@@ -24,7 +24,7 @@ internal static class ObjectHeaders
         ("x-amz-write-offset-bytes", "appending to objects"), ("x-amz-if-match-", "conditions on size or time"),
     ];
 
-    /// <summary>The headers that a new object keeps, with lower-case names.</summary>
+    /// <summary>Reads the request headers that are stored with a new object, with lower-case names.</summary>
     public static Dictionary<string, string> Read(S3Request request)
     {
         RefuseMissingFeatures(request);

@@ -174,7 +174,7 @@ internal sealed class S3Request
         _ => throw S3Exception.InvalidValue(directive, Header(directive), "COPY or REPLACE"),
     };
 
-    /// <summary>The algorithm whose <c>x-amz-checksum-…</c> header the request has.</summary>
+    /// <summary>Finds the algorithm for which the request has an <c>x-amz-checksum-…</c> header.</summary>
     public ChecksumAlgorithm? FindChecksumHeader() =>
         ChecksumAlgorithm.All.Where(known => Header(known.Header) is not null).ToArray() switch
         {

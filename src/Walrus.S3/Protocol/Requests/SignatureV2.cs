@@ -28,7 +28,9 @@ internal static class SignatureV2
         return paths.Select(path => $"{start}{string.Concat(headers)}{path}{(query.Length > 0 ? "?" : "")}{query}");
     }
 
-    /// <summary>Every subresource must be signed. Otherwise the holder of a URL could turn it into another operation.</summary>
+    /// <summary>
+    /// Returns whether a parameter is signed. Every subresource must be signed, or a URL could be turned into another operation.
+    /// </summary>
     private static bool IsSigned(string parameter) => S3Request.Subresources.Contains(parameter) || SignedParameters.Contains(parameter)
         || parameter.StartsWith("response-", StringComparison.Ordinal);
 }
