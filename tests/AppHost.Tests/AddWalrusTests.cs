@@ -97,7 +97,7 @@ public sealed class AddWalrusTests : IDisposable
     }
 
     [Fact]
-    public async Task An_external_dashboard_requires_sign_in_and_an_open_gateway_gets_a_warning()
+    public async Task Publishing_external_endpoints_enables_sign_in_and_warns_if_uploads_need_no_token()
     {
         const string SignIn = "Walrus__DashboardSignIn", Tokens = "Walrus__JwtDecodeSecret";
         JsonNode variables = (await PublishAsync(storage => storage.WithExternalHttpEndpoints()))["storage"]!["env"]!;

@@ -21,7 +21,7 @@ public sealed class CreditTests
     [InlineData(8, 300, 1000, 100, null)]
     [InlineData(15, 0, 1000, 100, null)]
     [InlineData(15, 300, 1000, 90, null)]
-    public void Credit_is_capped_by_balance_and_limit_and_requires_a_sufficient_rate_and_valid_paid_date(
+    public void Credit_depends_on_the_endowments_balance_rate_and_paid_date_and_on_the_limit(
         int rate, int balance, int limit, int storedUntil, int? expected)
     {
         Endowment terms = new(default, default, default, default, Size: 1, rate, Notice: Day, PaidUntil: 100 * Day, balance);
@@ -67,7 +67,7 @@ public sealed class CreditTests
     }
 
     [Fact, Suite(Suite.Contracts), Needs(Tool.Anvil)]
-    public async Task An_endowment_is_renewed_at_a_loss_if_claims_cover_gas_and_reported_in_health_otherwise()
+    public async Task An_unprofitable_endowment_is_renewed_if_claims_cover_gas_and_reported_otherwise()
     {
         // At this price, one byte costs as much as a large blob, and the chain's tip is negligible.
         const long WeiPerFrost = 1_000_000_000_000;
@@ -99,7 +99,7 @@ public sealed class CreditTests
     }
 
     [Fact, Suite(Suite.Contracts), Needs(Tool.Anvil)]
-    public async Task Endow_only_warns_if_the_keeper_has_no_gas_and_status_includes_non_final_payments()
+    public async Task Funding_an_endowment_succeeds_with_a_warning_if_the_keeper_has_no_gas()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         await EndowmentTests.EndowAsync(rig, [1], static terms => terms with { PaidUntil = 1, Balance = 0 });
@@ -119,7 +119,7 @@ public sealed class CreditTests
     }
 
     [Fact]
-    public void An_endowment_above_the_credit_limit_gets_the_minimum_epochs_unless_closing_or_never_paid()
+    public void An_active_paid_endowment_gets_the_minimum_epochs_even_above_the_credit_limit()
     {
         Endowment terms = new(default, default, default, default, Size: 1, RatePerDay: 15, Day, PaidUntil: 100 * Day, Balance: 9000);
         Credit credit = new(terms, EpochMs: Day * 1000, StorageCost: 10, FeeCost: 0, Limit: 1, MinEpochs: 14);

@@ -116,7 +116,7 @@ public sealed class EndowmentTests
     }
 
     [Fact]
-    public async Task Time_claimed_at_a_tiny_rate_is_not_stored_after_the_rate_is_raised()
+    public async Task The_keeper_does_not_buy_storage_for_time_paid_at_a_tiny_rate_after_a_rate_increase()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         byte[] blob = [1];

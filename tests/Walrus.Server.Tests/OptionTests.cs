@@ -46,7 +46,7 @@ public sealed class OptionTests
     }
 
     [Fact]
-    public async Task A_second_process_and_another_shard_count_are_refused_on_the_same_data()
+    public async Task A_data_folder_cannot_be_opened_by_a_second_process_or_with_another_shard_count()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();

@@ -39,7 +39,7 @@ public sealed class RefillTests : IDisposable
     }
 
     [Fact]
-    public async Task A_damaged_treasury_key_shows_in_health_and_blocks_startup_only_with_s3_refill()
+    public async Task A_damaged_treasury_key_blocks_startup_only_if_the_s3_refill_option_is_set()
     {
         await (await HostedServer.StartAsync(Arguments(), environment: null)).StopAsync();
         await File.WriteAllTextAsync(Keys.AccountFile("treasury")!, "damaged", Cancel);

@@ -73,7 +73,7 @@ public sealed class AspireDeployTests
     }
 
     [Fact]
-    public async Task An_AKS_deployment_is_kept_after_a_timeout_and_its_volumes_require_the_original_secret()
+    public async Task A_timed_out_AKS_deployment_is_kept_and_needs_its_original_secret_to_be_redeployed()
     {
         await using HostNetwork network = await HostNetwork.CreateAsync();
         TestCluster cluster = await StartAsync(network);

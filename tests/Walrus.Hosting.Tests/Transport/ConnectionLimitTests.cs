@@ -39,7 +39,7 @@ public sealed class ConnectionLimitTests
     }
 
     [Fact]
-    public void Closed_connections_free_a_slot_immediately_and_closed_files_after_one_second()
+    public void Closing_a_connection_frees_a_slot_immediately_but_closing_a_file_takes_a_second()
     {
         ConnectionLimit room = Create(limit: 1024);
         List<LinkedListNode<Action>> places = Fill(room);

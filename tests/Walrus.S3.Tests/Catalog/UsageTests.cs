@@ -80,7 +80,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
     public Task Periodic_queries_do_not_slow_with_more_blobs(Database database) => CompareAsync(database, blobs: 4000, repeats: 1);
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks)), Suite(Suite.Scale)]
-    public async Task Three_million_blobs_cost_at_most_twice_as_much_as_300_000(Database database)
+    public async Task Periodic_work_for_three_million_blobs_takes_at_most_twice_as_long_as_for_300_000(Database database)
     {
         foreach ((string what, double ratio) in await CompareAsync(database, blobs: 300_000, Repeats))
             Timing.Report($"{what} on {database}, 3 million blobs against 300,000", ratio, target: 2);

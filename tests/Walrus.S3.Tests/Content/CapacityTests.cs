@@ -101,7 +101,7 @@ public sealed class CapacityTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_dead_blob_is_not_extended()
+    public async Task An_unreferenced_blob_is_not_extended()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, TimeSpan.FromMinutes(1));
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -115,7 +115,7 @@ public sealed class CapacityTests(Networks networks)
     }
 
     [Fact]
-    public async Task Small_files_go_straight_to_the_network_once_the_database_holds_too_many()
+    public async Task Small_files_are_stored_directly_on_the_network_once_the_database_limit_is_reached()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);

@@ -67,5 +67,5 @@ public sealed class DeclaredBucketTests(Networks networks)
     [InlineData("photos+cors=https://app.example/page")]
     [InlineData("photos+cors=https://*.*.example")]
     [InlineData("photos,photos+public")]
-    public void An_invalid_declaration_is_refused(string text) => Assert.Null(DeclaredBucket.TryParseList(text));
+    public void An_invalid_bucket_declaration_is_rejected(string text) => Assert.Null(DeclaredBucket.TryParseList(text));
 }

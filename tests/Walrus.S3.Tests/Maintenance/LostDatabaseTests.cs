@@ -17,7 +17,7 @@ public sealed class LostDatabaseTests
     private static readonly byte[] Content = TestBucket.Bytes(70_000);
 
     [Fact]
-    public async Task Plain_and_locked_objects_can_be_restored_after_the_longest_lifetime()
+    public async Task Objects_can_be_restored_after_the_database_was_lost_for_the_maximum_blob_lifetime()
     {
         await using WalrusNetwork network = await StartAsync();
         TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
@@ -41,7 +41,7 @@ public sealed class LostDatabaseTests
     }
 
     [Fact]
-    public async Task Rescue_renews_nothing_while_another_process_has_the_database()
+    public async Task Rescue_renewals_do_not_run_while_another_process_has_a_working_database()
     {
         await using WalrusNetwork network = await StartAsync();
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -77,7 +77,7 @@ public sealed class LostDatabaseTests
     }
 
     [Fact]
-    public async Task Alert_persists_after_the_snapshot_expires_until_the_operator_discards_it()
+    public async Task Lost_database_alert_persists_until_the_operator_discards_the_expired_snapshot()
     {
         await using WalrusNetwork network = await StartAsync();
         TestBucket bucket = await TestBucket.CreateAsync(network);

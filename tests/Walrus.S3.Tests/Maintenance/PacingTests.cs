@@ -16,7 +16,7 @@ namespace Walrus.S3.Tests.Maintenance;
 public sealed class PacingTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Events_are_processed_immediately_while_the_audit_advances_page_by_page(Database database)
+    public async Task Ledger_events_are_processed_immediately_while_the_audit_advances_page_by_page(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await FillAsync(network);

@@ -20,7 +20,7 @@ public sealed class RenewalTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Sold_out_epoch_blocks_renewals_only_under_the_old_rules_and_is_reported(bool hasNewRules)
+    public async Task Sold_out_epoch_makes_renewals_fail_only_under_the_old_rules(bool hasNewRules)
     {
         await using WalrusNetwork network = await StartAsync(hasNewRules);
         TestBucket bucket = await TestBucket.CreateAsync(network);

@@ -123,7 +123,7 @@ public sealed class SnapshotTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_superseded_snapshot_stays_for_14_days()
+    public async Task A_superseded_snapshot_is_kept_for_14_days()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -161,7 +161,7 @@ public sealed class SnapshotTests(Networks networks)
 
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task Database_copy_is_rejected_after_the_next_snapshot_despite_a_higher_number()
+    public async Task Copied_database_is_rejected_after_the_original_takes_another_snapshot()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);

@@ -68,7 +68,7 @@ public sealed class AccessTests(Networks networks)
     [Theory]
     [InlineData("x-amz-acl: private", null), InlineData("x-amz-acl: public-read", null)]
     [InlineData("x-amz-acl: private", "Allow"), InlineData("x-amz-acl: private", "Deny")]
-    public async Task Routes_for_versions_copies_and_management_follow_the_same_rules(string acl, string? effect)
+    public async Task Version_copy_and_management_routes_follow_the_same_access_rules(string acl, string? effect)
     {
         Callers callers = await CreateAsync(Database.Sqlite, acl);
         (TestBucket owner, string source) = (callers.Owner, $"x-amz-copy-source: {callers.Owner.Name}/key");

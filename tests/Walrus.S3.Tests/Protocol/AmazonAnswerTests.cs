@@ -42,7 +42,7 @@ public sealed class AmazonAnswerTests(Networks networks)
     }
 
     [Fact]
-    public async Task An_abort_with_a_condition_is_refused()
+    public async Task Aborting_a_multipart_upload_with_a_condition_returns_NotImplemented()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         string upload = $"key?uploadId={await bucket.StartUploadAsync("key")}";
@@ -96,7 +96,7 @@ public sealed class AmazonAnswerTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_plus_in_a_copy_source_is_a_space_if_that_key_exists()
+    public async Task A_plus_sign_in_a_copy_source_means_a_space_if_the_key_with_a_space_exists()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         await bucket.PutAsync("a+b", [1]);
@@ -176,7 +176,7 @@ public sealed class AmazonAnswerTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_policy_can_deny_the_attributes_of_a_readable_object()
+    public async Task A_policy_can_deny_GetObjectAttributes_for_a_readable_object()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         await bucket.PutAsync("key", [1]);

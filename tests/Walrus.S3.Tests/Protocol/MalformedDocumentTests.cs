@@ -26,7 +26,7 @@ public sealed class MalformedDocumentTests(Networks networks)
     [InlineData("lifecycle", On + Expires + "<ID>same</ID>", 2, "InvalidArgument", "'same'")]
     [InlineData("lifecycle", On + Expires, 1001, "MalformedXML", "1 to 1000 rules")]
     [InlineData("lifecycle", On + Expires, 4000, "MaxMessageLengthExceeded", "262144 bytes")]
-    public async Task A_bad_rule_is_refused(string setting, string rule, int copies, string code, string words)
+    public async Task A_malformed_CORS_or_lifecycle_rule_is_rejected(string setting, string rule, int copies, string code, string words)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         (string root, string name) = setting == "cors" ? ("CORSConfiguration", "CORSRule") : ("LifecycleConfiguration", "Rule");
@@ -56,7 +56,7 @@ public sealed class MalformedDocumentTests(Networks networks)
     [InlineData("key", 1, "not JSON", "InvalidPolicyDocument", "JSON in base64")]
     [InlineData("key", 1, """["ends-with", "$key", "x"]""", "InvalidPolicyDocument", "ends-with")]
     [InlineData("key", 1, """["content-length-range", -1, 5]""", "InvalidPolicyDocument", "content-length-range")]
-    public async Task A_bad_form_is_refused(string field, int length, string conditions, string code, string words)
+    public async Task A_malformed_upload_form_is_rejected(string field, int length, string conditions, string code, string words)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
 

@@ -90,7 +90,7 @@ public sealed class MultipartTests(Networks networks)
     public Task TransferUtility_round_trips_an_object_in_memory() => TransferAsync(17_000_000);
 
     [Fact, Suite(Suite.Scale)]
-    public Task The_transfer_utility_moves_100_MB_in_memory() => TransferAsync(100_000_000);
+    public Task TransferUtility_round_trips_100_MB_in_memory() => TransferAsync(100_000_000);
 
     private async Task TransferAsync(int size)
     {

@@ -87,7 +87,7 @@ public sealed class ObjectTests(Networks networks)
     [Theory]
     [InlineData(Database.Sqlite, true)]
     [InlineData(Database.Postgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
-    public async Task The_AWS_SDK_stores_copies_lists_and_deletes_odd_keys(Database database, bool pathStyle)
+    public async Task The_AWS_SDK_works_with_keys_that_contain_special_characters(Database database, bool pathStyle)
     {
         TestBucket bucket = await networks.CreateBucketAsync(database);
         using AmazonS3Client sdk = bucket.CreateSdk(pathStyle);

@@ -74,7 +74,7 @@ public sealed class WebsiteTests(Networks networks)
     [InlineData(
         $"{Index}<RoutingRules><RoutingRule><Redirect><Protocol>ftp</Protocol></Redirect></RoutingRule></RoutingRules>",
         "400 InvalidRequest")]
-    public async Task An_invalid_configuration_is_refused(string content, string outcome)
+    public async Task An_invalid_website_configuration_is_rejected(string content, string outcome)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         byte[] document = Encoding.UTF8.GetBytes($"<WebsiteConfiguration>{content}</WebsiteConfiguration>");

@@ -122,7 +122,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Existing_data_is_replaced_only_on_request_and_is_moved_aside()
+    public async Task A_restore_replaces_existing_data_only_on_request_and_moves_it_aside()
     {
         string key = Path.Combine(_network.Data, "keys", "buckets.key"), secret = await File.ReadAllTextAsync(key);
         await File.WriteAllTextAsync(key, "another key");
@@ -141,7 +141,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_data_of_another_network_is_never_replaced()
+    public async Task A_restore_never_replaces_the_data_of_another_network()
     {
         Directory.Delete(_network.Data, recursive: true);
         await UnpackAsync(OldNetwork.Stopped);

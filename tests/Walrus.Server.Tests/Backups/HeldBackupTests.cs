@@ -12,18 +12,18 @@ public sealed class HeldBackupTests(PostgresServer postgres, ITestOutputHelper o
     private readonly Dictionary<string, byte[]> _files = [];
 
     [Fact]
-    public Task A_small_archive_restores_repacked_files_after_29_days() => RunMonthAsync(files: 60, fileBytes: 60_000, epoch: "14d");
+    public Task A_held_backup_restores_repacked_files_after_29_days() => RunMonthAsync(files: 60, fileBytes: 60_000, epoch: "14d");
 
     [Fact]
     [Suite(Suite.Backups)]
-    public Task The_backup_of_300_MB_of_photos_is_under_one_percent()
+    public Task A_backup_with_a_hold_of_300_MB_of_photos_is_under_one_percent_of_their_size()
     {
         _network.Options[^1] = "100";
         return RunMonthAsync(files: 120, fileBytes: 2_500_000, epoch: "1d");
     }
 
     [Fact]
-    public async Task Restoring_older_names_keeps_the_holds_of_later_backups()
+    public async Task Restoring_an_older_catalog_keeps_the_holds_of_later_backups()
     {
         await FillAsync(files: 6, fileBytes: 1000);
         await _network.RunAsync("backup", "older");
@@ -56,7 +56,7 @@ public sealed class HeldBackupTests(PostgresServer postgres, ITestOutputHelper o
 
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task Public_files_are_copied_and_private_ones_held_with_names_in_PostgreSQL()
+    public async Task A_backup_from_PostgreSQL_copies_public_files_and_holds_private_files()
     {
         _network.Environment["ConnectionStrings__s3db"] = await postgres.CreateDatabaseAsync($"held_{Guid.NewGuid():N}");
         await FillAsync(files: 6, fileBytes: 1000);

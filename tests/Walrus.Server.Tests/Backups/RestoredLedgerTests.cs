@@ -32,7 +32,7 @@ public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposa
 
     [Fact]
     [LinuxOnly]
-    public async Task A_new_data_folder_needs_take_over_to_use_existing_disks()
+    public async Task A_new_data_folder_can_use_existing_disks_only_with_the_take_over_option()
     {
         string[] disks = ["--disks", Directory.CreateDirectory(_network.PathOf("disk")).FullName];
         _network.Options.AddRange(disks);
@@ -143,7 +143,7 @@ public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposa
     [InlineData("s3db", "local")]
     [InlineData("walrusdb", "postgres")]
     [Needs(Tool.Postgres)]
-    public async Task A_new_data_folder_needs_take_over_to_use_an_existing_database(string connection, string journal)
+    public async Task A_new_data_folder_can_use_an_existing_database_only_with_the_take_over_option(string connection, string journal)
     {
         _network.Environment[$"ConnectionStrings__{connection}"] = await postgres.CreateDatabaseAsync($"drill_{Guid.NewGuid():N}");
         _network.Options.AddRange("--journal", journal);
@@ -204,7 +204,7 @@ public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposa
     [InlineData("permanent=true&epochs=1")]
     [InlineData("reuse_resources=true&epochs=1")]
     [InlineData("reuse_resources=true&epochs=3")]
-    public async Task Storing_a_listed_blob_again_uploads_what_the_nodes_have_lost(string query)
+    public async Task Storing_a_blob_again_after_a_restore_uploads_the_slivers_that_the_nodes_deleted(string query)
     {
         await _network.StartAsync();
         BlobId blob = await StoreAsync(Content, epochs: 1);

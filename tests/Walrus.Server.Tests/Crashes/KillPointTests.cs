@@ -15,8 +15,8 @@ public sealed class KillPointTests
     [Theory]
     [InlineData(ServerKillPoint.Appended, 5)]
     [InlineData(ServerKillPoint.Signed, 14)]
-    public Task A_server_killed_before_it_responds_keeps_acknowledged_blobs(string place, int count) =>
-        A_server_killed_at_any_step_of_a_store_keeps_acknowledged_blobs(place, count);
+    public Task Acknowledged_blobs_survive_a_kill_just_before_an_upload_response(string place, int count) =>
+        Acknowledged_blobs_survive_a_kill_at_any_step_of_an_upload(place, count);
 
     [Theory]
     [Suite(Suite.Crashes)]
@@ -26,7 +26,7 @@ public sealed class KillPointTests
     [InlineData(ServerKillPoint.AskedToConfirm, 14)]
     [InlineData(ServerKillPoint.Confirmed, 3)]
     [InlineData(ServerKillPoint.Certified, 3)]
-    public async Task A_server_killed_at_any_step_of_a_store_keeps_acknowledged_blobs(string place, int count)
+    public async Task Acknowledged_blobs_survive_a_kill_at_any_step_of_an_upload(string place, int count)
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();

@@ -127,7 +127,7 @@ public sealed class DiskTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Without_the_disks_option_a_node_with_a_failed_disk_does_not_count_for_reads()
+    public async Task A_node_with_a_failed_disk_does_not_count_toward_read_tolerance_without_the_disks_option()
     {
         await RestartAsync();
         await StoreAsync(1);

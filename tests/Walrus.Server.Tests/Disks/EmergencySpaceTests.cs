@@ -6,7 +6,7 @@ namespace Walrus.Server.Tests.Disks;
 public sealed class EmergencySpaceTests
 {
     [Fact]
-    public async Task A_full_disk_releases_half_of_the_reserve_and_a_deletion_releases_the_rest()
+    public async Task Half_of_the_emergency_space_is_released_on_a_full_disk_and_the_rest_on_a_deletion()
     {
         using DataFolder data = new();
         long free = 0;

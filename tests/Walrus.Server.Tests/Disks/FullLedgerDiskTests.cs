@@ -30,7 +30,7 @@ public sealed class FullLedgerDiskTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task On_a_full_disk_the_store_warns_and_then_fails_without_hanging_or_needing_a_rebuild()
+    public async Task The_ledger_store_warns_and_then_fails_cleanly_when_its_disk_fills_up()
     {
         int saves = await Task.Run(FillAsync).WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
         Assert.InRange(saves, 100, 1000);

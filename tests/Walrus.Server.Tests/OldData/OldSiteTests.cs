@@ -13,7 +13,7 @@ public sealed class OldSiteTests
     [Theory]
     [InlineData("v5")]
     [InlineData("v6")]
-    public async Task Old_collections_are_served_a_site_rolls_back_and_kept_blobs_are_renewed(string version)
+    public async Task Collections_and_sites_of_an_earlier_release_keep_working_after_an_upgrade(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Sites);
         await using HostedServer server = await HostedServer.StartAsync(ServerPorts.Find(), network.Data);

@@ -56,7 +56,7 @@ public sealed class JoinCampaign : IAsyncLifetime
 
     /// <summary>Release 1.0.0 registered nodes without their network key.</summary>
     [Fact]
-    public async Task A_server_that_starts_cut_off_records_its_new_key_once_it_reaches_the_ledger()
+    public async Task A_server_that_starts_offline_registers_its_new_key_once_it_reaches_the_ledger()
     {
         await _network.FoundAsync(operators: 1, epoch: "24h");
         (HostedOperator founder, HostedOperator erin) = (_network.All[0], _network.Add());
@@ -75,7 +75,7 @@ public sealed class JoinCampaign : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_wiped_operator_starts_from_a_snapshot_and_reports_unavailable_while_cut_off()
+    public async Task A_wiped_operator_starts_from_a_snapshot_and_is_unavailable_while_disconnected()
     {
         HostedOperator wiped = _network.Add();
         wiped.HasS3 = true;
@@ -109,7 +109,7 @@ public sealed class JoinCampaign : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_founder_leaves_and_the_others_keep_its_blobs()
+    public async Task Blobs_stay_stored_after_a_founding_operator_leaves()
     {
         await _network.FoundAsync(operators: 5, epoch: "20s");
         (HostedOperator leaver, HostedOperator witness) = (_network.All[0], _network.All[1]);

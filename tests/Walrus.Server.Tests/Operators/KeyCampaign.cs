@@ -32,7 +32,7 @@ public sealed class KeyCampaign
     }
 
     [Fact]
-    public async Task A_node_that_has_run_before_cannot_vote_with_the_permit_of_a_new_key()
+    public async Task A_wiped_node_cannot_vote_with_a_permit_that_was_issued_for_another_key()
     {
         await using HostedOperators network = new();
         await network.FoundAsync(operators: 4, epoch: "1h");

@@ -42,7 +42,7 @@ public sealed class ForecastTests
     }
 
     [Fact]
-    public void The_history_is_bounded_and_survives_a_restart_damage_and_a_clock_that_is_set_back()
+    public void Usage_history_is_bounded_and_tolerates_restarts_corruption_and_clock_changes()
     {
         using DataFolder data = new();
         string file = Path.Combine(Directory.CreateDirectory(data.Path).FullName, OutlookHistory.FileName);

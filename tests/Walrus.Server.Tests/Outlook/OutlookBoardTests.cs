@@ -54,7 +54,7 @@ public sealed class OutlookBoardTests
     }
 
     [Theory, InlineData("s3", false), InlineData("node", true)]
-    public void An_unresponsive_process_is_a_risk_unless_another_process_has_its_role(string otherRole, bool isRisk)
+    public void An_unresponsive_process_is_reported_as_a_risk_unless_another_process_has_its_role(string otherRole, bool isRisk)
     {
         ProcessStatusBody silent = new("a", Answers: false, ["s3"], IsOrderer: false, 0, [], []);
         ProcessStatusBody other =

@@ -123,7 +123,7 @@ public sealed class OutlookTests
     }
 
     [Fact]
-    public async Task An_update_that_shortens_a_kept_site_is_announced_without_changing_the_exit_code()
+    public async Task Status_reports_a_site_update_that_shortens_its_lifetime_without_changing_the_exit_code()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(1) });
         using WalrusAccount account = await network.CreateAccountAsync();
@@ -148,7 +148,7 @@ public sealed class OutlookTests
     }
 
     [Fact]
-    public async Task Short_lived_sites_do_not_hide_a_kept_collection_and_are_unlisted_once_abandoned()
+    public async Task Short_lived_sites_do_not_push_a_kept_collection_out_of_the_outlook()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(20) });
         using WalrusAccount account = await network.CreateAccountAsync();
@@ -169,7 +169,7 @@ public sealed class OutlookTests
     }
 
     [Theory, InlineData(false, "ok"), InlineData(true, "warning")]
-    public async Task A_distant_sold_out_epoch_is_listed_and_is_a_risk_only_under_the_old_rules(bool hasOldRules, string level)
+    public async Task A_distant_sold_out_epoch_counts_as_a_risk_only_under_the_old_rules(bool hasOldRules, string level)
     {
         WalrusNetworkOptions options = new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(1), WithoutNewRules = hasOldRules };
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(options);
@@ -197,7 +197,7 @@ public sealed class OutlookTests
     }
 
     [Fact]
-    public async Task The_entries_and_jobs_of_another_process_are_included()
+    public async Task The_outlook_includes_the_entries_and_jobs_of_other_processes()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Silos = 2 });
         await network.Services(1).GetRequiredService<JobBoard>().RunnerOf<OutlookJob>().StopAsync(CancellationToken.None);

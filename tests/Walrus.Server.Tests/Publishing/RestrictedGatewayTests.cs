@@ -35,7 +35,7 @@ public sealed class RestrictedGatewayTests : IDisposable
     }
 
     [Fact]
-    public async Task A_blocked_collection_does_not_prevent_deletions_and_keeps_its_packs_until_deleted()
+    public async Task Deleting_a_collection_keeps_packs_shared_with_a_blocked_collection()
     {
         string blocklist = Path.Combine(_folder.Path, "blocklist");
         await File.WriteAllTextAsync(blocklist, "");

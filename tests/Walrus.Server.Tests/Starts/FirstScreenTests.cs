@@ -10,7 +10,7 @@ public sealed class FirstScreenTests
 
     [Fact]
     [LinuxOnly]
-    public async Task A_server_prints_no_library_logs_watches_no_folders_and_keeps_its_blobs()
+    public async Task A_default_server_runs_without_library_logs_or_folder_watchers()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();

@@ -37,7 +37,7 @@ public sealed class ProblemTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     [Fact]
-    public async Task Unreachable_nodes_make_only_a_gateway_unhealthy_and_only_once_it_cannot_read()
+    public async Task Unreachable_nodes_make_a_process_unhealthy_only_if_it_is_a_gateway_that_cannot_read()
     {
         (HealthBoard Board, NetworkProblems Problems) gateway = Observe("gateway"), node = Observe("node");
         string[] expected = [" | ", "nodes_down | ", "no_quorum nodes_down | no_quorum", "cut_off nodes_down | no_quorum"];
@@ -71,7 +71,7 @@ public sealed class ProblemTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_ledger_behind_the_clock_is_reported_with_its_overdue_epoch_and_shards()
+    public async Task A_ledger_that_lags_the_clock_is_reported_with_its_overdue_epoch_and_shards()
     {
         NetworkClock later = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow().AddDays(1));
         (HealthBoard board, NetworkProblems problems) = Observe("node", later);

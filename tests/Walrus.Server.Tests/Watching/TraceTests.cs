@@ -8,7 +8,7 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
     private const int Nodes = 10;
 
     [Fact]
-    public async Task One_trace_shows_a_whole_store()
+    public async Task A_single_trace_covers_every_step_of_an_upload()
     {
         await network.StoreAndReadAsync(seed: 5);
         string[] lacking = [];
