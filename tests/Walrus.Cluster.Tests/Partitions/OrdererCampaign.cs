@@ -18,14 +18,16 @@ public sealed class OrdererCampaign
     public Task Writes_resume_when_the_orderer_loses_its_peers_and_the_database() => RunAsync(CutFromAllAsync);
 
     [Fact]
-    public Task Losing_its_peers_causes_failover() => RunAsync(static (cluster, orderer) => HostNetwork.CutAsync(orderer, cluster.Members));
+    public Task Writes_resume_when_the_orderer_loses_its_peers() =>
+        RunAsync(static (cluster, orderer) => HostNetwork.CutAsync(orderer, cluster.Members));
 
     [Fact]
     public Task Writes_resume_when_the_orderer_loses_the_database() =>
         RunAsync(static (cluster, orderer) => HostNetwork.CutAsync(orderer, cluster.Database.Host), mayRestart: false);
 
     [Fact]
-    public Task Cut_inbound() => RunAsync(static (cluster, orderer) => orderer.DropFromAsync([.. cluster.Members, cluster.Database.Host]));
+    public Task Writes_resume_when_packets_to_the_orderer_are_dropped() =>
+        RunAsync(static (cluster, orderer) => orderer.DropFromAsync([.. cluster.Members, cluster.Database.Host]));
 
     [Fact]
     public Task Writes_resume_when_packets_from_the_orderer_to_its_peers_are_dropped() =>
