@@ -84,7 +84,7 @@ public sealed class FullDiskTests
     /// <summary>An in-memory store that fails puts while an error is set.</summary>
     public class RefusingStore : DispatchProxy
     {
-        private readonly ISliverStore _inner = new MemorySliverStore();
+        public ISliverStore Inner { get; } = new MemorySliverStore();
 
         public IOException? Error { get; set; }
 
@@ -93,7 +93,7 @@ public sealed class FullDiskTests
             ArgumentNullException.ThrowIfNull(targetMethod);
             if (Error is { } error && targetMethod.Name.StartsWith("Put", StringComparison.Ordinal))
                 throw new StoreUnwritableException("memory", error.Message, error);
-            object? result = targetMethod.Invoke(_inner, BindingFlags.DoNotWrapExceptions, binder: null, args, culture: null);
+            object? result = targetMethod.Invoke(Inner, BindingFlags.DoNotWrapExceptions, binder: null, args, culture: null);
             return result is SliverStoreStatistics statistics ? statistics with { Unwritable = Error?.Message } : result;
         }
     }
