@@ -54,6 +54,9 @@ internal sealed class SimulatedDisk
 
     public bool IsReadOnly { get; set; }
 
+    /// <summary>Whether the probe is answered from the cache, as it is until the file system has noticed errors and shut down.</summary>
+    public bool IsProbeCached { get; set; }
+
     /// <summary>A token that changes whenever the disk is plugged in or unplugged.</summary>
     public object? Connection => _connection;
 

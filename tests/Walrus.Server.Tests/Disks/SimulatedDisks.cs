@@ -56,6 +56,8 @@ internal sealed class SimulatedDisks(string root) : IDiskHardware
     /// </summary>
     public void Probe(string store)
     {
+        if (Find(store) is { IsProbeCached: true })
+            return;
         Find(store)?.Require(DiskCalls.Listing);
         Find(store)?.Require(DiskCalls.Opens);
         Find(store)?.Require(DiskCalls.Reads);

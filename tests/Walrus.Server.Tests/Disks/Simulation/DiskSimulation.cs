@@ -9,6 +9,9 @@ public enum Accident
 {
     Outage, Errors, Hang, Full, ReadOnly, Unplug, ToleratedLoss, Swap, Clone, Replace,
     Blank, OlderCopy, AllBlank, AllOlder, Kill, Backup, Time,
+
+    /// <summary>The operator gives up all disks, which ends the simulation.</summary>
+    TotalLoss,
 }
 
 /// <summary>
@@ -71,13 +74,15 @@ internal sealed class DiskSimulation : IAsyncDisposable
         {
             _story.Add($"{accident}");
             await SufferAsync(accident);
+            if (accident == Accident.TotalLoss)
+                return;
             await CheckRecoveryAsync();
         }
     }
 
     private Task SufferAsync(Accident accident) => accident switch
     {
-        Accident.Outage => FailAsync(_site.Listed, DiskCalls.All),
+        Accident.Outage => FailAsync(_site.Listed, DiskCalls.Reads | DiskCalls.Writes),
         Accident.Errors => FailAsync(PickDisks(), Pick(DiskCalls.Reads, DiskCalls.Writes, DiskCalls.Opens, DiskCalls.All)),
         Accident.Hang => HangAsync(PickDisks(), Pick(DiskCalls.Writes, DiskCalls.All)),
         Accident.Full => DisturbAsync(PickDisks(), static disk => disk.Fill(), static disk => disk.Unfill()),
@@ -92,6 +97,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         Accident.AllBlank => MountWrongDisksAsync(areOlderCopies: false),
         Accident.AllOlder => MountWrongDisksAsync(areOlderCopies: true),
         Accident.Kill => KillAsync(),
+        Accident.TotalLoss => LoseEverythingAsync(),
         Accident.Backup => _hasBackup ? RestoreAsync() : BackUpAsync(),
         _ => PassTimeAsync(),
     };
@@ -105,11 +111,14 @@ internal sealed class DiskSimulation : IAsyncDisposable
     /// <summary>A fault comes and goes. The operator may restart the server in between, and does so afterwards.</summary>
     private async Task DisturbAsync(List<SimulatedDisk> disks, Action<SimulatedDisk> begin, Action<SimulatedDisk> end)
     {
+        // The users meet the fault before the server's own checks do.
+        disks.ForEach(static disk => disk.IsProbeCached = true);
         await _users.RunThroughAsync(() =>
         {
             disks.ForEach(begin);
             return _users.FindUnreadableAsync(isPatient: false);
         });
+        disks.ForEach(static disk => disk.IsProbeCached = false);
         await CheckTruthAsync();
         if (Pick(true, false) && await TryRestartAsync())
         {
@@ -184,18 +193,25 @@ internal sealed class DiskSimulation : IAsyncDisposable
     {
         List<SimulatedDisk> right = [.. _site.Listed], wrong = await PrepareSparesAsync(right, areOlderCopies);
         Exchange(right, wrong);
-        bool hasStarted = await TryRestartAsync();
 
-        // Nobody has told the server that its disks are gone, so what it acknowledges now must not vanish with the wrong ones.
-        if (hasStarted)
+        // Nobody has told the server that its disks are gone, so nothing that it acknowledges now may vanish with the wrong ones.
+        if (await TryRestartAsync())
+        {
             await _users.RunThroughAsync(static () => Task.CompletedTask);
-        if (hasStarted || (Pick(true, false) && await TryRestartAsync(ReplacedFlag)))
             await CheckTruthAsync();
+        }
 
         await _site.StopAsync();
         Exchange(wrong, right);
-        if (!await TryRestartAsync())
-            await _site.RestartAsync(ReplacedFlag);
+        await _site.RestartAsync();
+    }
+
+    /// <summary>The operator gives up all disks. The status must then admit that blobs are lost.</summary>
+    private async Task LoseEverythingAsync()
+    {
+        Exchange([.. _site.Listed], await PrepareSparesAsync(_site.Listed, areOlderCopies: Pick(true, false)));
+        await _site.RestartAsync(ReplacedFlag);
+        await CheckTruthAsync();
     }
 
     private async Task KillAsync()

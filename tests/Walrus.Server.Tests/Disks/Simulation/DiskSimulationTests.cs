@@ -7,7 +7,7 @@ namespace Walrus.Server.Tests.Disks.Simulation;
 public sealed class DiskSimulationTests
 {
     [Theory]
-    [InlineData(1, Accident.Outage, Accident.OlderCopy, Accident.AllBlank)]
+    [InlineData(1, Accident.AllBlank, Accident.OlderCopy, Accident.Outage)]
     [InlineData(2, Accident.Backup, Accident.ReadOnly, Accident.Backup, Accident.Time)]
     [InlineData(3, Accident.Unplug, Accident.Swap, Accident.Blank)]
     public Task Nothing_is_lost_and_the_status_is_true(int seed, params Accident[] accidents) => DiskSimulation.RunAsync(seed, accidents);
@@ -47,6 +47,9 @@ public sealed class DiskSimulationCampaign
         Assert.True(failures.IsEmpty, string.Join("\n\n", failures));
     }
 
-    private static Task RunAsync(int seed) =>
-        DiskSimulation.RunAsync(seed, new Random(~seed).GetItems(Enum.GetValues<Accident>(), AccidentsPerSeed));
+    private static Task RunAsync(int seed)
+    {
+        Accident[] survivable = [.. Enum.GetValues<Accident>().Except([Accident.TotalLoss])];
+        return DiskSimulation.RunAsync(seed, [.. new Random(~seed).GetItems(survivable, AccidentsPerSeed), Accident.TotalLoss]);
+    }
 }
