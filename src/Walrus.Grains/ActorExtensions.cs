@@ -140,6 +140,7 @@ public static class ActorExtensions
             exceptions.SupportedNamespacePrefixes.Add(nameof(Walrus));
             exceptions.SupportedNamespacePrefixes.Add("Npgsql");
         });
+        services.AddSingleton<ITypeConverter, ReleasedExceptionNames>();
     }
 
     private static void AddParts(this IServiceCollection services, ActorParts parts)

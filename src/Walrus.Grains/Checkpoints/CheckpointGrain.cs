@@ -15,9 +15,6 @@ namespace Walrus.Grains.Checkpoints;
 internal sealed class CheckpointGrain(CheckpointGatherer gatherer, LedgerReplica replica, ICheckpointStore store, NetworkClock clock)
     : Grain, ICheckpointGrain
 {
-    /// <summary>The interval between checkpoints while new blocks are arriving (ledger format 5).</summary>
-    internal static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(900);
-
     // Several processes poll on their own schedules, so they share a checkpoint that is newer than this.
     private static readonly TimeSpan Fresh = TimeSpan.FromMilliseconds(600);
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
-using Orleans.Concurrency;
 using Orleans.Placement;
 using Walrus.Client.Watching;
 using Walrus.Grains.Contracts.Ledger;
@@ -8,18 +7,6 @@ using Walrus.Grains.Time;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Ledger;
-
-/// <summary>
-/// The ledger grain's methods for consensus. They are separate because adding methods to <see cref="ILedgerGrain"/> would break programs
-/// that implement it.
-/// </summary>
-[Alias("walrus.decided-blocks")]
-internal interface IDecidedBlocks : IGrainWithIntegerKey
-{
-    /// <summary>Appends the journal entry of a decided block, unless it is already there. Returns the journal head.</summary>
-    [Alias("append-decided"), AlwaysInterleave, ResponseTimeout("00:00:04")]
-    Task<long> AppendDecidedAsync(ulong height, byte[] entry);
-}
 
 /// <summary>
 /// The grain that hosts the ledger's orderer. Orleans does not guarantee a single activation, so a duplicate is fenced off by the journal's

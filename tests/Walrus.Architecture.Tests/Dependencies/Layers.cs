@@ -21,7 +21,8 @@ internal static class Layers
         ["Walrus.Evm"] = ["Walrus.Client"],
         ["Walrus.Keeper"] = ["Walrus.Gateway", "Walrus.Evm"],
         ["Walrus.Grains.Contracts"] = ["Walrus.Core", "Walrus.Ledger"],
-        ["Walrus.Grains"] = ["Walrus.Storage", "Walrus.Grains.Contracts", "Walrus.Client", "Walrus.Consensus"],
+        ["Walrus.Runtime"] = ["Walrus.Storage", "Walrus.Grains.Contracts", "Walrus.Client", "Walrus.Consensus"],
+        ["Walrus.Grains"] = ["Walrus.Runtime"],
         ["Walrus.Http"] = ["Walrus.Client"],
         ["Walrus.OpenApi"] = ["Walrus.Http"],
         ["Walrus.Node"] = ["Walrus.Grains", "Walrus.Http"],
@@ -56,6 +57,7 @@ internal static class Layers
         ["Walrus.Client"] = ["Microsoft.AspNetCore", "Orleans", "Nethereum"],
         ["Walrus.Evm"] = ["Microsoft.AspNetCore", "Orleans"],
         ["Walrus.Grains.Contracts"] = ["Microsoft.AspNetCore"],
+        ["Walrus.Runtime"] = ["Microsoft.AspNetCore"],
         ["Walrus.Grains"] = ["Microsoft.AspNetCore"],
     };
 

@@ -19,6 +19,9 @@ public sealed partial class CheckpointKeeper(
     ICheckpointSource source, NetworkClock clock, ILogger<CheckpointKeeper> logger)
     : BackgroundService
 {
+    /// <summary>The interval between checkpoints while new blocks are arriving (ledger format 5).</summary>
+    internal static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(900);
+
     private static readonly TimeSpan HeaderTimeout = TimeSpan.FromSeconds(2);
 
     // Counts the failed attempts for each hand-over, so that a permanently unavailable one does not starve the others.
@@ -79,7 +82,7 @@ public sealed partial class CheckpointKeeper(
         {
             Task moved = replica.NextMove();
             Task turned = replica.Headers.NextTurn();
-            Task pause = Task.Delay(CheckpointGrain.Interval, clock.Underlying, stoppingToken);
+            Task pause = Task.Delay(Interval, clock.Underlying, stoppingToken);
             if (await TryKeepUpAsync(stoppingToken))
                 await moved.WaitAsync(stoppingToken);
             // Light clients are waiting for the hand-over, so an epoch change skips the delay.
@@ -102,7 +105,7 @@ public sealed partial class CheckpointKeeper(
             {
                 // The journal may become readable again, so retry.
                 Log.NotGathered(logger, unreachable);
-                await Task.Delay(CheckpointGrain.Interval, clock.Underlying, stopping);
+                await Task.Delay(Interval, clock.Underlying, stopping);
             }
             catch (Exception failure) when (!stopping.IsCancellationRequested)
             {

@@ -1,0 +1,57 @@
+using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Outlook;
+using Walrus.Grains.Time;
+
+namespace Walrus.Grains.Health;
+
+/// <summary>A process as it appears in the network's status.</summary>
+/// <param name="Name">The process's name, as used in metrics and traces.</param>
+/// <param name="Roles">The process's roles.</param>
+/// <param name="Accounts">The account that each role pays from.</param>
+internal sealed record ProcessIdentity(string Name, string[] Roles, IReadOnlyDictionary<string, Address> Accounts);
+
+/// <summary>Describes the disks of this process's nodes, without waiting for any of them.</summary>
+internal sealed record DiskReport(Func<NodeDeviceBody[]> ListDevices, Func<DiskBody[]?> ListDisks);
+
+/// <summary>Describes this process.</summary>
+internal sealed class ProcessReporter(
+    ProcessIdentity identity, HealthBoard board, LedgerReplica replica, NetworkClock clock,
+    JobBoard? jobs = null, OutlookBoard? outlook = null, DiskReport? disks = null)
+{
+    public ProcessStatusBody Report()
+    {
+        ActiveProblemBody[] problems =
+            [.. board.Check().Select(static active => new ActiveProblemBody(active.Problem.Name, active.Problem.Node, active.Reason))];
+        JobBody[]? running = jobs?.List().Select(Describe).ToArray();
+        OutlookBody[]? entries = outlook?.Describe();
+        DiskBody[]? listed = disks?.ListDisks();
+        NodeDeviceBody[]? devices = disks?.ListDevices();
+        return replica.Read(machine => new ProcessStatusBody(
+            identity.Name, Answers: true, identity.Roles, replica.IsLed, machine.Head.Height,
+            [.. identity.Accounts.Select(account =>
+                new FundsBody(account.Key, account.Value, machine.FindAccount(account.Value)?.Balance ?? 0))],
+            problems, running, entries, listed, devices));
+    }
+
+    private JobBody Describe(JobStatus job)
+    {
+        long? secondsAgo = clock.Underlying.GetUtcNow() - job.LastStart is { } age ? Math.Max(0, (long)age.TotalSeconds) : null;
+        return new JobBody(
+            job.Name, job.State.ToString().ToLowerInvariant(), job.Steps, job.FailuresInARow,
+            secondsAgo, (long?)job.LastDuration?.TotalMilliseconds, job.Progress, job.Failure);
+    }
+}
+
+/// <summary>Represents one process of the cluster. The grain key is the address of its silo.</summary>
+[Alias("walrus.process")]
+internal interface IProcessGrain : IGrainWithStringKey
+{
+    /// <summary>
+    /// Returns the process's <see cref="ProcessStatusBody"/> as JSON, so that other releases can read it in the same way as the HTTP API.
+    /// </summary>
+    [Alias("report")]
+    Task<string> ReportAsync();
+}
