@@ -7,10 +7,11 @@ public sealed partial class SolutionTests
     private static readonly string Solution = Repository.Read("Walrus.Cloud.sln");
 
     [Fact]
-    public void The_solution_lists_every_project()
+    public void The_solution_lists_every_project_except_the_system_tests()
     {
         string[] listed = [.. ProjectLines().Matches(Solution).Select(line => line.Groups["path"].Value.Replace('\\', '/')).Order()];
-        Assert.Equal(ProjectFile.All.Select(project => project.Path).Order(), listed);
+        IEnumerable<ProjectFile> expected = ProjectFile.All.Where(static project => project.Name != "Walrus.System.Tests");
+        Assert.Equal(expected.Select(project => project.Path).Order(), listed);
     }
 
     [Fact]

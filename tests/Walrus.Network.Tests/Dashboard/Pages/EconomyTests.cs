@@ -1,0 +1,38 @@
+using Bunit;
+using Walrus.Dashboard.Pages;
+
+namespace Walrus.Dashboard.Tests.Pages;
+
+[Collection(nameof(DashboardCollection))]
+public sealed class EconomyTests(LiveNetwork live) : PageContext(live)
+{
+    [Fact]
+    public async Task Figures_link_to_the_blocks_that_changed_them()
+    {
+        IRenderedComponent<Economy> page = await ShowAsync<Economy>();
+        Assert.All(page.FindAll("a.source"), static link =>
+            Assert.StartsWith("ledger/blocks/", link.GetAttribute("href"), StringComparison.Ordinal));
+        Assert.Equal(11, page.FindAll("[aria-labelledby=prices] a.source").Count);
+    }
+
+    [Fact]
+    public async Task Amounts_in_the_same_row_use_the_same_unit()
+    {
+        IRenderedComponent<Economy> page = await ShowAsync<Economy>();
+        Assert.Equal(Enumerable.Repeat(" WAL", 5), page.FindAll(".figures b small").Select(static unit => unit.TextContent));
+        Assert.Equal(
+            ["Storage (FROST)", "Write (FROST)", "Read (FROST)"],
+            page.FindAll("[aria-labelledby=prices] thead th").Skip(2).Take(3).Select(static heading => heading.TextContent));
+    }
+
+    [Fact]
+    public async Task The_calculator_shows_a_result_immediately_and_explains_invalid_input()
+    {
+        IRenderedComponent<Economy> page = await ShowAsync<Economy>();
+        Assert.Contains("Active from", page.Find("[aria-labelledby=calculator] .facts").TextContent, StringComparison.Ordinal);
+        await page.Find("input[type=number]").InputAsync("0.5");
+        Assert.Contains("at least 1 WAL", page.Find("[aria-labelledby=calculator] .state").TextContent, StringComparison.Ordinal);
+        await page.Find("input[type=number]").InputAsync("lots");
+        Assert.Contains("Enter an amount", page.Find("[aria-labelledby=calculator] .state").TextContent, StringComparison.Ordinal);
+    }
+}

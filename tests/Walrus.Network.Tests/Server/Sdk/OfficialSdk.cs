@@ -1,0 +1,61 @@
+using System.Diagnostics;
+using System.Text.Json;
+
+namespace Walrus.Server.Tests.Sdk;
+
+/// <summary>
+/// Runs the official npm packages with Node.js. <c>ledger.mjs</c> replaces their Sui node with this network's ledger API.
+/// </summary>
+internal static class OfficialSdk
+{
+    private static readonly string[] Packages = ["@mysten/walrus@1.2.13", "@mysten/walrus-wasm@0.3.0"];
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+    private static readonly Lazy<Task<string>> Installed = new(InstallAsync);
+
+    /// <summary>Runs a step of <c>sdk.mjs</c> and returns its result.</summary>
+    public static async Task<JsonElement> RunAsync(string step, Uri gateway, params string[] arguments)
+    {
+        ProcessStartInfo start = new("node")
+        {
+            ArgumentList = { Path.Combine(AppContext.BaseDirectory, "Server", "Sdk", "sdk.mjs"), step, gateway.ToString().TrimEnd('/') },
+            Environment = { ["SDK_PACKAGES"] = await Installed.Value },
+        };
+        foreach (string argument in arguments)
+            start.ArgumentList.Add(argument);
+        return JsonDocument.Parse(await RunAsync(start)).RootElement;
+    }
+
+    /// <summary>Installs the packages if necessary, and returns their folder, which is kept between runs.</summary>
+    private static async Task<string> InstallAsync()
+    {
+        string folder = Path.Combine(RepositoryFolder(), "artifacts", "sdk");
+        string modules = Path.Combine(folder, "node_modules");
+        if (!File.Exists(Path.Combine(modules, "@mysten", "walrus-wasm", "package.json")))
+            await RunAsync(new ProcessStartInfo(
+                "npm",
+                ["install", "--prefix", folder, "--no-save", "--no-package-lock", "--no-audit", "--no-fund", "--silent", .. Packages]));
+        return modules;
+    }
+
+    private static string RepositoryFolder()
+    {
+        DirectoryInfo? folder = new(AppContext.BaseDirectory);
+        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "Walrus.Cloud.sln")))
+            folder = folder.Parent;
+        return folder?.FullName ?? throw new InvalidOperationException($"{AppContext.BaseDirectory} is not in the repository.");
+    }
+
+    private static async Task<string> RunAsync(ProcessStartInfo start)
+    {
+        start.RedirectStandardOutput = true;
+        start.RedirectStandardError = true;
+        using Process process = Process.Start(start)!;
+        using CancellationTokenSource limit = new(Limit);
+        Task<string> output = process.StandardOutput.ReadToEndAsync(limit.Token);
+        Task<string> error = process.StandardError.ReadToEndAsync(limit.Token);
+        await process.WaitForExitAsync(limit.Token);
+        return process.ExitCode == 0
+            ? await output
+            : throw new InvalidOperationException($"{start.FileName} ended with {process.ExitCode}: {await error}");
+    }
+}

@@ -1,4 +1,0 @@
-using Walrus.Support.Servers;
-
-[assembly: AssemblyFixture(typeof(PostgresServer))]
-[assembly: AssemblyFixture(typeof(AzuriteServer))]

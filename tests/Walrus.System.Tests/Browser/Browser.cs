@@ -1,0 +1,55 @@
+using Microsoft.Playwright;
+
+namespace Walrus.Browser.Tests;
+
+/// <summary>A single instance of Debian's Chromium that all tests share.</summary>
+public sealed class Browser : IAsyncLifetime
+{
+    // Use the headless shell, because the full browser starts an extra renderer for each window's toolbar. Both have the same engine.
+    private const string Chromium = "/usr/bin/chromium-headless-shell";
+
+    // Disable the browser's background services, so that the only network traffic comes from the pages.
+    private static readonly string[] Flags =
+    [
+        "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
+        "--disable-background-networking", "--disable-component-update", "--disable-sync",
+    ];
+
+    private IPlaywright? _playwright;
+    private IBrowser? _browser;
+
+    public async ValueTask InitializeAsync()
+    {
+        // The default of 5 s is too short on a busy machine.
+        Assertions.SetDefaultExpectTimeout(30_000);
+        _playwright = await Playwright.CreateAsync();
+        _browser = await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = Chromium, Args = Flags });
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_browser is { } browser)
+            await browser.DisposeAsync();
+        _playwright?.Dispose();
+    }
+
+    /// <summary>Opens a window in a new browser context that has no stored state.</summary>
+    public async Task<Window> OpenAsync(
+        Uri address, ColorScheme scheme = ColorScheme.Light, int width = 1440, int height = 900, bool forgivesNetwork = false)
+    {
+        IBrowserContext context = await _browser!.NewContextAsync(new()
+        {
+            BaseURL = address.ToString(),
+            // The tests use their own certificate authority.
+            IgnoreHTTPSErrors = address.Scheme == Uri.UriSchemeHttps,
+            ColorScheme = scheme,
+            ViewportSize = new() { Width = width, Height = height },
+            ReducedMotion = ReducedMotion.Reduce,
+        });
+        return new Window(context, await context.NewPageAsync(), forgivesNetwork);
+    }
+}
+
+/// <summary>These tests run sequentially, because they share one network and stop its nodes.</summary>
+[CollectionDefinition(nameof(BrowserCollection))]
+public sealed class BrowserCollection : ICollectionFixture<Browser>, ICollectionFixture<Network>;
