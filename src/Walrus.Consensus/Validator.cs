@@ -7,7 +7,7 @@ namespace Walrus.Consensus;
 /// <param name="parts">The node's identity, key and ledger.</param>
 /// <param name="record">The last persisted signing record, or null if it was lost.</param>
 /// <param name="startedAtMs">The wall-clock time at which the node started.</param>
-internal sealed class Validator(ValidatorParts parts, SigningRecord? record, long startedAtMs)
+internal sealed class Validator(ValidatorDependencies parts, SigningRecord? record, long startedAtMs)
 {
     private readonly List<Output> _outputs = [];
 

@@ -95,8 +95,8 @@ public static class DashboardApp
     {
         EpochHistorian historian = ActivatorUtilities.CreateInstance<EpochHistorian>(process);
         NetworkWatch watch = ActivatorUtilities.CreateInstance<NetworkWatch>(process, CreateProbe(process), historian, trends);
-        watch.Board = process.GetService<HealthBoard>();
-        watch.Consensus = process.GetService<ConsensusWatch>();
+        watch.Board = process.GetService<HealthRegistry>();
+        watch.Consensus = process.GetService<ConsensusMonitor>();
         // Only a silo can query other processes.
         NetworkSurvey? survey = process.GetService<ISiloStatusOracle>() is null ? null : process.GetRequiredService<NetworkSurvey>();
         TimeProvider time = process.GetRequiredService<NetworkClock>().Underlying;

@@ -99,7 +99,7 @@ public static class GatewayApi
         new PublisherEndpoints(publisher, intake, guard, resumable, new UploadBatches(publisher, options.Limits.BatchWait, time), gate)
             .Map(routes, stores);
         new RelayEndpoints(publishers.CreateRelay(), intake).Map(routes, stores);
-        new KeeperEndpoints(services.GetService<IKeeperDesk>(), intake, guard).Map(routes);
+        new KeeperEndpoints(services.GetService<IKeeperService>(), intake, guard).Map(routes);
     }
 }
 

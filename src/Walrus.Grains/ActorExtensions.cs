@@ -46,7 +46,7 @@ public sealed record ActorParts
     internal string? StateObstacle { get; init; }
 
     /// <summary>Persists the progress of the journal scrub.</summary>
-    internal ILedgerBookmark JournalScrubNote { get; init; } = new MemoryLedgerBookmark();
+    internal ILedgerBookmark JournalScrubBookmark { get; init; } = new MemoryLedgerBookmark();
 
     /// <summary>The event log. By default, only the newest events are kept, in memory. The caller must close it.</summary>
     public ILedgerEventLog Events { get; init; } = new MemoryEventLog();
@@ -55,10 +55,10 @@ public sealed record ActorParts
     public LedgerClient? RemoteLedger { get; init; }
 
     /// <summary>Persists the highest header that a node in this process has signed.</summary>
-    internal ILedgerBookmark SignedNote { get; init; } = new MemoryLedgerBookmark();
+    internal ILedgerBookmark SignedBookmark { get; init; } = new MemoryLedgerBookmark();
 
     /// <summary>Persists the time of this process's last confirmation in each epoch.</summary>
-    internal ILedgerBookmark ConfirmedNote { get; init; } = new MemoryLedgerBookmark();
+    internal ILedgerBookmark ConfirmedBookmark { get; init; } = new MemoryLedgerBookmark();
 
     /// <summary>The stores for the snapshots that new operators join from, or null to offer no snapshots.</summary>
     internal EpochSnapshotStores? EpochSnapshots { get; init; }
@@ -67,13 +67,13 @@ public sealed record ActorParts
     internal TimeSpan WakeUpPause { get; init; }
 
     /// <summary>The dependencies that are needed when the committee orders the ledger.</summary>
-    internal ConsensusParts Consensus { get; init; } = new();
+    internal ConsensusDependencies Consensus { get; init; } = new();
 
     /// <summary>The keys that this process can read; null if it has only its own nodes' keys.</summary>
     internal Client.Founding.KeyRing? Keys { get; init; }
 
     /// <summary>The limits on fees and refills.</summary>
-    internal SpendingParts Spending { get; init; } = new();
+    internal SpendingDependencies Spending { get; init; } = new();
 
     /// <summary>Set if another operator orders the ledger, whose blocks are then copied into <see cref="Journal"/>.</summary>
     internal FollowSettings? Following { get; init; }
@@ -236,8 +236,8 @@ public static class ActorExtensions
 
     private static void AddHealth(this IServiceCollection services, ActorParts parts)
     {
-        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<HealthBoard>(provider, parts.Clock.Underlying));
-        services.AddHostedService(static provider => provider.GetRequiredService<HealthBoard>());
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<HealthRegistry>(provider, parts.Clock.Underlying));
+        services.AddHostedService(static provider => provider.GetRequiredService<HealthRegistry>());
         services.AddPlacementDirector<SiloPinned, SiloPinnedDirector>();
         // A host that knows the process's roles replaces this default.
         services.AddSingleton(new ProcessIdentity(Environment.MachineName, Roles: [], Accounts: new Dictionary<string, Address>()));
@@ -330,9 +330,9 @@ public static class ActorExtensions
         services.AddSingleton(provider => new CheckpointGuard(
             parts.Checkpoints, provider.GetRequiredService<LedgerReplica>(), provider.GetRequiredService<LedgerArchive>())
         {
-            Signed = parts.SignedNote,
+            Signed = parts.SignedBookmark,
         });
-        services.AddSingleton(_ => new LedgerRetention(parts.ConfirmedNote, parts.Founding.Genesis, parts.Clock.Underlying)
+        services.AddSingleton(_ => new LedgerRetention(parts.ConfirmedBookmark, parts.Founding.Genesis, parts.Clock.Underlying)
         {
             FollowsAnyClock = parts.Following?.FollowsAnyClock ?? parts.Consensus.IsDevelopment,
         });

@@ -64,7 +64,7 @@ public static class WalrusHostingExtensions
         if (parts is { Scrub: { } scrub, RemoteLedger: null })
             builder.Services
                 .AddSingleton(services => ActivatorUtilities.CreateInstance<LedgerScrub>(
-                    services, scrub, parts.Clock.Underlying, parts.Actors.JournalScrubNote))
+                    services, scrub, parts.Clock.Underlying, parts.Actors.JournalScrubBookmark))
                 .AddJob<LedgerScrub>();
 
         BlobServices.Register(builder.Services, parts.Gateway ?? parts.S3?.Setup.Gateway ?? new GatewaySettings());

@@ -218,8 +218,8 @@ public static class WalrusServer
             return null;
         ListenerTls tls = new(files, TimeProvider.System);
         services.AddSingleton(tls);
-        services.AddSingleton(process => ActivatorUtilities.CreateInstance<CertificateWatch>(process, TimeProvider.System));
-        services.AddJob<CertificateWatch>();
+        services.AddSingleton(process => ActivatorUtilities.CreateInstance<CertificateMonitor>(process, TimeProvider.System));
+        services.AddJob<CertificateMonitor>();
         return tls;
     }
 

@@ -1,6 +1,6 @@
 using Walrus.Evm.Chains;
 using Walrus.Grains.Jobs;
-using Walrus.Keeper.Books;
+using Walrus.Keeper.Indexing;
 using Walrus.Keeper.Watching;
 using Walrus.Keeper.Work;
 
@@ -10,7 +10,7 @@ namespace Walrus.Keeper;
 /// Reads the chain's head and tells the keeper's grain to send the transactions that are due. Separate jobs handle events, stores and
 /// renewals.
 /// </summary>
-internal sealed class KeeperDriver(KeeperSettings settings, ChainWatch watch, KeeperHealth health, IGrainFactory grains) : IJob
+internal sealed class KeeperDriver(KeeperSettings settings, ChainMonitor monitor, KeeperHealth health, IGrainFactory grains) : IJob
 {
     // Proofs are accepted only while the network and chain clocks agree. A test may advance either clock first, so this job runs both
     // before and after the network's clock moves.
@@ -28,7 +28,7 @@ internal sealed class KeeperDriver(KeeperSettings settings, ChainWatch watch, Ke
     public KeeperReport Report => health.Report;
 
     public Task<StepResult> StepAsync(CancellationToken cancellationToken) =>
-        RunAsync(mustRead: watch.IsDue || health.AreClocksOff, cancellationToken);
+        RunAsync(mustRead: monitor.IsDue || health.AreClocksOff, cancellationToken);
 
     public Task<StepResult> SettleAsync(CancellationToken cancellationToken) => RunAsync(mustRead: true, cancellationToken);
 
@@ -37,7 +37,7 @@ internal sealed class KeeperDriver(KeeperSettings settings, ChainWatch watch, Ke
     {
         try
         {
-            ChainView view = mustRead ? await watch.ReadAsync(cancellationToken) : watch.View!;
+            ChainView view = mustRead ? await monitor.ReadAsync(cancellationToken) : monitor.View!;
             IKeeperGrain grain = grains.GetGrain<IKeeperGrain>($"{view.Deployment.ChainId}/{settings.Key.Address}");
             health.RoundFailure = await grain.ActAsync().WaitAsync(cancellationToken);
         }
@@ -51,6 +51,6 @@ internal sealed class KeeperDriver(KeeperSettings settings, ChainWatch watch, Ke
             health.Update();
         }
 
-        return StepResult.FailedIf(watch.Failure?.Message ?? health.Failure);
+        return StepResult.FailedIf(monitor.Failure?.Message ?? health.Failure);
     }
 }

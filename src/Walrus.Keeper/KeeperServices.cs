@@ -4,7 +4,7 @@ using Walrus.Gateway.Evm;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Outlook;
 using Walrus.Grains.Time;
-using Walrus.Keeper.Books;
+using Walrus.Keeper.Indexing;
 using Walrus.Keeper.Watching;
 using Walrus.Keeper.Work;
 
@@ -13,7 +13,7 @@ namespace Walrus.Keeper;
 /// <summary>Adds a keeper to a process that has a gateway.</summary>
 internal static class KeeperServices
 {
-    public static void AddKeeper(this IServiceCollection services, KeeperParts parts)
+    public static void AddKeeper(this IServiceCollection services, KeeperDependencies parts)
     {
         services.AddSingleton(parts).AddSingleton(parts.Settings);
         services.AddSingleton(provider => new Chain(parts.Settings.Chain, parts.Settings.Timeout)
@@ -23,10 +23,10 @@ internal static class KeeperServices
             RetryPauses = [TimeSpan.FromSeconds(Math.Min(parts.Settings.Period.TotalSeconds, 2))],
         });
         services.AddSingleton<EndowmentReader>().AddSingleton<PaymentCosts>();
-        services.AddSingleton<BookFolder>().AddSingleton<StagedBlobs>().AddSingleton<EscrowBook>().AddSingleton<KeeperBlobs>();
-        services.AddSingleton<ChainWatch>().AddSingleton<Planner>().AddSingleton<LightClientUpkeep>();
-        services.AddSingleton<KeeperHealth>().AddSingleton<KeeperMetrics>().AddSingleton<IKeeperDesk, KeeperDesk>();
+        services.AddSingleton<IndexFolder>().AddSingleton<StagedBlobs>().AddSingleton<EscrowIndex>().AddSingleton<KeeperBlobs>();
+        services.AddSingleton<ChainMonitor>().AddSingleton<Planner>().AddSingleton<LightClientMaintenance>();
+        services.AddSingleton<KeeperHealth>().AddSingleton<KeeperMetrics>().AddSingleton<IKeeperService, KeeperService>();
         services.AddSingleton<FailureLog>().AddSingleton<IOutlookSource, KeeperOutlook>();
-        services.AddJob<ServerCheck>().AddJob<EscrowWatch>().AddJob<KeeperDriver>().AddJob<OrderStorer>().AddJob<EndowmentRenewer>();
+        services.AddJob<ServerCheck>().AddJob<EscrowMonitor>().AddJob<KeeperDriver>().AddJob<OrderStorer>().AddJob<EndowmentRenewer>();
     }
 }

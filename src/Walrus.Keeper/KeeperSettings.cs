@@ -29,4 +29,4 @@ internal sealed record KeeperSettings(Uri Chain, EvmAddress Escrow, EvmKey Key, 
 }
 
 /// <summary>A keeper's settings, and the folder in which it stores events and uploads.</summary>
-internal sealed record KeeperParts(KeeperSettings Settings, string Folder);
+internal sealed record KeeperDependencies(KeeperSettings Settings, string Folder);

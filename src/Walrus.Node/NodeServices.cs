@@ -33,7 +33,7 @@ internal static class NodeServices
 
         services.AddSingleton<ChallengeMembers>();
         services.AddSingleton<Grains.Outlook.IOutlookSource, Challenges.ChallengeOutlook>();
-        services.AddSingleton<NodeUpkeeps>().AddJob<ExpiryJob>().AddJob<AuditJob>();
+        services.AddSingleton<NodeMaintenanceRegistry>().AddJob<ExpiryJob>().AddJob<AuditJob>();
         services.AddHostedService<NodeDriver>();
     }
 

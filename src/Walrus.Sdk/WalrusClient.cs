@@ -60,7 +60,7 @@ public sealed partial class WalrusClient : IDisposable
         }
 
         _account = options.Account is { } account ? new WalrusAccountClient(_gateway, _verified, account) : null;
-        ClientParts parts = new(this, _gateway, _verified, _account);
+        ClientDependencies parts = new(this, _gateway, _verified, _account);
         Collections = new WalrusCollectionClient(parts);
         Sites = new WalrusSiteClient(parts);
     }
@@ -118,4 +118,5 @@ public sealed partial class WalrusClient : IDisposable
 }
 
 /// <summary>The dependencies that the collection and site clients share with their <see cref="WalrusClient"/>.</summary>
-internal sealed record ClientParts(WalrusClient Client, GatewayConnection Gateway, VerifiedNetwork? Verified, WalrusAccountClient? Account);
+internal sealed record ClientDependencies(
+    WalrusClient Client, GatewayConnection Gateway, VerifiedNetwork? Verified, WalrusAccountClient? Account);

@@ -13,10 +13,10 @@ namespace Walrus;
 /// </code></example>
 public sealed class WalrusCollectionClient
 {
-    private readonly ClientParts _parts;
+    private readonly ClientDependencies _parts;
     private readonly Holdings _holdings;
 
-    internal WalrusCollectionClient(ClientParts parts) => (_parts, _holdings) = (parts, new Holdings(parts));
+    internal WalrusCollectionClient(ClientDependencies parts) => (_parts, _holdings) = (parts, new Holdings(parts));
 
     internal Lifespans Lifespans => new(_parts);
 

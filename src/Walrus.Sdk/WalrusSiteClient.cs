@@ -18,9 +18,9 @@ namespace Walrus;
 /// </summary>
 public sealed class WalrusSiteClient
 {
-    private readonly ClientParts _parts;
+    private readonly ClientDependencies _parts;
 
-    internal WalrusSiteClient(ClientParts parts) => _parts = parts;
+    internal WalrusSiteClient(ClientDependencies parts) => _parts = parts;
 
     private WalrusAccountClient Account => _parts.Client.Account;
 

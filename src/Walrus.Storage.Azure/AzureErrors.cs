@@ -23,7 +23,7 @@ internal static class AzureErrors
 
     /// <summary>Sends a request to the service and translates its errors.</summary>
     /// <exception cref="IOException">The request failed.</exception>
-    public static async Task<T> AskAsync<T>(Uri where, Func<Task<T>> ask, CancellationToken cancellationToken)
+    public static async Task<T> QueryAsync<T>(Uri where, Func<Task<T>> ask, CancellationToken cancellationToken)
     {
         try
         {

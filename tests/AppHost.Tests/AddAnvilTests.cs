@@ -128,12 +128,12 @@ public sealed class AddAnvilTests : IDisposable
     }
 
     private async Task<string> SecondBlockAsync(Dictionary<string, string> chain) =>
-        $"{(await AskAsync(chain, "eth_getBlockByNumber", "0x2", false))!["hash"]}";
+        $"{(await QueryAsync(chain, "eth_getBlockByNumber", "0x2", false))!["hash"]}";
 
     private async Task<long> TimeAsync(Dictionary<string, string> chain) =>
-        Convert.ToInt64($"{(await AskAsync(chain, "eth_getBlockByNumber", "latest", false))!["timestamp"]}", 16);
+        Convert.ToInt64($"{(await QueryAsync(chain, "eth_getBlockByNumber", "latest", false))!["timestamp"]}", 16);
 
-    private async Task<JsonNode?> AskAsync(Dictionary<string, string> chain, string method, params object[] arguments)
+    private async Task<JsonNode?> QueryAsync(Dictionary<string, string> chain, string method, params object[] arguments)
     {
         JsonNode body = await PostAsync(chain, method, arguments);
         Assert.Null(body["error"]);

@@ -42,7 +42,7 @@ internal sealed class Bench
     public void Restart(SigningRecord? record)
     {
         _outputs.Clear();
-        Validator = new Validator(new ValidatorParts(Id(Self), default, Signatures, _ledger, new TimingOptions()), record, ClockMs);
+        Validator = new Validator(new ValidatorDependencies(Id(Self), default, Signatures, _ledger, new TimingOptions()), record, ClockMs);
         Handle(new Input.StartHeight(Context));
     }
 

@@ -20,7 +20,7 @@ internal sealed class Inspector(HttpClient gateway, HttpClient nodes, Uri? dashb
     {
         Ledger ledger = (await gateway.GetFromJsonAsync<Ledger>("/v1/ledger/info"))!;
         Node[] members = [.. ledger.Committee.Members.OrderBy(node => node.Name, StringComparer.Ordinal)];
-        bool[] answering = await Task.WhenAll(members.Select(async node => await AskAsync(node, "/v1/health") is not null));
+        bool[] answering = await Task.WhenAll(members.Select(async node => await QueryAsync(node, "/v1/health") is not null));
 
         // Photos that were uploaded together share a blob.
         Dictionary<string, bool[]> holders = [];
@@ -39,11 +39,11 @@ internal sealed class Inspector(HttpClient gateway, HttpClient nodes, Uri? dashb
     private async Task<bool> HoldsAsync(Node node, BlobId blob, int shards)
     {
         SliverPairIndex pair = new RedStuffParameters(shards).PairOf(new ShardIndex(node.Shards[0]), blob);
-        return (string?)await AskAsync(node, $"/v1/blobs/{blob}/slivers/{pair.Value}/primary/status") == "stored";
+        return (string?)await QueryAsync(node, $"/v1/blobs/{blob}/slivers/{pair.Value}/primary/status") == "stored";
     }
 
     /// <summary>Returns null for a node that is down or too slow.</summary>
-    private async Task<JsonNode?> AskAsync(Node node, string path)
+    private async Task<JsonNode?> QueryAsync(Node node, string path)
     {
         try
         {

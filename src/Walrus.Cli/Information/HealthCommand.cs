@@ -61,7 +61,7 @@ internal static class HealthCommand
                 : Choose(network.Info, parsed.GetValue(ids) ?? [], parsed.GetValue(urls) ?? []);
             using NodeConnections nodes = new(console, network.Info, NodeTimeout);
             NodeHealthReport[] reports =
-                await AskAsync(wanted, nodes.Clients, parsed.Has(detail), (int)parsed.Number(atOnce, 60), cancellationToken);
+                await QueryAsync(wanted, nodes.Clients, parsed.Has(detail), (int)parsed.Number(atOnce, 60), cancellationToken);
             reports = [.. reports.OrderBy(Orders[parsed.GetValue(order) ?? "name"], StringComparer.OrdinalIgnoreCase)];
             if (parsed.Has(descending))
                 Array.Reverse(reports);
@@ -85,13 +85,13 @@ internal static class HealthCommand
                 $"Node {id} is not in the committee of epoch {network.Epoch}.", "`walrus info committee` lists the nodes that are."))];
     }
 
-    private static async Task<NodeHealthReport[]> AskAsync(
+    private static async Task<NodeHealthReport[]> QueryAsync(
         IReadOnlyList<Target> wanted, StorageNodeClients nodes, bool detailed, int atOnce, CancellationToken cancellationToken)
     {
         NodeHealthReport[] reports = new NodeHealthReport[wanted.Count];
         ParallelOptions options = new() { MaxDegreeOfParallelism = atOnce, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, wanted.Count, options, async (index, stop) =>
-            reports[index] = await NodeHealthReport.AskAsync(wanted[index].Member, wanted[index].Url, nodes, detailed, stop));
+            reports[index] = await NodeHealthReport.QueryAsync(wanted[index].Member, wanted[index].Url, nodes, detailed, stop));
         return reports;
     }
 

@@ -24,7 +24,7 @@ internal sealed record NodeHealthReport(string? Id, string? Name, Uri Url, NodeH
     /// <summary>A short description of the node's state.</summary>
     public string Status => Health?.NodeStatus ?? (Refusal is null ? "no response" : "refused");
 
-    public static async Task<NodeHealthReport> AskAsync(
+    public static async Task<NodeHealthReport> QueryAsync(
         LedgerMember? member, Uri url, StorageNodeClients nodes, bool detailed, CancellationToken cancellationToken)
     {
         NodeHealthReport report = new(member?.Node.ToString(), member?.Name, url, null, null) { NetworkKey = member?.NetworkKey };

@@ -26,7 +26,7 @@ internal static class StatusCommand
             Gateway.Run(async cancellationToken =>
             {
                 using Gateway gateway = new(parsed.Gateway(url), console.Network);
-                status = await AskAsync(gateway.Ledger, cancellationToken);
+                status = await QueryAsync(gateway.Ledger, cancellationToken);
             });
             Action<TextWriter, NetworkStatusBody> write = parsed.Has(jobs) ? WriteJobs : Write;
             Report report = new(output => write(output, status!), json => ApiJson.Write(json, status!));
@@ -41,7 +41,7 @@ internal static class StatusCommand
         return command;
     }
 
-    private static async Task<NetworkStatusBody> AskAsync(LedgerClient ledger, CancellationToken cancellationToken)
+    private static async Task<NetworkStatusBody> QueryAsync(LedgerClient ledger, CancellationToken cancellationToken)
     {
         try
         {

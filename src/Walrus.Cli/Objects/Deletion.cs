@@ -27,9 +27,9 @@ internal sealed record Deletion(string Named, string Name, BlobId? Blob, IReadOn
     {
         if (Objects.Count == 0 || Blob is not { } blob || remains is null)
             return await DeleteAsync(session, cancellationToken);
-        BlobStatus? before = await remains.AskAsync(blob, cancellationToken);
+        BlobStatus? before = await remains.QueryAsync(blob, cancellationToken);
         Deletion done = await DeleteAsync(session, cancellationToken);
-        return done.Refusal is null ? done with { Status = await remains.AskAfterAsync(blob, before, cancellationToken) } : done;
+        return done.Refusal is null ? done with { Status = await remains.QueryAfterAsync(blob, before, cancellationToken) } : done;
     }
 
     public void WriteJson(Utf8JsonWriter json)

@@ -23,19 +23,19 @@ internal sealed class RemainingCopies(NetworkDetails network, CommandConsole con
         status is BlobStatus.Permanent { IsCertified: true } or BlobStatus.Deletable { DeletableCounts.Certified: > 0 };
 
     /// <summary>Gets a blob's status, or null if too few nodes agree.</summary>
-    public Task<BlobStatus?> AskAsync(BlobId blob, CancellationToken cancellationToken) =>
+    public Task<BlobStatus?> QueryAsync(BlobId blob, CancellationToken cancellationToken) =>
         new BlobStatusSurvey(_nodes.Clients, Gateway.ParametersOf(network.Info)).AskAsync(network.Info.Members, blob, cancellationToken);
 
     /// <summary>
     /// Gets the status after a deletion. This polls briefly, because the nodes learn of the deletion slightly later than the account.
     /// </summary>
-    public async Task<BlobStatus?> AskAfterAsync(BlobId blob, BlobStatus? before, CancellationToken cancellationToken)
+    public async Task<BlobStatus?> QueryAfterAsync(BlobId blob, BlobStatus? before, CancellationToken cancellationToken)
     {
-        BlobStatus? after = await AskAsync(blob, cancellationToken);
+        BlobStatus? after = await QueryAsync(blob, cancellationToken);
         for (int asked = 1; before is not null && after == before && asked < MaxAttempts; asked++)
         {
             await Task.Delay(Interval, console.Clock, cancellationToken);
-            after = await AskAsync(blob, cancellationToken);
+            after = await QueryAsync(blob, cancellationToken);
         }
 
         return after;

@@ -69,7 +69,7 @@ internal static class CollectionCommand
                 reason => console.Error.WriteLine($"Warning: the list may be incomplete. {reason}"), cancellationToken);
             EpochCalendar calendar = await session.GetCalendarAsync(cancellationToken);
             foreach (InventoryEntry entry in entries)
-                LifetimeFields.NoteIfUnchecked(console, entry.Id, entry.Lifespan);
+                LifetimeFields.WarnIfUnchecked(console, entry.Id, entry.Lifespan);
             return Rows<InventoryEntry>(
                 [.. entries.OrderBy(static entry => entry.Lifespan?.End)],
                 ["COLLECTION ID", "STORED UNTIL", "NAME"],

@@ -51,7 +51,7 @@ internal static class LifetimeFields
         return lifespan.IsKept ? $"{date} (kept)" : date;
     }
 
-    public static void NoteIfUnchecked(CommandConsole console, BlobId collection, Lifespan? lifespan)
+    public static void WarnIfUnchecked(CommandConsole console, BlobId collection, Lifespan? lifespan)
     {
         if (lifespan?.ManifestFailure is { } failure)
             console.Error.WriteLine($"Note: the date of {collection} covers only its root. {failure.Visible()}");

@@ -15,7 +15,7 @@ internal sealed record SiteRow(WalrusSite Site, Uri Url, Lifespan? Lifespan, Epo
     {
         Uri url = await walrus.Sites.GetUrlAsync(site.Id, cancellationToken);
         Lifespan? lifespan = await walrus.Collections.Lifespans.FindAsync(site.CollectionId, cancellationToken);
-        LifetimeFields.NoteIfUnchecked(console, site.CollectionId, lifespan);
+        LifetimeFields.WarnIfUnchecked(console, site.CollectionId, lifespan);
         return new SiteRow(site, url, lifespan, calendar);
     }
 

@@ -57,7 +57,7 @@ internal sealed class S3Locator
         if (parsed.GetValue(_url) is { } url)
             return S3Environment.Parse(
                 "The gateway's response",
-                await AskAsync(new Uri($"{url.TrimEnd('/')}/dev/v1/s3"), network, console.Clock, cancellationToken));
+                await QueryAsync(new Uri($"{url.TrimEnd('/')}/dev/v1/s3"), network, console.Clock, cancellationToken));
 
         string file = Path.Combine(parsed.GetValue(_data) ?? "data", "s3.env");
         try
@@ -70,7 +70,7 @@ internal sealed class S3Locator
         }
     }
 
-    private static async Task<string> AskAsync(
+    private static async Task<string> QueryAsync(
         Uri route, HttpMessageHandler network, TimeProvider clock, CancellationToken cancellationToken)
     {
         using HttpClient http = new(network, disposeHandler: false) { MaxResponseContentBufferSize = MaxBytes };

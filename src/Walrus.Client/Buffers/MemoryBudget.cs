@@ -190,7 +190,7 @@ public sealed class MemoryBudget
         {
             _free += bytes;
             if (_queue.Count > 0)
-                _returns.Note();
+                _returns.Record();
             Grant();
         }
     }

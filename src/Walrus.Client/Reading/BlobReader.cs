@@ -21,7 +21,7 @@ public sealed class BlobReader
     private readonly BlobReaderOptions _options;
     private readonly TimeProvider _time;
     private readonly MetadataReader _metadata;
-    private readonly RollCall _rollCall;
+    private readonly QuorumProbe _quorumProbe;
     private readonly LruCache<BlobId, VerifiedBlobMetadata> _cache;
 
     /// <summary>Creates a reader.</summary>
@@ -42,7 +42,7 @@ public sealed class BlobReader
         _options = options ?? new BlobReaderOptions();
         Reputation = new NodeReputation(_options, time, observer);
         _metadata = new MetadataReader(clients, Reputation, time);
-        _rollCall = new RollCall(clients, Reputation, _options, time);
+        _quorumProbe = new QuorumProbe(clients, Reputation, _options, time);
         _cache = new LruCache<BlobId, VerifiedBlobMetadata>(_options.CachedMetadata);
     }
 
@@ -124,16 +124,16 @@ public sealed class BlobReader
         ArgumentOutOfRangeException.ThrowIfGreaterThan(wanted.Length, metadata.UnencodedLength - wanted.Offset, nameof(range));
         SliverFetcher fetcher = new(metadata, committee, _clients, _work, Reputation, Known) { SkipsRoots = skipsRoots };
         BlobRead read = new(metadata, fetcher, _rebuilds, _work, _options, _time, wanted, range is null ? check : null);
-        Task rollCall = _rollCall.RequireEnoughAsync(metadata, committee, cancellationToken);
+        Task quorumProbe = _quorumProbe.RequireEnoughAsync(metadata, committee, cancellationToken);
         try
         {
             await read.StartAsync(cancellationToken).ConfigureAwait(false);
-            await rollCall.ConfigureAwait(false);
+            await quorumProbe.ConfigureAwait(false);
             return read;
         }
         catch
         {
-            await rollCall.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await quorumProbe.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await read.DisposeAsync().ConfigureAwait(false);
             throw;
         }

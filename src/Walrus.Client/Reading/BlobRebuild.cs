@@ -58,7 +58,7 @@ internal sealed class BlobRebuild(
         SliverIndex[][] bundles = [.. fetcher.Group(absent.Take(needed).Where(index => !fetcher.IsSuspect(index, axis)), axis)
             .Where(static group => group.Length > 1)
             .Take(inBundles ? options.GatheringRequests : 0)];
-        Gathering<FetchedSliver> gathering = new(
+        HedgedRequests<FetchedSliver> gathering = new(
             needed, options.GatheringRequests, fetcher.SlowAfter(axis), time, static sliver => sliver.Dispose())
         {
             StartFirst = token => bundles.SelectMany(group => fetcher.FetchGroup(group, axis, token)),

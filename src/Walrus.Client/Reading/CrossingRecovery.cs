@@ -49,21 +49,21 @@ internal sealed class CrossingRecovery(
     {
         if (_wasDeceived)
             return null;
-        List<Answer> answers = [];
+        List<Response> responses = [];
         try
         {
-            if (!await GatherAsync(lost, axis, answers, cancellationToken).ConfigureAwait(false))
+            if (!await GatherAsync(lost, axis, responses, cancellationToken).ConfigureAwait(false))
                 return null;
             FetchedSliver[]? recovered =
-                await work.RunAsync(() => Decode(lost, axis, answers, cancellationToken), cancellationToken).ConfigureAwait(false);
+                await work.RunAsync(() => Decode(lost, axis, responses, cancellationToken), cancellationToken).ConfigureAwait(false);
             _wasDeceived = recovered is null;
-            foreach (Answer answer in answers.Where(answer => !_wasDeceived && answer.Crossings.Count > 0))
-                fetcher.Served.Add(answer.Node.NodeId, answer.Crossings.Sum(static crossing => crossing.Data.Length));
+            foreach (Response response in responses.Where(response => !_wasDeceived && response.Crossings.Count > 0))
+                fetcher.Served.Add(response.Node.NodeId, response.Crossings.Sum(static crossing => crossing.Data.Length));
             return recovered;
         }
         finally
         {
-            answers.ForEach(static answer => answer.Buffer?.Dispose());
+            responses.ForEach(static response => response.Buffer?.Dispose());
         }
     }
 
@@ -71,7 +71,7 @@ internal sealed class CrossingRecovery(
     /// Requests the minimum number of symbols. It replaces sources that fail, and queries all remaining sources as soon as a response is
     /// slow.
     /// </summary>
-    private async Task<bool> GatherAsync(SliverIndex[] lost, Axis axis, List<Answer> answers, CancellationToken cancellationToken)
+    private async Task<bool> GatherAsync(SliverIndex[] lost, Axis axis, List<Response> responses, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         List<SliverIndex> others = [.. Sources(axis.Orthogonal())];
@@ -85,9 +85,9 @@ internal sealed class CrossingRecovery(
                 int unasked = missing - running.Sum(static request => request.Count);
                 if (unasked > others.Count)
                     return false;
-                running.AddRange(Ask(others, isLate ? others.Count : unasked, lost, axis.Orthogonal(), stop.Token));
+                running.AddRange(SendRequests(others, isLate ? others.Count : unasked, lost, axis.Orthogonal(), stop.Token));
                 TimeSpan timeout = isLate ? slowAfter + Patience : slowAfter;
-                if (await TakeFirstAsync(running, timeout, cancellationToken).ConfigureAwait(false) is not { } answer)
+                if (await TakeFirstAsync(running, timeout, cancellationToken).ConfigureAwait(false) is not { } response)
                 {
                     if (isLate)
                         return false;
@@ -95,8 +95,8 @@ internal sealed class CrossingRecovery(
                     continue;
                 }
 
-                answers.Add(answer with { Crossings = answer.Crossings[..Math.Min(missing, answer.Crossings.Count)] });
-                missing -= answer.Crossings.Count;
+                responses.Add(response with { Crossings = response.Crossings[..Math.Min(missing, response.Crossings.Count)] });
+                missing -= response.Crossings.Count;
                 others.RemoveAll(index => _excluded.Contains(fetcher.HolderOf(index, axis.Orthogonal()).NodeId));
             }
 
@@ -111,7 +111,7 @@ internal sealed class CrossingRecovery(
 
     private static async Task DiscardAsync(List<Request> requests)
     {
-        foreach (Task<Answer> late in requests.Select(static request => request.Answer))
+        foreach (Task<Response> late in requests.Select(static request => request.Response))
         {
             await ((Task)late).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (late.IsCompletedSuccessfully)
@@ -137,7 +137,8 @@ internal sealed class CrossingRecovery(
             select index;
     }
 
-    private List<Request> Ask(List<SliverIndex> sources, int count, SliverIndex[] lost, Axis axis, CancellationToken cancellationToken)
+    private List<Request> SendRequests(
+        List<SliverIndex> sources, int count, SliverIndex[] lost, Axis axis, CancellationToken cancellationToken)
     {
         int span = SymbolBundle.HeaderLength + (lost[^1].Value - lost[0].Value + 1) * metadata.SymbolSize;
         int perRequest = Math.Clamp(SliverBundle.MaxBytes / span, 1, SliverBundle.MaxSliversPerRead);
@@ -153,22 +154,22 @@ internal sealed class CrossingRecovery(
     }
 
     /// <summary>Waits for the next response, or returns null on timeout.</summary>
-    private async Task<Answer?> TakeFirstAsync(List<Request> running, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<Response?> TakeFirstAsync(List<Request> running, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        await ((Task)Task.WhenAny(running.Select(static request => request.Answer)).WaitAsync(timeout, time, cancellationToken))
+        await ((Task)Task.WhenAny(running.Select(static request => request.Response)).WaitAsync(timeout, time, cancellationToken))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
-        if (running.Find(static request => request.Answer.IsCompleted) is not { } first)
+        if (running.Find(static request => request.Response.IsCompleted) is not { } first)
             return null;
         running.Remove(first);
-        Answer answer = await first.Answer.ConfigureAwait(false);
-        if (answer.Crossings.Count == 0)
-            _excluded.Add(answer.Node.NodeId);
-        return answer;
+        Response response = await first.Response.ConfigureAwait(false);
+        if (response.Crossings.Count == 0)
+            _excluded.Add(response.Node.NodeId);
+        return response;
     }
 
     /// <summary>Fetches the requested symbols from one node. The result is empty if the node fails.</summary>
-    private async Task<Answer> FetchAsync(CommitteeMember node, SymbolBundle request, CancellationToken cancellationToken)
+    private async Task<Response> FetchAsync(CommitteeMember node, SymbolBundle request, CancellationToken cancellationToken)
     {
         using NodeReputation.Watch watch = reputation.Begin(node, request.Pairs.Count * request.EntryLength(metadata.SymbolSize));
         StorageNodeClient client = clients.For(node);
@@ -179,12 +180,12 @@ internal sealed class CrossingRecovery(
             body ??= await client.Bundles.TryGetAsync(request, metadata.SymbolSize, cancellationToken).ConfigureAwait(false);
             List<Sliver> crossings = body is null ? [] : Parse(node, request, body.Memory);
             watch.Succeeded();
-            return new Answer(node, body, crossings);
+            return new Response(node, body, crossings);
         }
         catch (StorageNodeException e)
         {
             reputation.Failed(node, metadata.BlobId, request.Pairs[0], request.Axis, e);
-            return new Answer(node, body, []);
+            return new Response(node, body, []);
         }
     }
 
@@ -201,10 +202,11 @@ internal sealed class CrossingRecovery(
         }
     }
 
-    private FetchedSliver[]? Decode(SliverIndex[] lost, Axis axis, List<Answer> answers, CancellationToken cancellationToken)
+    private FetchedSliver[]? Decode(SliverIndex[] lost, Axis axis, List<Response> responses, CancellationToken cancellationToken)
     {
         int length = metadata.SliverLength(axis);
-        Sliver[] crossings = [.. answers.SelectMany(static answer => answer.Crossings).OrderBy(static crossing => crossing.Index.Value)];
+        Sliver[] crossings =
+            [.. responses.SelectMany(static response => response.Crossings).OrderBy(static crossing => crossing.Index.Value)];
         NativeBlobTarget target = new((long)lost.Length * length);
         using SharedBuffer buffer = new(target);
         EncodingOptions options = new() { MaxDegreeOfParallelism = work.AvailableThreads, CancellationToken = cancellationToken };
@@ -216,7 +218,7 @@ internal sealed class CrossingRecovery(
             : null;
     }
 
-    private sealed record Request(int Count, Task<Answer> Answer);
+    private sealed record Request(int Count, Task<Response> Response);
 
-    private sealed record Answer(CommitteeMember Node, IDisposable? Buffer, List<Sliver> Crossings);
+    private sealed record Response(CommitteeMember Node, IDisposable? Buffer, List<Sliver> Crossings);
 }

@@ -15,7 +15,7 @@ internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation 
     /// <exception cref="BlobUnavailableException">No node returned valid metadata.</exception>
     public async Task<VerifiedBlobMetadata> ReadAsync(BlobId blob, CommitteeSnapshot committee, CancellationToken cancellationToken)
     {
-        Gathering<VerifiedBlobMetadata> gathering =
+        HedgedRequests<VerifiedBlobMetadata> gathering =
             new(needed: 1, parallel: 1, reputation.SlowAfter(bytes: 0), time, discard: static _ => { });
         IEnumerable<Func<CancellationToken, Task<VerifiedBlobMetadata>>> candidates = InOrder(blob, committee)
             .Select(

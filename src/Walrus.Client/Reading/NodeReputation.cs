@@ -77,7 +77,7 @@ internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider tim
         _failedAt.TryRemove(node.Url, out _);
         _unreachableAt.TryRemove(node.Url, out _);
         _answers[node.Url] = (time.GetTimestamp(), took);
-        Answers.Note();
+        Answers.Record();
 
         // A median below this threshold has no effect, so skip the computation for fast responses.
         long threshold = options.SlowAfter.Ticks / SlowFactor;

@@ -53,7 +53,7 @@ public sealed class SliverRecoverer
         ArgumentNullException.ThrowIfNull(lost);
         ArgumentNullException.ThrowIfNull(committee);
         SymbolFetcher fetcher = new(lost, _clients, _work, Reputation, Tally);
-        SymbolGathering gathering =
+        SymbolRequests gathering =
             new(lost, fetcher, lost.Sources(committee, self, Reputation.IsSuspect), Reputation.SlowAfter(bytes: 0), _time);
         IReadOnlyCollection<GeneralRecoverySymbol> symbols = await gathering.RunAsync(cancellation).ConfigureAwait(false)
             ?? throw new BlobUnavailableException(

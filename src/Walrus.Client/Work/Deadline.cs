@@ -45,7 +45,7 @@ internal sealed class Progress(TimeProvider time)
 
     private long _latest = Never;
 
-    public void Note() => Volatile.Write(ref _latest, time.GetTimestamp());
+    public void Record() => Volatile.Write(ref _latest, time.GetTimestamp());
 
     /// <summary>
     /// Returns the time remaining of a timeout that started at the latest progress. Zero or less means that it has expired.

@@ -150,10 +150,10 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     {
         StoredStatus[] statuses = new StoredStatus[_share.Length];
         await ForEachAsync(
-            Enumerable.Range(0, _share.Length), job.Options.TransfersPerNode, AskAsync, cancellationToken).ConfigureAwait(false);
+            Enumerable.Range(0, _share.Length), job.Options.TransfersPerNode, QueryAsync, cancellationToken).ConfigureAwait(false);
         return [.. _share.Where((_, i) => statuses[i] != StoredStatus.Stored)];
 
-        async Task AskAsync(int i, CancellationToken stop) =>
+        async Task QueryAsync(int i, CancellationToken stop) =>
             statuses[i] = await RetryAsync(
                 token => client.GetSliverStatusAsync(Blob, _share[i].Pair, _share[i].Axis, token), stop).ConfigureAwait(false);
     }

@@ -5,7 +5,7 @@ namespace Walrus.Consensus;
 /// </summary>
 internal sealed class HeightRunner
 {
-    private readonly ValidatorParts _parts;
+    private readonly ValidatorDependencies _parts;
     private readonly List<Output> _outputs;
     private readonly MessageLog _log;
     private readonly MessageSigner _signer;
@@ -21,7 +21,7 @@ internal sealed class HeightRunner
     /// Creates a runner. Without a <paramref name="record"/> for this height or an earlier one, the node follows consensus but does not
     /// sign.
     /// </summary>
-    public HeightRunner(ValidatorParts parts, HeightContext context, SigningRecord? record, List<Output> outputs)
+    public HeightRunner(ValidatorDependencies parts, HeightContext context, SigningRecord? record, List<Output> outputs)
     {
         (_parts, Context, _outputs) = (parts, context, outputs);
         _position = context.Validators.PositionOf(parts.Self);

@@ -4,7 +4,7 @@ namespace Walrus.Consensus;
 /// Decides which messages of one height are added to the log. Verifies the messages, and limits how much peers can make a node store.
 /// </summary>
 internal sealed class MessageIntake(
-    ValidatorParts parts, HeightContext context, MessageLog log, MessageSigner signer, VoteCollector votes, List<Output> outputs)
+    ValidatorDependencies parts, HeightContext context, MessageLog log, MessageSigner signer, VoteCollector votes, List<Output> outputs)
 {
     private ValidatorSet Validators => context.Validators;
 

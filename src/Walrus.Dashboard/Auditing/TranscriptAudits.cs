@@ -22,7 +22,7 @@ public sealed class TranscriptAudits(IServiceProvider process) : IDisposable
 {
     private readonly TranscriptKeeper? _keeper = process.GetService<TranscriptKeeper>();
     private readonly LedgerReplica _replica = process.GetRequiredService<LedgerReplica>();
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SemaphoreSlim _lock = new(1, 1);
 
     /// <summary>Whether this process stores transcripts, which is the case if it runs a gateway.</summary>
     public bool HasTranscripts => _keeper is not null;
@@ -30,7 +30,7 @@ public sealed class TranscriptAudits(IServiceProvider process) : IDisposable
     /// <summary>Recomputes an epoch's challenge. Returns null if there is no transcript for that epoch.</summary>
     public async Task<TranscriptVerdict?> CheckAsync(uint epoch, CancellationToken cancellation)
     {
-        await _turn.WaitAsync(cancellation);
+        await _lock.WaitAsync(cancellation);
         try
         {
             if (_keeper is null || await _keeper.FindAsync(new Epoch(epoch), cancellation) is not { } json)
@@ -40,12 +40,12 @@ public sealed class TranscriptAudits(IServiceProvider process) : IDisposable
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _turn.Dispose();
+    public void Dispose() => _lock.Dispose();
 
     private TranscriptVerdict Check(Stream json)
     {

@@ -15,7 +15,7 @@ namespace Walrus.Dashboard.SignIn;
 
 /// <summary>Signs viewers in through an OpenID Connect provider, using ASP.NET Core's handler and the code flow with PKCE.</summary>
 internal sealed partial class OpenIdProvider(
-    OpenIdSignIn options, IOptionsMonitor<OpenIdConnectOptions> handlers, HealthBoard health, ILogger<OpenIdProvider> logger)
+    OpenIdSignIn options, IOptionsMonitor<OpenIdConnectOptions> handlers, HealthRegistry health, ILogger<OpenIdProvider> logger)
     : BackgroundService
 {
     private const string Scheme = OpenIdConnectDefaults.AuthenticationScheme;
@@ -30,7 +30,7 @@ internal sealed partial class OpenIdProvider(
     {
         IServiceCollection services = authentication.AddOpenIdConnect().Services;
         services.AddOptions<OpenIdConnectOptions>(Scheme).Configure<SessionKeys>((handler, keys) => Configure(handler, keys, options));
-        HealthBoard health = process.GetRequiredService<HealthBoard>();
+        HealthRegistry health = process.GetRequiredService<HealthRegistry>();
         services.AddSingleton(viewer => ActivatorUtilities.CreateInstance<OpenIdProvider>(viewer, options, health));
         services.AddHostedService(static viewer => viewer.GetRequiredService<OpenIdProvider>());
     }

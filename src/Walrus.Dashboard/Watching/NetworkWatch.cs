@@ -50,10 +50,10 @@ public sealed partial class NetworkWatch(
         : this(replica, clock, probe, historian, meters, logger, trends: null) { }
 
     /// <summary>The source of <see cref="NetworkMoment.Consensus"/>.</summary>
-    internal ConsensusWatch? Consensus { get; set; }
+    internal ConsensusMonitor? Consensus { get; set; }
 
     /// <summary>The health board to which failures to query the network are reported.</summary>
-    internal HealthBoard? Board { get; set; }
+    internal HealthRegistry? Board { get; set; }
 
     internal AccountNames? Names { get; set; }
 

@@ -79,11 +79,11 @@ public sealed class NodeProbe(
 
         int incomplete = health.CountIncomplete(member.Weight);
         if (incomplete > 0 || _last.GetValueOrDefault(member.NodeId) is not { Report.Backlog: 0 } sign)
-            sign = nodes.Hosts(member.Name) ? await AskForReportAsync(member, deadline) : new NodeSign(Answers: true);
+            sign = nodes.Hosts(member.Name) ? await RequestReportAsync(member, deadline) : new NodeSign(Answers: true);
         return sign with { Times = times, Problems = health.Problems, IncompleteShards = incomplete };
     }
 
-    private async Task<NodeSign> AskForReportAsync(CommitteeMember member, CancellationToken cancellationToken)
+    private async Task<NodeSign> RequestReportAsync(CommitteeMember member, CancellationToken cancellationToken)
     {
         try
         {

@@ -25,9 +25,9 @@ internal sealed class Chain(Uri url, TimeSpan timeout) : IDisposable
     /// <summary>The delays before each retry of a rate-limited request.</summary>
     public TimeSpan[] RetryPauses { get; init; } = [.. ((int[])[1, 2, 4, 8]).Select(static seconds => TimeSpan.FromSeconds(seconds))];
 
-    public Task<ulong> GetIdAsync(CancellationToken cancellationToken) => AskAsync("eth_chainId", [], ReadU64, cancellationToken);
+    public Task<ulong> GetIdAsync(CancellationToken cancellationToken) => QueryAsync("eth_chainId", [], ReadU64, cancellationToken);
 
-    public Task<ChainBlock?> FindBlockAsync(string block, CancellationToken cancellationToken) => AskAsync(
+    public Task<ChainBlock?> FindBlockAsync(string block, CancellationToken cancellationToken) => QueryAsync(
         "eth_getBlockByNumber", new JsonArray(block, false),
         static json => json.ValueKind == JsonValueKind.Null ? null : ReadBlock(json), cancellationToken);
 
@@ -60,27 +60,27 @@ internal sealed class Chain(Uri url, TimeSpan timeout) : IDisposable
     }
 
     public async Task<GasPrice> GetGasPriceAsync(ChainBlock next, CancellationToken cancellationToken) =>
-        new(next.BaseFee, await AskAsync("eth_maxPriorityFeePerGas", [], ReadNumber, cancellationToken));
+        new(next.BaseFee, await QueryAsync("eth_maxPriorityFeePerGas", [], ReadNumber, cancellationToken));
 
     public Task<BigInteger> GetBalanceAsync(EvmAddress account, CancellationToken cancellationToken) =>
-        AskAsync("eth_getBalance", new JsonArray(account.ToString(), Latest), ReadNumber, cancellationToken);
+        QueryAsync("eth_getBalance", new JsonArray(account.ToString(), Latest), ReadNumber, cancellationToken);
 
     public Task<ulong> GetNonceAsync(EvmAddress account, string block, CancellationToken cancellationToken) =>
-        AskAsync("eth_getTransactionCount", new JsonArray(account.ToString(), block), ReadU64, cancellationToken);
+        QueryAsync("eth_getTransactionCount", new JsonArray(account.ToString(), block), ReadU64, cancellationToken);
 
     public Task<byte[]> GetCodeAsync(EvmAddress contract, CancellationToken cancellationToken) =>
-        AskAsync("eth_getCode", new JsonArray(contract.ToString(), Latest), ReadBytes, cancellationToken);
+        QueryAsync("eth_getCode", new JsonArray(contract.ToString(), Latest), ReadBytes, cancellationToken);
 
-    public Task<byte[]> CallAsync(EvmAddress contract, byte[] data, string block, CancellationToken cancellationToken) => AskAsync(
+    public Task<byte[]> CallAsync(EvmAddress contract, byte[] data, string block, CancellationToken cancellationToken) => QueryAsync(
         "eth_call", new JsonArray(ToJson(new ContractCall("call", contract, data), sender: null), block), ReadBytes, cancellationToken);
 
     public Task<ulong> EstimateGasAsync(EvmAddress sender, ContractCall call, string block, CancellationToken cancellationToken) =>
-        AskAsync("eth_estimateGas", new JsonArray(ToJson(call, sender), block), ReadU64, cancellationToken);
+        QueryAsync("eth_estimateGas", new JsonArray(ToJson(call, sender), block), ReadU64, cancellationToken);
 
     public Task<Bytes32> SendAsync(byte[] signed, CancellationToken cancellationToken) =>
-        AskAsync("eth_sendRawTransaction", new JsonArray(Hex.Of(signed)), ReadWord, cancellationToken);
+        QueryAsync("eth_sendRawTransaction", new JsonArray(Hex.Of(signed)), ReadWord, cancellationToken);
 
-    public Task<Receipt?> FindReceiptAsync(Bytes32 hash, CancellationToken cancellationToken) => AskAsync(
+    public Task<Receipt?> FindReceiptAsync(Bytes32 hash, CancellationToken cancellationToken) => QueryAsync(
         "eth_getTransactionReceipt", new JsonArray(Hex.Of(hash)),
         static json => json.ValueKind == JsonValueKind.Null ? null : ReadReceipt(json), cancellationToken);
 
@@ -96,18 +96,18 @@ internal sealed class Chain(Uri url, TimeSpan timeout) : IDisposable
             ["fromBlock"] = Hex.OfNumber(from),
             ["toBlock"] = Hex.OfNumber(to),
         };
-        return AskAsync("eth_getLogs", new JsonArray(filter), ReadLogs, cancellationToken);
+        return QueryAsync("eth_getLogs", new JsonArray(filter), ReadLogs, cancellationToken);
     }
 
     public void Dispose() => _rpc.Dispose();
 
-    private async Task<T> AskAsync<T>(string method, JsonArray parameters, Func<JsonElement, T> read, CancellationToken cancellationToken)
+    private async Task<T> QueryAsync<T>(string method, JsonArray parameters, Func<JsonElement, T> read, CancellationToken cancellationToken)
     {
         for (int retries = 0; ; retries++)
         {
             try
             {
-                return await _rpc.AskAsync(method, parameters.DeepClone().AsArray(), read, cancellationToken);
+                return await _rpc.QueryAsync(method, parameters.DeepClone().AsArray(), read, cancellationToken);
             }
             catch (RateLimitException) when (retries < RetryPauses.Length)
             {

@@ -39,7 +39,7 @@ internal sealed class RpcClient : IDisposable
 
     /// <exception cref="ChainUnreachableException">The server did not respond, or the response is malformed.</exception>
     /// <exception cref="RpcException">The server returned an error.</exception>
-    public async Task<T> AskAsync<T>(string method, JsonArray parameters, Func<JsonElement, T> read, CancellationToken cancellationToken)
+    public async Task<T> QueryAsync<T>(string method, JsonArray parameters, Func<JsonElement, T> read, CancellationToken cancellationToken)
     {
         JsonObject request = new() { ["jsonrpc"] = "2.0", ["id"] = 1, ["method"] = method, ["params"] = parameters };
         (int status, byte[] body) = await PostAsync(request.ToJsonString(), method != "eth_sendRawTransaction", cancellationToken);

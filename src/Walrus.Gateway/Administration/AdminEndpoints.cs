@@ -22,10 +22,11 @@ internal sealed class AdminEndpoints(
     public void Map(IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapGroup("/admin/v1");
-        group.MapGet("/nodes", Guarded(async http => await NodeControlAnswers.ListAsync(http, await nodes.ListAsync(http.RequestAborted))));
+        group.MapGet(
+            "/nodes", Guarded(async http => await NodeControlResponses.ListAsync(http, await nodes.ListAsync(http.RequestAborted))));
         group.MapPost("/nodes/{index:int}/drain", Guarded(DrainAsync));
-        group.MapPost("/nodes/{index:int}/resume", Guarded(http => NodeControlAnswers.ControlAsync(http, nodes.ResumeAsync, Refusal)));
-        group.MapPost("/nodes/{index:int}/scrub", Guarded(http => NodeControlAnswers.ControlAsync(http, nodes.ScrubAsync, Refusal)));
+        group.MapPost("/nodes/{index:int}/resume", Guarded(http => NodeControlResponses.ControlAsync(http, nodes.ResumeAsync, Refusal)));
+        group.MapPost("/nodes/{index:int}/scrub", Guarded(http => NodeControlResponses.ControlAsync(http, nodes.ScrubAsync, Refusal)));
         group.MapPost("/nodes/{index:int}/rehearse", Guarded(RehearseAsync));
         group.MapPost("/gateway/drain", Guarded(http => SetDrainAsync(http, isOn: true)));
         group.MapPost("/gateway/resume", Guarded(http => SetDrainAsync(http, isOn: false)));
@@ -65,13 +66,13 @@ internal sealed class AdminEndpoints(
             return;
         }
 
-        await NodeControlAnswers.ControlAsync(http, nodes.DrainAsync, Refusal);
+        await NodeControlResponses.ControlAsync(http, nodes.DrainAsync, Refusal);
     }
 
     private Task RehearseAsync(HttpContext http)
     {
         RehearsalReport? report = null;
-        return NodeControlAnswers.ControlAsync(
+        return NodeControlResponses.ControlAsync(
             http, async (index, cancellationToken) => (report = await nodes.RehearseAsync(index, cancellationToken)) is not null,
             Refusal, _ => http.RecordAsync(ToBody(report!)));
     }
@@ -88,7 +89,7 @@ internal sealed class AdminEndpoints(
         try
         {
             if (await clock.CatchUpAsync(http.RequestAborted) > TimeSpan.Zero)
-                await NodeControlAnswers.DoneAsync(http);
+                await NodeControlResponses.DoneAsync(http);
             else
                 await http.ErrorAsync(ErrorStatus.FailedPrecondition, "LEDGER_NOT_AHEAD", "the ledger's time is not ahead of the clock");
         }
@@ -101,6 +102,6 @@ internal sealed class AdminEndpoints(
     private async Task SetDrainAsync(HttpContext http, bool isOn)
     {
         gateway.IsOn = isOn;
-        await NodeControlAnswers.DoneAsync(http);
+        await NodeControlResponses.DoneAsync(http);
     }
 }

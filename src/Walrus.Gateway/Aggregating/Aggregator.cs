@@ -59,7 +59,7 @@ internal sealed class Aggregator(
     public async Task<VerifiedBlobMetadata> FindAsync(BlobId blob, CancellationToken cancellationToken)
     {
         await RequireCertifiedAsync(blob, cancellationToken);
-        VerifiedBlobMetadata metadata = await AskAsync(blob, nodes => reader.ReadMetadataAsync(blob, nodes, cancellationToken));
+        VerifiedBlobMetadata metadata = await QueryAsync(blob, nodes => reader.ReadMetadataAsync(blob, nodes, cancellationToken));
         return MaxBlobSize is { } most && metadata.UnencodedLength > most
             ? throw new RefusalException(
                 ErrorStatus.SizeExceeded, "BLOB_TOO_LARGE",
@@ -92,7 +92,7 @@ internal sealed class Aggregator(
         VerifiedBlobMetadata metadata, ByteRange? part, ConsistencyCheck check, CancellationToken cancellationToken)
     {
         await pause.WaitAsync(metadata.BlobId, cancellationToken);
-        return await AskAsync(metadata.BlobId, nodes => reader.OpenAsync(metadata, nodes, part, check, SkipsRoots, cancellationToken));
+        return await QueryAsync(metadata.BlobId, nodes => reader.OpenAsync(metadata, nodes, part, check, SkipsRoots, cancellationToken));
     }
 
     /// <summary>Lists the files of a quilt.</summary>
@@ -101,7 +101,7 @@ internal sealed class Aggregator(
     public async Task<QuiltListing> ListAsync(VerifiedBlobMetadata metadata, CancellationToken cancellationToken)
     {
         await pause.WaitAsync(metadata.BlobId, cancellationToken);
-        return await AskAsync(metadata.BlobId, nodes => quilts.ReadIndexAsync(metadata, nodes, cancellationToken));
+        return await QueryAsync(metadata.BlobId, nodes => quilts.ReadIndexAsync(metadata, nodes, cancellationToken));
     }
 
     /// <summary>Returns the position of the named file in a quilt, or null if there is no such file.</summary>
@@ -110,7 +110,7 @@ internal sealed class Aggregator(
     public async Task<QuiltPatch?> FindFileAsync(VerifiedBlobMetadata metadata, string identifier, CancellationToken cancellationToken)
     {
         await pause.WaitAsync(metadata.BlobId, cancellationToken);
-        return await AskAsync(metadata.BlobId, nodes => quilts.FindAsync(metadata, nodes, identifier, cancellationToken));
+        return await QueryAsync(metadata.BlobId, nodes => quilts.FindAsync(metadata, nodes, identifier, cancellationToken));
     }
 
     /// <summary>
@@ -122,10 +122,11 @@ internal sealed class Aggregator(
         VerifiedBlobMetadata metadata, QuiltColumns columns, bool isPart, CancellationToken cancellationToken)
     {
         await pause.WaitAsync(metadata.BlobId, cancellationToken);
-        return await AskAsync(metadata.BlobId, nodes => quilts.OpenAsync(metadata, nodes, columns, isPart, SkipsRoots, cancellationToken));
+        return await QueryAsync(
+            metadata.BlobId, nodes => quilts.OpenAsync(metadata, nodes, columns, isPart, SkipsRoots, cancellationToken));
     }
 
-    private async Task<T> AskAsync<T>(BlobId blob, Func<CommitteeSnapshot, Task<T>> ask)
+    private async Task<T> QueryAsync<T>(BlobId blob, Func<CommitteeSnapshot, Task<T>> ask)
     {
         CommitteeSnapshot committee = committees.For(blob);
         try

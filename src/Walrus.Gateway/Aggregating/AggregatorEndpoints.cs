@@ -78,7 +78,7 @@ internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions optio
         {
             // Once the response has started, aborting the connection is the only way to signal that it is incomplete.
             Log.BrokenOff(logger, http.Request.Path, broken);
-            RequestTally.NoteBrokenOff(http);
+            RequestTally.RecordAborted(http);
             http.Abort();
         }
         catch (Exception failure) when (RefusalFor(failure) is { } refusal)

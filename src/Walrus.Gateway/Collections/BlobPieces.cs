@@ -19,7 +19,7 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
     private const int MinPieceBytes = 32 << 10, MaxPieceBytes = 1 << 20;
 
     private readonly PieceCache _pieces = shared ?? new(CacheBytes);
-    private readonly KeyedTurns<PieceKey> _loads = new(64);
+    private readonly KeyedLock<PieceKey> _loads = new(64);
 
     /// <summary>Returns a reader that shares this cache but applies the checks of another aggregator.</summary>
     public BlobPieces Through(Aggregator other) => new(other, _pieces);
@@ -143,7 +143,7 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
 }
 
 /// <summary>Serializes operations that have the same key, and runs at most <paramref name="lanes"/> operations at a time.</summary>
-internal sealed class KeyedTurns<TKey>(int lanes) where TKey : notnull
+internal sealed class KeyedLock<TKey>(int lanes) where TKey : notnull
 {
     private readonly SemaphoreSlim[] _lanes = [.. Enumerable.Range(0, lanes).Select(static _ => new SemaphoreSlim(1, 1))];
 

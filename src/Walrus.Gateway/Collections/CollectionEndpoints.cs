@@ -59,7 +59,7 @@ internal sealed class CollectionEndpoints
             Site is null && (!IsOrigin || SiteHosts.IdInHost(Http.Request.Host.Host) == Collection.Bytes) ? Immutable : Revalidated;
     }
 
-    private sealed record Resolved(Visit Visit, Manifest Collection, WebsiteRules Rules, WebsiteAnswer<ManifestFile> Answer)
+    private sealed record Resolved(Visit Visit, Manifest Collection, WebsiteRules Rules, WebsiteResponse<ManifestFile> Answer)
     {
         /// <summary>
         /// Whether a newer version of the site might give a different result. This is the case if the file is missing, or if another file
@@ -189,7 +189,7 @@ internal sealed class CollectionEndpoints
 
         string[] spellings = UrlPath.SpellingsOf(visit.SentPath);
         Website<ManifestFile> website = new(rules, files);
-        WebsiteAnswer<ManifestFile> answer = await website.ResolveAsync(visit.Path, spellings, request.AcceptsHtml());
+        WebsiteResponse<ManifestFile> answer = await website.ResolveAsync(visit.Path, spellings, request.AcceptsHtml());
         if (visit is { IsOrigin: true, Site: { } site } && PreviousVersions.AreWanted(request, visit.Path, answer)
             && await _previous.FindAsync(site, visit.Path, aborted) is { } earlier)
             return new Resolved(visit, earlier.Collection, rules, new(StatusCodes.Status200OK, earlier.File));
@@ -198,7 +198,7 @@ internal sealed class CollectionEndpoints
 
     private async Task SendAsync(Resolved resolved, IDisposable pass)
     {
-        (Visit visit, Manifest collection, _, WebsiteAnswer<ManifestFile> answer) = resolved;
+        (Visit visit, Manifest collection, _, WebsiteResponse<ManifestFile> answer) = resolved;
         HttpContext http = visit.Http;
         if (answer.File?.Path != visit.Path)
             http.Response.Headers.Append(HeaderNames.Vary, "accept");

@@ -20,7 +20,7 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
     private readonly LruCache<BlobId, Manifest> _roots = new(RootBytes);
     private readonly LruCache<BlobId, WebsiteRules> _rules = new(RuleBytes);
     private readonly PageCache _pages = new(PageBytes);
-    private readonly KeyedTurns<BlobId> _loads = new(8);
+    private readonly KeyedLock<BlobId> _loads = new(8);
 
     /// <summary>Opens a collection and returns its manifest.</summary>
     /// <exception cref="RefusalException">There is no such blob, or it is blocked.</exception>

@@ -18,7 +18,7 @@ internal sealed partial class PreviousVersions(LedgerReplica replica, OpenCollec
     /// <summary>
     /// Returns whether the request is for a subresource for which the current version would return an error or a fallback page.
     /// </summary>
-    public static bool AreWanted(HttpRequest request, string path, WebsiteAnswer<ManifestFile> current)
+    public static bool AreWanted(HttpRequest request, string path, WebsiteResponse<ManifestFile> current)
     {
         bool isOtherPage = current is { Status: StatusCodes.Status200OK, File: { } file } && IsPage(file) && file.Path != path;
         bool isMissing = current.Status == StatusCodes.Status404NotFound || isOtherPage;

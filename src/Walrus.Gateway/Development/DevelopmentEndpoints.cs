@@ -51,10 +51,11 @@ internal sealed class DevelopmentEndpoints(
         },
         ErrorDomains.Ledger);
 
-    private async Task ListAsync(HttpContext http) => await NodeControlAnswers.ListAsync(http, await nodes.ListAsync(http.RequestAborted));
+    private async Task ListAsync(HttpContext http) =>
+        await NodeControlResponses.ListAsync(http, await nodes.ListAsync(http.RequestAborted));
 
     private static Task SwitchAsync(HttpContext http, Func<int, CancellationToken, Task<bool>> turn) =>
-        NodeControlAnswers.ControlAsync(http, turn, "FAULT_NOT_SUPPORTED");
+        NodeControlResponses.ControlAsync(http, turn, "FAULT_NOT_SUPPORTED");
 
     private async Task InjectAsync(HttpContext http)
     {

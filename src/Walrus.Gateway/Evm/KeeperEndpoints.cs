@@ -11,7 +11,7 @@ using Walrus.Gateway.Publishing;
 namespace Walrus.Gateway.Evm;
 
 /// <summary>The keeper's client-facing operations. They reject requests by throwing <see cref="RefusalException"/>.</summary>
-internal interface IKeeperDesk
+internal interface IKeeperService
 {
     KeeperBody Describe();
 
@@ -25,13 +25,13 @@ internal interface IKeeperDesk
 }
 
 /// <summary>The keeper's routes (contracts 6). An upload needs no token, because its order pays for it.</summary>
-internal sealed class KeeperEndpoints(IKeeperDesk? desk, UploadIntake intake, StoreGuard guard)
+internal sealed class KeeperEndpoints(IKeeperService? service, UploadIntake intake, StoreGuard guard)
 {
     private const string Order = "/v1/evm/orders/{id}";
 
     private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
 
-    private IKeeperDesk Desk => desk ?? throw new RefusalException(ErrorStatus.NotFound, "NO_KEEPER", "this gateway runs no keeper");
+    private IKeeperService Desk => service ?? throw new RefusalException(ErrorStatus.NotFound, "NO_KEEPER", "this gateway runs no keeper");
 
     public void Map(IEndpointRouteBuilder routes)
     {

@@ -55,7 +55,7 @@ internal sealed class RequestTally
     /// <summary>
     /// Records that the gateway aborted the response. The request counts as failed even though its status code indicates success.
     /// </summary>
-    public static void NoteBrokenOff(HttpContext http) => http.Items[BrokenOff] = BrokenOff;
+    public static void RecordAborted(HttpContext http) => http.Items[BrokenOff] = BrokenOff;
 
     private static string ResultOf(HttpContext http, bool hasEnded)
     {

@@ -40,7 +40,7 @@ internal sealed class TrustedProxies(IPNetwork[] ranges)
         options.KnownProxies.Clear();
         options.KnownIPNetworks.Clear();
         Array.ForEach(ranges, options.KnownIPNetworks.Add);
-        application.Use(NoteHiddenClient).UseForwardedHeaders(options);
+        application.Use(RecordHiddenClient).UseForwardedHeaders(options);
     }
 
     public (IPAddress? Address, bool IsSecure, bool IsHidden) DescribeClient(HttpContext http) =>
@@ -73,7 +73,7 @@ internal sealed class TrustedProxies(IPNetwork[] ranges)
     /// <summary>
     /// Marks requests whose proxy does not identify the client, so that the proxy's address is not mistaken for the client's.
     /// </summary>
-    private Task NoteHiddenClient(HttpContext http, RequestDelegate next)
+    private Task RecordHiddenClient(HttpContext http, RequestDelegate next)
     {
         string? client = http.Request.Headers.GetCommaSeparatedValues("X-Forwarded-For").LastOrDefault();
         if (Sent(http) && IsForwarded(http) && !IPEndPoint.TryParse(client ?? "", out _))

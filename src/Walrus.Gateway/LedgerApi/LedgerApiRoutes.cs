@@ -37,7 +37,7 @@ internal static class LedgerApiRoutes
         new ProofEndpoints(
             reads, services.GetRequiredService<AvailabilityProver>(), services.GetRequiredService<CheckpointKeeper>(), replica).Map(routes);
         new SubmitEndpoint(reads, replica, services.GetRequiredService<ILedgerOrderer>(), clock).Map(routes);
-        ConsensusWatch consensus = services.GetRequiredService<ConsensusWatch>();
+        ConsensusMonitor consensus = services.GetRequiredService<ConsensusMonitor>();
         new StatusEndpoints(reads, services.GetRequiredService<NetworkSurvey>(), consensus, clock).Map(routes);
         new SimulateEndpoint(reads, replica, clock).Map(routes);
         new SourceEndpoints(reads, services).Map(routes);

@@ -16,7 +16,7 @@ using Walrus.ServiceDefaults;
 namespace Walrus.Gateway.LedgerApi;
 
 /// <summary>Routes for operators: the status of the network, and its nodes with their stakes.</summary>
-internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, ConsensusWatch consensus, NetworkClock clock)
+internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, ConsensusMonitor consensus, NetworkClock clock)
 {
     public void Map(IEndpointRouteBuilder routes)
     {

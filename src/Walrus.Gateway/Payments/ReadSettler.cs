@@ -18,7 +18,7 @@ internal sealed partial class ReadSettler(
     SettlementOptions options, NetworkClock clock, ILogger<ReadSettler> logger)
     : BackgroundService
 {
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SemaphoreSlim _lock = new(1, 1);
     private readonly Channel<bool> _due = System.Threading.Channels.Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
@@ -38,7 +38,7 @@ internal sealed partial class ReadSettler(
 
     private async Task SettleAsync(bool whileReading, CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellationToken);
+        await _lock.WaitAsync(cancellationToken);
         try
         {
             foreach (UnsettledVoucher[] batch in accounts.Unsettled(whileReading).Chunk(options.BatchVouchers))
@@ -50,7 +50,7 @@ internal sealed partial class ReadSettler(
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 
@@ -75,7 +75,7 @@ internal sealed partial class ReadSettler(
     /// <inheritdoc/>
     public override void Dispose()
     {
-        _turn.Dispose();
+        _lock.Dispose();
         base.Dispose();
     }
 

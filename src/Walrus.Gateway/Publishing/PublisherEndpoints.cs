@@ -46,7 +46,7 @@ internal sealed class PublisherEndpoints(
             QueryReader query = QueryReader.Strict(http.Request.Query, [.. StoreRequest.Parameters, Batch]);
             bool isBatched = query.Flag(Batch) ?? false;
             StoreRequest request =
-                Complete(http, StoreRequest.Parse(query), isBatched ? QuiltAnswer.Attributes : FileAttributes(http.Request));
+                Complete(http, StoreRequest.Parse(query), isBatched ? QuiltResponse.Attributes : FileAttributes(http.Request));
             token?.RequireRequest(request);
             token?.RequireAnnounced(http.Request.ContentLength);
             Arrival arrival = publisher.Now();
@@ -69,7 +69,7 @@ internal sealed class PublisherEndpoints(
         await guard.RunAsync(http, async () =>
         {
             using AdmittedToken? token = gate?.Admit(http.Request);
-            StoreRequest request = Complete(http, StoreRequest.Parse(http.Request.Query), QuiltAnswer.Attributes);
+            StoreRequest request = Complete(http, StoreRequest.Parse(http.Request.Query), QuiltResponse.Attributes);
             token?.RequireRequest(request);
             string boundary = QuiltForm.BoundaryOf(http.Request);
             Arrival arrival = publisher.Now();
@@ -77,7 +77,7 @@ internal sealed class PublisherEndpoints(
             Quilt? quilt = null;
             // The quilt is packed only when the store starts, so a queued request uses no more space than its body.
             PublishOutcome outcome = await publisher.StoreAsync(PackAsync, request, arrival, http.RequestAborted);
-            await http.JsonAsync(json => QuiltAnswer.Write(json, outcome, quilt!.Index.Patches), PublishOutcomeJson.CodeOf(outcome));
+            await http.JsonAsync(json => QuiltResponse.Write(json, outcome, quilt!.Index.Patches), PublishOutcomeJson.CodeOf(outcome));
 
             async Task<IBlobSource> PackAsync()
             {
@@ -93,7 +93,7 @@ internal sealed class PublisherEndpoints(
     {
         (StoredBatch batch, string name) = await batches.StoreAsync(upload.Spool, request, arrival);
         await http.JsonAsync(
-            json => QuiltAnswer.Write(json, batch.Outcome, [batch.Index.Find(name)!]), PublishOutcomeJson.CodeOf(batch.Outcome));
+            json => QuiltResponse.Write(json, batch.Outcome, [batch.Index.Find(name)!]), PublishOutcomeJson.CodeOf(batch.Outcome));
     }
 
     /// <summary>Returns the file's name and type as blob attributes, if the request has a <c>Content-Disposition</c> header.</summary>
@@ -116,7 +116,7 @@ internal sealed class PublisherEndpoints(
     private async Task<Upload> ReceiveAsync(HttpContext http, UploadBody body)
     {
         Upload upload = await intake.ReceiveAsync(http, body);
-        guard.NoteRoom();
+        guard.RecordFreeSpace();
         return upload;
     }
 }

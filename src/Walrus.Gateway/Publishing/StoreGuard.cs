@@ -33,7 +33,7 @@ internal sealed partial class StoreGuard(ILogger logger)
     }
 
     /// <summary>Records that a body was received, which means that the disk is no longer full.</summary>
-    public void NoteRoom() => Volatile.Write(ref _isDiskFull, false);
+    public void RecordFreeSpace() => Volatile.Write(ref _isDiskFull, false);
 
     /// <summary>Maps exceptions from the lower layers, which are independent of HTTP, to error responses.</summary>
     private static RefusalException? RefusalFor(Exception failure) => failure switch

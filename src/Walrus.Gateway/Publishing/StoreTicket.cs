@@ -134,16 +134,16 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     private async Task<StoreTurn> TakeTurnAsync(bool wait)
     {
         long asked = time.GetTimestamp();
-        StoreTurn turn = await AskAsync();
+        StoreTurn turn = await QueryAsync();
         if (turn is not { Leads: true, Taken.Length: > 0 } || time.GetElapsedTime(asked) < SlowAnswer)
             return turn;
-        turn = await AskAsync();
+        turn = await QueryAsync();
         if (!turn.Leads)
             await NotifyAsync(() => grain.FinishAsync(Claim, null));
         return turn;
 
         // Do not cancel this call. An abandoned call could become the leader and block the blob until its lease expires.
-        Task<StoreTurn> AskAsync() => LostActor.RepeatAsync(() => grain.JoinAsync(Claim, wait), time, CancellationToken.None);
+        Task<StoreTurn> QueryAsync() => LostActor.RepeatAsync(() => grain.JoinAsync(Claim, wait), time, CancellationToken.None);
     }
 
     private async Task RenewAsync(PeriodicTimer timer)

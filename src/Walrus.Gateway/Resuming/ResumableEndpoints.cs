@@ -57,7 +57,7 @@ internal sealed class ResumableEndpoints(
             Key = (IdempotencyKey.Of(http.Request) ?? IdempotencyKey.Random()).Hash,
             Length = length,
         });
-        using UploadTurn turn = await upload.TakeAsync(http.RequestAborted);
+        using UploadLock turn = await upload.TakeAsync(http.RequestAborted);
         await ReceiveAsync(http, body, upload, turn);
         http.Response.StatusCode = StatusCodes.Status201Created;
         http.Response.Headers.Location = UploadAddress.LocationOf(upload.Id);
@@ -73,12 +73,12 @@ internal sealed class ResumableEndpoints(
             ?? throw RefusalException.Malformed($"{UploadHeaders.Complete} must be ?1 with the last part, otherwise ?0");
         long offset = UploadHeaders.Number(http.Request, UploadHeaders.Offset)
             ?? throw RefusalException.Malformed($"{UploadHeaders.Offset} must be the number of bytes before this part");
-        using UploadTurn turn = await upload.TakeAsync(http.RequestAborted);
+        using UploadLock turn = await upload.TakeAsync(http.RequestAborted);
         if (offset != turn.Length)
             throw WrongOffset(turn.Length, offset);
         if (upload.Record.Status is null)
         {
-            NoteLength(http.Request, upload, offset, isLast);
+            RecordLength(http.Request, upload, offset, isLast);
             await ReceiveAsync(http, body, upload, turn);
             if (isLast)
                 await StoreAsync(http, upload, turn);
@@ -93,7 +93,7 @@ internal sealed class ResumableEndpoints(
         long offset = upload.Record.Received;
         if (!upload.IsComplete)
         {
-            using UploadTurn turn = await upload.TakeAsync(http.RequestAborted);
+            using UploadLock turn = await upload.TakeAsync(http.RequestAborted);
             offset = turn.Length;
         }
 
@@ -103,7 +103,7 @@ internal sealed class ResumableEndpoints(
 
     private Task CancelAsync(HttpContext http) => GuardAsync(http, async (upload, _) =>
     {
-        using UploadTurn turn = await upload.TakeAsync(http.RequestAborted);
+        using UploadLock turn = await upload.TakeAsync(http.RequestAborted);
         uploads.Remove(upload);
         http.Response.StatusCode = StatusCodes.Status204NoContent;
     });
@@ -115,7 +115,7 @@ internal sealed class ResumableEndpoints(
     }
 
     /// <summary>Records the total length that the client declares, which must match any earlier declaration.</summary>
-    private static void NoteLength(HttpRequest request, ResumableUpload upload, long offset, bool isLast)
+    private static void RecordLength(HttpRequest request, ResumableUpload upload, long offset, bool isLast)
     {
         long?[] said =
         [
@@ -125,10 +125,10 @@ internal sealed class ResumableEndpoints(
         if (lengths.Length > 1)
             throw WrongLength($"the total length was declared as both {lengths[0]} and {lengths[1]}");
         if (lengths is [long length])
-            upload.NoteLength(length);
+            upload.RecordLength(length);
     }
 
-    private async Task ReceiveAsync(HttpContext http, UploadBody body, ResumableUpload upload, UploadTurn turn)
+    private async Task ReceiveAsync(HttpContext http, UploadBody body, ResumableUpload upload, UploadLock turn)
     {
         // This token is also canceled if the client reconnects while this connection still appears to be open.
         http.RequestAborted = turn.Ended;
@@ -147,7 +147,7 @@ internal sealed class ResumableEndpoints(
         throw WrongLength($"received more than the declared {upload.Record.Length} bytes; the upload is cancelled");
     }
 
-    private async Task StoreAsync(HttpContext http, ResumableUpload upload, UploadTurn turn)
+    private async Task StoreAsync(HttpContext http, ResumableUpload upload, UploadLock turn)
     {
         if (upload.Record.Length is { } length && length != turn.Length)
             throw WrongLength($"{length} bytes were declared, but only {turn.Length} arrived");

@@ -41,7 +41,7 @@ internal sealed class ResumableUpload(string id, UploadRecord record, UploadFile
     public bool IsIdle => _free.CurrentCount > 0;
 
     /// <summary>Acquires exclusive access to the upload, and cancels any request that is still receiving data.</summary>
-    public async Task<UploadTurn> TakeAsync(CancellationToken client)
+    public async Task<UploadLock> TakeAsync(CancellationToken client)
     {
         Announce(1);
         try
@@ -59,7 +59,7 @@ internal sealed class ResumableUpload(string id, UploadRecord record, UploadFile
             // Another request arrived while this one was acquiring the lock.
             if (_waiting > 0)
                 _present.Cancel();
-            return new UploadTurn(this, files.OpenBody(id), space, _present.Token);
+            return new UploadLock(this, files.OpenBody(id), space, _present.Token);
         }
     }
 
@@ -83,7 +83,7 @@ internal sealed class ResumableUpload(string id, UploadRecord record, UploadFile
     }
 
     /// <summary>Records the total length. It is saved together with the next data.</summary>
-    public void NoteLength(long length) => Record = Record with { Length = length };
+    public void RecordLength(long length) => Record = Record with { Length = length };
 
     private void Announce(int change)
     {
@@ -137,7 +137,7 @@ internal sealed record UploadRecord
 /// <param name="body">The file that contains the upload's content.</param>
 /// <param name="space">The disk quota that the content counts against.</param>
 /// <param name="ended">A token that is canceled when the client disconnects or reconnects.</param>
-internal sealed class UploadTurn(ResumableUpload upload, SafeFileHandle body, SpoolSpace space, CancellationToken ended)
+internal sealed class UploadLock(ResumableUpload upload, SafeFileHandle body, SpoolSpace space, CancellationToken ended)
     : IBlobSource, IDisposable
 {
     // The maximum number of bytes that a client must resend after this process crashes.

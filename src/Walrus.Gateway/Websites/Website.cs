@@ -45,7 +45,7 @@ internal interface IWebsiteFiles<TFile> where TFile : class
 }
 
 /// <summary>The result of resolving a path. If it has no file, location or listing, the path does not exist.</summary>
-internal readonly record struct WebsiteAnswer<TFile>(int Status, TFile? File = null, string? Location = null, bool IsListing = false)
+internal readonly record struct WebsiteResponse<TFile>(int Status, TFile? File = null, string? Location = null, bool IsListing = false)
     where TFile : class
 {
     /// <summary>Whether a forced rule produced this result without checking for the file.</summary>
@@ -61,7 +61,7 @@ internal sealed class Website<TFile>(WebsiteRules rules, IWebsiteFiles<TFile> fi
     /// <param name="path">The decoded path.</param>
     /// <param name="spellings">The path in each form that redirect rules are matched against.</param>
     /// <param name="acceptsHtml">Whether the request accepts an HTML page.</param>
-    public async ValueTask<WebsiteAnswer<TFile>> ResolveAsync(string path, string[] spellings, bool acceptsHtml)
+    public async ValueTask<WebsiteResponse<TFile>> ResolveAsync(string path, string[] spellings, bool acceptsHtml)
     {
         foreach (RedirectRule rule in rules.Redirects)
         {
@@ -78,21 +78,21 @@ internal sealed class Website<TFile>(WebsiteRules rules, IWebsiteFiles<TFile> fi
             ?? await ListAsync(path)
             ?? await FindErrorPageAsync()
             ?? Serve(rules.FallsBackToIndex && acceptsHtml ? await files.FindAsync(rules.Index) : null, Ok)
-            ?? new WebsiteAnswer<TFile>(NotFound);
+            ?? new WebsiteResponse<TFile>(NotFound);
     }
 
     private static bool IsFolder(string path) => path is "" or [.., '/'];
 
     private static string NameOf(string path) => path[(path.LastIndexOf('/') + 1)..];
 
-    private static WebsiteAnswer<TFile>? Serve(TFile? file, int status) => file is null ? null : new(status, file);
+    private static WebsiteResponse<TFile>? Serve(TFile? file, int status) => file is null ? null : new(status, file);
 
     /// <summary>
     /// Redirects to the same path with a trailing slash. The location is relative, so that it works under any path prefix.
     /// </summary>
-    private static WebsiteAnswer<TFile> AddSlash(string path) => new(Found, Location: $"./{UrlPath.Escape(NameOf(path))}/");
+    private static WebsiteResponse<TFile> AddSlash(string path) => new(Found, Location: $"./{UrlPath.Escape(NameOf(path))}/");
 
-    private async ValueTask<WebsiteAnswer<TFile>?> FindAsync(string path)
+    private async ValueTask<WebsiteResponse<TFile>?> FindAsync(string path)
     {
         if (await FindPageAsync(path) is { } file)
             return Serve(file, Ok);
@@ -102,31 +102,31 @@ internal sealed class Website<TFile>(WebsiteRules rules, IWebsiteFiles<TFile> fi
         // Redirect /about/ to /about if about.html exists, because the page's relative links work only without the trailing slash.
         string page = path.TrimEnd('/');
         bool isPage = rules.AddsHtml && page.Length > 0 && await files.FindAsync($"{page}.html") is not null;
-        return isPage ? await ListAsync(path) ?? new WebsiteAnswer<TFile>(Found, Location: $"/{UrlPath.Escape(page)}") : null;
+        return isPage ? await ListAsync(path) ?? new WebsiteResponse<TFile>(Found, Location: $"/{UrlPath.Escape(page)}") : null;
     }
 
-    private async ValueTask<WebsiteAnswer<TFile>?> FindErrorPageAsync() =>
+    private async ValueTask<WebsiteResponse<TFile>?> FindErrorPageAsync() =>
         rules.ErrorPage is { } page ? Serve(await files.FindAsync(page), NotFound) : null;
 
     private async ValueTask<TFile?> FindPageAsync(string path) => IsFolder(path)
         ? await files.FindAsync(path + rules.Index)
         : await files.FindAsync(path) ?? (rules.AddsHtml ? await files.FindAsync($"{path}.html") : null);
 
-    private async ValueTask<WebsiteAnswer<TFile>?> ListAsync(string path)
+    private async ValueTask<WebsiteResponse<TFile>?> ListAsync(string path)
     {
         if (!rules.ListsFolders || !await files.HasFolderAsync(IsFolder(path) ? path : $"{path}/"))
             return null;
-        return IsFolder(path) ? new WebsiteAnswer<TFile>(Ok, IsListing: true) : AddSlash(path);
+        return IsFolder(path) ? new WebsiteResponse<TFile>(Ok, IsListing: true) : AddSlash(path);
     }
 
-    private async ValueTask<WebsiteAnswer<TFile>> FollowAsync(string target, int status)
+    private async ValueTask<WebsiteResponse<TFile>> FollowAsync(string target, int status)
     {
         if (status is >= 300 and < 400)
-            return new WebsiteAnswer<TFile>(status, Location: target);
+            return new WebsiteResponse<TFile>(status, Location: target);
 
         string path = UrlPath.MergeSlashes(Uri.UnescapeDataString(target.Split('?', '#')[0]));
         TFile? file = await FindPageAsync(path) ?? await FindPageAsync(IsFolder(path) ? path.TrimEnd('/') : $"{path}/");
-        return Serve(file, status) ?? await FindErrorPageAsync() ?? new WebsiteAnswer<TFile>(NotFound);
+        return Serve(file, status) ?? await FindErrorPageAsync() ?? new WebsiteResponse<TFile>(NotFound);
     }
 }
 

@@ -88,7 +88,7 @@ internal sealed partial class ChallengeOpener(
             // Another process has opened the round, or the round has ended. The next attempt finds out which.
             Log.NotOpened(logger, round.Number, round.Epoch, failure.Message);
             pace.OpensHere = false;
-            _backoff.NoteRefusal();
+            _backoff.RecordRefusal();
             return (TimeSpan.Zero, clock);
         }
     }

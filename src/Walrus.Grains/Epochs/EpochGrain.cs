@@ -36,13 +36,13 @@ internal sealed partial class EpochGrain(
         }
         catch (LedgerRefusedException refused) when (refused.Reason == Reason.EInsufficientBalance)
         {
-            _backoff.NoteRefusal();
+            _backoff.RecordRefusal();
             MoveToNextProcess();
         }
         catch (LedgerRefusedException)
         {
             // Either another process submitted the step first, or this clock is ahead of the orderer's. Catch up to find out which.
-            _backoff.NoteRefusal();
+            _backoff.RecordRefusal();
             await replica.CatchUpAsync();
         }
 

@@ -29,7 +29,7 @@ internal sealed class LedgerStarter(
             if (!limit.IsCancellationRequested || stoppingToken.IsCancellationRequested
                 || clock.Underlying.GetElapsedTime(begin) > 1.5 * silence)
                 continue;
-            replica.NoteSilence(new TimeoutException($"no block came for {silence.TotalSeconds:0} s."));
+            replica.RecordSilence(new TimeoutException($"no block came for {silence.TotalSeconds:0} s."));
             using CancellationTokenSource start = new(silence, clock.Underlying);
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(start.Token, stoppingToken);
             await orderer.StartAsync(stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -32,7 +32,7 @@ internal sealed class AzureLedgerStore(ServerOptions options) : LedgerStore(opti
     /// Marks the restore as unfinished and optionally moves the old journal aside. Blobs cannot be renamed, so all segments are copied
     /// before any is deleted.
     /// </summary>
-    public override Task<string?> BeginRestoreAsync(string? aside, CancellationToken cancellationToken) => AskAsync(async () =>
+    public override Task<string?> BeginRestoreAsync(string? aside, CancellationToken cancellationToken) => QueryAsync(async () =>
     {
         await _container.CreateIfNotExistsAsync(cancellationToken: cancellationToken);
         await WriteNoteAsync(Unfinished, cancellationToken);
@@ -50,7 +50,7 @@ internal sealed class AzureLedgerStore(ServerOptions options) : LedgerStore(opti
         return $"{_container.Name}/{aside}/";
     });
 
-    protected override Task<string?> ReadNoteAsync(CancellationToken cancellationToken) => AskAsync(async () =>
+    protected override Task<string?> ReadNoteAsync(CancellationToken cancellationToken) => QueryAsync(async () =>
     {
         BlobClient note = _container.GetBlobClient(Note);
         if (!await note.ExistsAsync(cancellationToken))
@@ -59,7 +59,7 @@ internal sealed class AzureLedgerStore(ServerOptions options) : LedgerStore(opti
     });
 
     protected override Task WriteNoteAsync(string note, CancellationToken cancellationToken) =>
-        AskAsync(() => _container.GetBlobClient(Note).UploadAsync(BinaryData.FromString(note), overwrite: true, cancellationToken));
+        QueryAsync(() => _container.GetBlobClient(Note).UploadAsync(BinaryData.FromString(note), overwrite: true, cancellationToken));
 
     private static async Task CopyAsync(BlobClient source, BlobClient target, CancellationToken cancellationToken)
     {
@@ -69,7 +69,7 @@ internal sealed class AzureLedgerStore(ServerOptions options) : LedgerStore(opti
             throw new IOException($"Azure could not copy {source.Name} to {target.Name}.");
     }
 
-    private async Task<T> AskAsync<T>(Func<Task<T>> ask)
+    private async Task<T> QueryAsync<T>(Func<Task<T>> ask)
     {
         try
         {

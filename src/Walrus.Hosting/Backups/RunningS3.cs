@@ -46,11 +46,11 @@ internal sealed class RunningS3 : IDisposable
     /// Whether the server responds and accepts this folder's key. A server that has lost its database responds with an error.
     /// </summary>
     public async Task<bool> IsRunningAsync(CancellationToken cancellationToken) =>
-        await AskStatusAsync(cancellationToken) is (not null, _) or (_, { Code: "ServiceUnavailable" or "SlowDown" });
+        await QueryStatusAsync(cancellationToken) is (not null, _) or (_, { Code: "ServiceUnavailable" or "SlowDown" });
 
     /// <summary>Returns false if no server is listening, or if the server does not know this folder's key.</summary>
     /// <exception cref="BackupException">The server's status cannot be queried.</exception>
-    public async Task<bool> HasBucketsAsync(CancellationToken cancellationToken) => await AskStatusAsync(cancellationToken) switch
+    public async Task<bool> HasBucketsAsync(CancellationToken cancellationToken) => await QueryStatusAsync(cancellationToken) switch
     {
         (_, { Code: not "InvalidAccessKeyId" } failure) when !ConnectionFailure.IsRefused(failure) => throw new BackupException(
             $"This command finds no database of S3, and the server does not say whether it has buckets. {failure.Message}"),
@@ -95,7 +95,7 @@ internal sealed class RunningS3 : IDisposable
     public async Task<PackedFileCopy> CopyAsync(
         CatalogExport names, IEnumerable<PackedExtent> files, Stream content, ProgressLog progress, CancellationToken cancellationToken)
     {
-        (S3StatusBody? status, S3ClientException? failure) = await AskStatusAsync(cancellationToken);
+        (S3StatusBody? status, S3ClientException? failure) = await QueryStatusAsync(cancellationToken);
         if (ConnectionFailure.IsRefused(failure))
             return new PackedFileCopy(0, names.PackedFiles, "the server is not running");
         if (failure is not null)
@@ -211,7 +211,7 @@ internal sealed class RunningS3 : IDisposable
         }
     }
 
-    private async Task<(S3StatusBody? Status, S3ClientException? Failure)> AskStatusAsync(CancellationToken cancellationToken)
+    private async Task<(S3StatusBody? Status, S3ClientException? Failure)> QueryStatusAsync(CancellationToken cancellationToken)
     {
         try
         {

@@ -22,7 +22,8 @@ internal static class AzureJobs
 }
 
 /// <summary>Deletes and rewrites the bundles of this process's nodes, and notices when another process takes a store over.</summary>
-internal sealed class BundleMaintenance(LocalNodes nodes, NodeUpkeeps upkeeps, LedgerReplica replica, CommitteeDirectory committees) : IJob
+internal sealed class BundleMaintenance(
+    LocalNodes nodes, NodeMaintenanceRegistry maintainers, LedgerReplica replica, CommitteeDirectory committees) : IJob
 {
     // Each store is maintained by its own task, so that an outage of one account does not delay the other nodes.
     private readonly Dictionary<AzureBundleStore, Task> _rounds = [];
@@ -39,7 +40,7 @@ internal sealed class BundleMaintenance(LocalNodes nodes, NodeUpkeeps upkeeps, L
         foreach (LocalNode node in nodes.All)
         {
             if (node.Store is AzureBundleStore store && (!_rounds.TryGetValue(store, out Task? round) || ended.Contains(round)))
-                _rounds[store] = RunRoundAsync(store, new OwedEntries(upkeeps.For(node), replica, committees), cancellationToken);
+                _rounds[store] = RunRoundAsync(store, new OwedEntries(maintainers.For(node), replica, committees), cancellationToken);
         }
 
         await Task.WhenAll(ended);

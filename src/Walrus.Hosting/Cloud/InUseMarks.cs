@@ -24,7 +24,7 @@ internal sealed class InUseMarks(BlobContainerClient container, string prefix)
     /// <summary>Returns the name of a host that has used the store within the last minute; null if there is none.</summary>
     /// <exception cref="IOException">The request to Azure failed.</exception>
     public Task<string?> FindHostAsync(CancellationToken cancellationToken) =>
-        AzureErrors.AskAsync(container.Uri, () => ListAsync(cancellationToken), cancellationToken);
+        AzureErrors.QueryAsync(container.Uri, () => ListAsync(cancellationToken), cancellationToken);
 
     private async Task<string?> ListAsync(CancellationToken cancellationToken)
     {

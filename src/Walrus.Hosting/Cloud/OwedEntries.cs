@@ -9,12 +9,12 @@ namespace Walrus.Hosting.Cloud;
 /// <summary>
 /// Tells a node's store which entries the ledger still requires, once the node has verified that its slivers belong to this ledger.
 /// </summary>
-internal sealed class OwedEntries(NodeUpkeep upkeep, LedgerReplica replica, CommitteeDirectory committees) : IOwedEntries
+internal sealed class OwedEntries(NodeMaintenance maintenance, LedgerReplica replica, CommitteeDirectory committees) : IOwedEntries
 {
     public async Task<bool> TryCatchUpAsync(CancellationToken cancellationToken)
     {
         // After a restore, the ledger cannot confirm that a blob or a shard is no longer needed.
-        if (upkeep.Cursor is null || upkeep.IsInGrace)
+        if (maintenance.Cursor is null || maintenance.IsInGrace)
             return false;
         try
         {
@@ -37,7 +37,7 @@ internal sealed class OwedEntries(NodeUpkeep upkeep, LedgerReplica replica, Comm
     {
         CommitteeSnapshot current = committees.Current;
         CommitteeSnapshot[] recent = current.Previous is { } previous ? [current, previous] : [current];
-        return recent.Any(committee => committee.HolderOf(shard).Name == upkeep.Node.Name) || !recent.Any(HasAttested);
+        return recent.Any(committee => committee.HolderOf(shard).Name == maintenance.Node.Name) || !recent.Any(HasAttested);
 
         bool HasAttested(CommitteeSnapshot committee) =>
             replica.Read(machine => machine.FindNode(committee.HolderOf(shard).NodeId)?.LastSyncDone == committee.Epoch);

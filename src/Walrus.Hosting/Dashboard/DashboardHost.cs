@@ -93,7 +93,8 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
         {
             GatewayPort = parts.GatewayPort,
             FindOrigin = sites.FindUrl,
-            ReadKeeper = services.GetService<KeeperParts>() is null ? null : () => services.GetRequiredService<KeeperDriver>().Report,
+            ReadKeeper =
+                services.GetService<KeeperDependencies>() is null ? null : () => services.GetRequiredService<KeeperDriver>().Report,
             S3 = parts.Options.S3 with
             {
                 FindLocal = services.GetService<S3Host>() is { } s3 ? () => s3.LocalUrl : null,

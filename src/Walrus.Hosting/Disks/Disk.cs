@@ -104,7 +104,7 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
 
     /// <summary>Records the durable position of each log, without accessing the disk.</summary>
     /// <param name="includesGrowth">If false, a position is recorded only if a wipe has shortened the log.</param>
-    public void NoteLogEnds(bool includesGrowth)
+    public void RecordLogEnds(bool includesGrowth)
     {
         Dictionary<string, ulong> ends = new(_logEnds);
         foreach (DiskTenant tenant in Tenants.Where(tenant => tenant.IsInService && !tenant.Part.IsLeaving && !Monitor.IsHung))

@@ -28,7 +28,7 @@ internal static class DiskServices
             return;
         services.AddSingleton(parts.Disks);
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<CapacityVoter>(provider, options));
-        services.AddJob<DiskWatch>().AddJob<DiskMoves>().AddJob<HealingRecorder>().AddJob<CapacityVoter>();
+        services.AddJob<DiskHealthMonitor>().AddJob<DiskMoves>().AddJob<HealingRecorder>().AddJob<CapacityVoter>();
     }
 
     private static DiskReport ReportOn(ProcessDisks disks, IDiskHardware hardware)

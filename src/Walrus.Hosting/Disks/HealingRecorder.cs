@@ -73,7 +73,7 @@ internal sealed partial class HealingRecorder(
         }
 
         foreach (Disk disk in disks.All)
-            disk.NoteLogEnds(includesGrowth);
+            disk.RecordLogEnds(includesGrowth);
         disks.Save();
     }
 

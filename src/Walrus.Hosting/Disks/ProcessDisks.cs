@@ -105,7 +105,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     {
         _disks.RemoveAll(static disk => disk is { IsListed: false, Absence: null, Tenants: [], OpenError: null });
         _disks.ForEach(static disk => disk.Check());
-        _disks.ForEach(static disk => disk.NoteLogEnds(includesGrowth: true));
+        _disks.ForEach(static disk => disk.RecordLogEnds(includesGrowth: true));
         Save();
         foreach (string folder in Directory.GetDirectories(IndexesFolder))
         {

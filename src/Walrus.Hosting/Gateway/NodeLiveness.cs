@@ -58,14 +58,14 @@ internal sealed class NodeLiveness(
             if (_round.IsCompleted && isRested && !_stopping.IsCancellationRequested)
             {
                 _started = clock.Underlying.GetTimestamp();
-                _round = Task.Run(AskAllAsync, CancellationToken.None);
+                _round = Task.Run(QueryAllAsync, CancellationToken.None);
             }
         }
 
         return _answers;
     }
 
-    private async Task AskAllAsync()
+    private async Task QueryAllAsync()
     {
         // Probes are not worth tracing.
         using IDisposable quiet = SuppressInstrumentationScope.Begin();

@@ -18,12 +18,12 @@ internal static class CatchUpProblems
     // While the process replays blocks, it may be probing an outdated committee.
     private static readonly HashSet<string> OfTheMembers = ["cut_off", "no_quorum", "nodes_down", "nodes_impaired", "not_voting"];
 
-    public static void Watch(HealthBoard board, LedgerReplica replica)
+    public static void Watch(HealthRegistry registry, LedgerReplica replica)
     {
-        board.IsUnknown = problem =>
+        registry.IsUnknown = problem =>
             OfTheState.Contains(problem.Name) ? replica.MayBeOutdated : OfTheMembers.Contains(problem.Name) && replica.IsBehind;
-        board.Watch(new Problem("catching_up", Stops: ListenerRoles.Gateway | ListenerRoles.S3), () => DescribeProgress(replica));
-        board.Watch(
+        registry.Watch(new Problem("catching_up", Stops: ListenerRoles.Gateway | ListenerRoles.S3), () => DescribeProgress(replica));
+        registry.Watch(
             new Problem("ledger_unconfirmed") { Grace = TimeSpan.FromSeconds(3) },
             () => replica is { MayBeOutdated: true, IsBehind: false }
                 ? "This process cannot tell whether its ledger is current: too few members have responded since it started. "

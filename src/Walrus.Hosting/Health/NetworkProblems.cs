@@ -16,7 +16,7 @@ namespace Walrus.Hosting.Health;
 
 /// <summary>Reports the network's problems as this process sees them: unreachable nodes, an old ledger, late epochs.</summary>
 internal sealed class NetworkProblems(
-    HealthBoard board, ProcessIdentity identity, LedgerReplica replica, CommitteeProbe probe, LocalNodes own, NetworkClock clock,
+    HealthRegistry registry, ProcessIdentity identity, LedgerReplica replica, CommitteeProbe probe, LocalNodes own, NetworkClock clock,
     ClusterNodes cluster, DevelopmentMode development) : IJob, IHostedService
 {
     private const int NamedNodes = 4;
@@ -46,12 +46,12 @@ internal sealed class NetworkProblems(
         using IDisposable untraced = SuppressInstrumentationScope.Begin();
         HashSet<string> local = [.. own.All.Select(static node => node.Name)];
         ulong height = replica.Read(static machine => machine.Head.Height);
-        ProbeResult[] results = await probe.AskAsync(
+        ProbeResult[] results = await probe.QueryAsync(
             machine => from member in machine.CurrentCommittee.Members
                        where !local.Contains(machine.FindNode(member.Node)!.Name)
                        select member.Node,
             cancellationToken);
-        replica.Contact?.Note(results);
+        replica.Contact?.Record(results);
         ReportImpaired(results, height);
         ReportRules(results);
         ProbeResult[] down = [.. results.Where(static result => !result.IsReachable)];
@@ -63,20 +63,20 @@ internal sealed class NetworkProblems(
         string advice = $"No response from {Describe(down)}. Check the network and these nodes.";
         bool servesClients = identity.Roles is not ["node"];
         bool isCutOff = servesClients && reached < toRead;
-        board.Report(CutOff, isCutOff ? $"{reach}; a read needs {toRead}. {advice}" : null);
-        board.Report(NoQuorum, reached < toStore && !isCutOff ? $"{reach}; a store needs {toStore}. {advice}" : null);
+        registry.Report(CutOff, isCutOff ? $"{reach}; a read needs {toRead}. {advice}" : null);
+        registry.Report(NoQuorum, reached < toStore && !isCutOff ? $"{reach}; a store needs {toStore}. {advice}" : null);
         // Node-only processes do not report this, because they would all duplicate the gateways' report.
-        board.Report(NodesDown, servesClients && down.Length > 0 ? $"No response from {Describe(down)}. See `walrus status`." : null);
+        registry.Report(NodesDown, servesClients && down.Length > 0 ? $"No response from {Describe(down)}. See `walrus status`." : null);
     }
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        board.Watch(new Problem("ledger_behind") { Grace = TimeSpan.FromSeconds(15) }, () => Read(FindOldBlock));
+        registry.Watch(new Problem("ledger_behind") { Grace = TimeSpan.FromSeconds(15) }, () => Read(FindOldBlock));
         MissedChallenges challenges = new(clock);
-        board.Watch(new Problem("challenge_missed"), () => replica.Position == 0 || replica.IsBehind ? null : Read(challenges.Explain));
-        board.Watch(new Problem("epoch_overdue") { Grace = Minute }, () => Read(FindLateEpoch));
-        board.Watch(new Problem("shards_overdue") { Grace = Minute }, () => Read(FindLateShards));
-        board.Watch(new Problem("ledger_history") { IsLogged = false }, () => replica.HistoryFailure is { } failure
+        registry.Watch(new Problem("challenge_missed"), () => replica.Position == 0 || replica.IsBehind ? null : Read(challenges.Explain));
+        registry.Watch(new Problem("epoch_overdue") { Grace = Minute }, () => Read(FindLateEpoch));
+        registry.Watch(new Problem("shards_overdue") { Grace = Minute }, () => Read(FindLateShards));
+        registry.Watch(new Problem("ledger_history") { IsLogged = false }, () => replica.HistoryFailure is { } failure
             ? $"The ledger's events or snapshots cannot be written: {failure} Check the disk of the data folder, and restart."
             : null);
         return Task.CompletedTask;
@@ -113,7 +113,8 @@ internal sealed class NetworkProblems(
         ]);
         bool isReported = impaired.Length > 0 && (identity.Roles is not ["node"] || replica.OrdersByCommittee);
         string names = string.Join(", ", impaired);
-        board.Report(NodesImpaired, isReported ? $"These nodes respond, but count as failed: {names}. `walrus status` shows more." : null);
+        registry.Report(
+            NodesImpaired, isReported ? $"These nodes respond, but count as failed: {names}. `walrus status` shows more." : null);
     }
 
     /// <summary>
@@ -122,7 +123,7 @@ internal sealed class NetworkProblems(
     private void ReportRules(ProbeResult[] results)
     {
         bool hasOthers = replica.IsRefilled || results.Any(result => result.IsReachable && !cluster.Hosts(result.Node.Name));
-        board.Report(RulesOutdated, hasOthers && !development.IsOn ? replica.Read(OutdatedRules.Explain) : null);
+        registry.Report(RulesOutdated, hasOthers && !development.IsOn ? replica.Read(OutdatedRules.Explain) : null);
     }
 
     private string? FindOldBlock(LedgerMachine machine)

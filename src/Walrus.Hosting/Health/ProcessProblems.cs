@@ -20,7 +20,7 @@ namespace Walrus.Hosting.Health;
 
 /// <summary>Reports the problems of a process's components to its health board.</summary>
 internal sealed class ProcessProblems(
-    HealthBoard board, LedgerReplica replica, NetworkClock time, ProcessParts parts, IServiceProvider services) : IHostedService
+    HealthRegistry registry, LedgerReplica replica, NetworkClock time, ProcessParts parts, IServiceProvider services) : IHostedService
 {
     // A gateway's account should pay for storing 100 GiB of encoded bytes for one epoch.
     private const ulong ReserveMiB = 100 << 10;
@@ -41,24 +41,25 @@ internal sealed class ProcessProblems(
     public Task StartAsync(CancellationToken cancellationToken)
     {
         ClockWatch clock = services.GetRequiredService<ClockWatch>();
-        board.Report(new Problem("node_not_started") { IsLogged = false }, parts.Faults.Count > 0 ? string.Join(' ', parts.Faults) : null);
-        board.Report(new Problem("s3_off"), parts.S3Fault is { } fault ? $"S3 is off, so nothing extends its objects: {fault}." : null);
-        board.Report(new Problem("s3_refill_off"), parts.Actors.Spending.TreasuryFault);
-        board.Report(new Problem("ledger_in_memory"), parts.Actors.StateObstacle is { } obstacle
+        registry.Report(
+            new Problem("node_not_started") { IsLogged = false }, parts.Faults.Count > 0 ? string.Join(' ', parts.Faults) : null);
+        registry.Report(new Problem("s3_off"), parts.S3Fault is { } fault ? $"S3 is off, so nothing extends its objects: {fault}." : null);
+        registry.Report(new Problem("s3_refill_off"), parts.Actors.Spending.TreasuryFault);
+        registry.Report(new Problem("ledger_in_memory"), parts.Actors.StateObstacle is { } obstacle
             ? $"The ledger's state is kept in memory until the next start. {obstacle}"
             : null);
         if (parts.Actors.State is StateFolder state)
-            board.Watch(new Problem("ledger_disk_full"), state.FindLackOfSpace);
-        CatchUpProblems.Watch(board, replica);
-        board.Watch(new Problem("upgrade_required"), () => replica.RequiredUpgrade);
-        board.Watch(new Problem("ledger_stalled") { IsLogged = false }, () => replica.RequiredUpgrade is null ? replica.Trouble : null);
-        board.Watch(new Problem("clock_wrong") { IsLogged = false }, () => clock.Trouble);
+            registry.Watch(new Problem("ledger_disk_full"), state.FindLackOfSpace);
+        CatchUpProblems.Watch(registry, replica);
+        registry.Watch(new Problem("upgrade_required"), () => replica.RequiredUpgrade);
+        registry.Watch(new Problem("ledger_stalled") { IsLogged = false }, () => replica.RequiredUpgrade is null ? replica.Trouble : null);
+        registry.Watch(new Problem("clock_wrong") { IsLogged = false }, () => clock.Trouble);
         if (services.GetService<SnapshotCertifier>() is { } certifier)
-            board.Watch(new Problem("snapshot_failed"), () => certifier.Failure);
+            registry.Watch(new Problem("snapshot_failed"), () => certifier.Failure);
         if (services.GetService<LedgerSources>() is { } sources)
         {
-            board.Watch(new Problem("ledger_ahead"), () => replica.Copier?.Dates.Trouble);
-            board.Watch(
+            registry.Watch(new Problem("ledger_ahead"), () => replica.Copier?.Dates.Trouble);
+            registry.Watch(
                 new Problem("ledger_contact") { Grace = ContactGrace }, () => replica.Copier is null ? null : sources.PartialFailure);
         }
 
@@ -91,15 +92,15 @@ internal sealed class ProcessProblems(
     {
         (SpoolSpace spool, GatewayDrain drain) = (services.GetRequiredService<SpoolSpace>(), services.GetRequiredService<GatewayDrain>());
         ReadSettler settler = services.GetRequiredService<ReadSettler>();
-        board.Watch(
+        registry.Watch(
             new Problem("spool_full"),
             () => spool.IsDiskFull ? $"The disk of {spool.Folder} is full, so the gateway refuses uploads. Free some space." : null);
-        board.Watch(
+        registry.Watch(
             new Problem("drained", Stops: ListenerRoles.Gateway | ListenerRoles.S3),
             () => drain.IsOn ? "An operator has drained this gateway. POST /admin/v1/gateway/resume puts it back into service." : null);
-        board.Watch(new Problem("gateway_funds"), () => Read(FindLowFunds));
-        board.Watch(new Problem("capacity_low"), () => Read(FindLowCapacity));
-        board.Watch(new Problem("reads_unsettled"), () => settler.Failure is { } cause
+        registry.Watch(new Problem("gateway_funds"), () => Read(FindLowFunds));
+        registry.Watch(new Problem("capacity_low"), () => Read(FindLowCapacity));
+        registry.Watch(new Problem("reads_unsettled"), () => settler.Failure is { } cause
             ? $"The gateway cannot settle paid reads: {cause.TrimEnd('.')}. It keeps trying."
             : null);
     }

@@ -21,10 +21,10 @@ internal sealed class UnreadableProblem : IJob
     private readonly BlobRebuilder _rebuilder;
     private readonly LedgerReplica _replica;
 
-    public UnreadableProblem(HealthBoard board, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, LedgerReplica replica)
+    public UnreadableProblem(HealthRegistry registry, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, LedgerReplica replica)
     {
         (_nodes, _healers, _rebuilder, _replica) = (nodes, healers, rebuilder, replica);
-        board.Watch(NetworkSurvey.BlobsUnreadable, () => replica.Position == 0 ? null : FindUnreadableBlob() ?? FindTooFewShards());
+        registry.Watch(NetworkSurvey.BlobsUnreadable, () => replica.Position == 0 ? null : FindUnreadableBlob() ?? FindTooFewShards());
     }
 
     public JobOptions Options { get; } = new("unreadable_blobs");

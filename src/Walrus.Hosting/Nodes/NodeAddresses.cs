@@ -17,7 +17,8 @@ namespace Walrus.Hosting.Nodes;
 /// its startup does not depend on them.
 /// </summary>
 internal sealed class NodeAddresses(
-    IReadOnlyList<HostedNode> nodes, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters accounts, HealthBoard board,
+    IReadOnlyList<HostedNode> nodes, LedgerReplica replica, CommitteeDirectory committees,
+    AccountSubmitters accounts, HealthRegistry registry,
     NetworkClock clock) : BackgroundService
 {
     private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(10), RetryPause = TimeSpan.FromSeconds(1);
@@ -84,12 +85,12 @@ internal sealed class NodeAddresses(
             try
             {
                 await RegisterAsync(hosted, stopping);
-                board.Report(outdated, reason: null);
+                registry.Report(outdated, reason: null);
                 return;
             }
             catch (TimeoutException silent)
             {
-                board.Report(outdated, $"{silent.Message} It keeps trying.");
+                registry.Report(outdated, $"{silent.Message} It keeps trying.");
             }
 
             await Task.Delay(RetryPause, clock.Underlying, stopping);

@@ -174,7 +174,7 @@ internal static class OptionTable
         "retry-after", Duration(TimeSpan.FromSeconds(1)), GatewayDefaults.Limits.RetryAfter,
         "the Retry-After header of 429 and 503 responses");
     public static readonly TypedOption<int> FeeBudget = Add(
-        "fee-budget", Number(0, 1_000_000), SpendingParts.DefaultFeeWalPerDay,
+        "fee-budget", Number(0, 1_000_000), SpendingDependencies.DefaultFeeWalPerDay,
         "WAL a day that this process may spend on ledger fees above 100 times the floor");
     public static readonly TypedOption<long> ReadBatch = Add(
         "read-batch", Size(), (long)new SettlementOptions().BatchBytes,
@@ -257,7 +257,7 @@ internal static class OptionTable
         "s3-day", Duration(TimeSpan.FromSeconds(1)), S3Defaults.Day, "length of a day in lifecycle rules, to try them out; needs --dev");
     public static readonly TypedOption<int?> S3Refill = Optional(
         "s3-refill", MultipleOf(AccountRefill.InstallmentWal, max: 100_000_000),
-        $"{SpendingParts.DefaultRefillWalPerYear}; 0 where the committee orders",
+        $"{SpendingDependencies.DefaultRefillWalPerYear}; 0 where the committee orders",
         "WAL a year that may go from the treasury to the account of S3; 0: none");
     public static readonly TypedOption<string?> S3AccessKey = Optional(
         "s3-access-key", HeaderWord, "derived from buckets.key", "access key id of S3's root key");

@@ -260,7 +260,7 @@ public sealed record ServerOptions
     internal KeeperSettings? Keeper { get; init; }
 
     /// <summary>The WAL that this process may spend on high fees in a day.</summary>
-    internal int FeeBudget { get; init; } = SpendingParts.DefaultFeeWalPerDay;
+    internal int FeeBudget { get; init; } = SpendingDependencies.DefaultFeeWalPerDay;
 
     /// <summary>The WAL that may go from the treasury to S3's account in a year; null for the default.</summary>
     internal int? S3Refill { get; init; }

@@ -54,7 +54,7 @@ internal static class ClusterSilo
             new SiloTls(secret).AddTo(silo);
         silo.Services.AddSingleton<IFatalErrorHandler, GivenUpProcess>();
         silo.Services.AddJob<DeadSilos>();
-        silo.Services.AddJob<MembersWatch>();
+        silo.Services.AddJob<MembershipMonitor>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(CreateJoinGate);
         silo.Services.AddSingleton(CreateJournalProbe);
         BlobGrains.ShareDirectoryCache(silo.Services);

@@ -12,7 +12,7 @@ namespace Walrus.Hosting;
 /// also refuses connections, so two machines must agree if the cluster has that many.
 /// </summary>
 internal sealed partial class DeadSilos(
-    IClusterMembershipService membership, IMembershipTable table, ILocalSiloDetails self, HealthBoard health, TimeProvider time,
+    IClusterMembershipService membership, IMembershipTable table, ILocalSiloDetails self, HealthRegistry health, TimeProvider time,
     ILogger<DeadSilos> logger) : IJob
 {
     /// <summary>The number of successors in the address ring that each process monitors, and so the number that may fail at once.</summary>
@@ -32,7 +32,8 @@ internal sealed partial class DeadSilos(
     public TimeSpan Period => TimeSpan.FromMilliseconds(400);
 
     /// <summary>
-    /// Treats every failure as an outage, because each membership provider has its own exceptions. <see cref="MembersWatch"/> reports them.
+    /// Treats every failure as an outage, because each membership provider has its own exceptions. <see cref="MembershipMonitor"/>
+    /// reports them.
     /// </summary>
     public bool IsOutage(Exception failure) => true;
 
@@ -52,7 +53,7 @@ internal sealed partial class DeadSilos(
         foreach (SiloAddress gone in _refusals.Keys.Except(next).ToList())
             _refusals.Remove(gone);
         PortState[] ports = await Task.WhenAll(next.Select(silo => SiloPort.ProbeAsync(silo, time, stop)));
-        NoteSilent([.. next.Where((_, index) => ports[index] == PortState.Silent)]);
+        RecordSilent([.. next.Where((_, index) => ports[index] == PortState.Silent)]);
         foreach ((SiloAddress silo, PortState port) in next.Zip(ports))
         {
             int count = port == PortState.Refused ? _refusals.GetValueOrDefault(silo) + 1 : 0;
@@ -67,7 +68,7 @@ internal sealed partial class DeadSilos(
         }
     }
 
-    private void NoteSilent(SiloAddress[] silent)
+    private void RecordSilent(SiloAddress[] silent)
     {
         foreach (SiloAddress removed in _silent.Where(silo => membership.CurrentSnapshot.GetSiloStatus(silo) == SiloStatus.Dead))
         {

@@ -9,7 +9,7 @@ namespace Walrus.Hosting;
 /// process has to wait.
 /// </summary>
 internal sealed class JoinGate(
-    IMembershipTable table, ILocalSiloDetails self, HealthBoard health, TimeProvider time, Func<CancellationToken, Task> beforeWait)
+    IMembershipTable table, ILocalSiloDetails self, HealthRegistry health, TimeProvider time, Func<CancellationToken, Task> beforeWait)
     : ILifecycleParticipant<ISiloLifecycle>
 {
     private static readonly Problem NotJoined = new("cluster_not_joined");

@@ -8,7 +8,7 @@ namespace Walrus.Hosting;
 /// </summary>
 internal sealed class OneWriterGrainStorage(IGrainStorage storage) : IGrainStorage, ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _lock = new(1);
 
     /// <inheritdoc/>
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
@@ -26,18 +26,18 @@ internal sealed class OneWriterGrainStorage(IGrainStorage storage) : IGrainStora
     public void Participate(ISiloLifecycle lifecycle) => (storage as ILifecycleParticipant<ISiloLifecycle>)?.Participate(lifecycle);
 
     /// <inheritdoc/>
-    public void Dispose() => _turn.Dispose();
+    public void Dispose() => _lock.Dispose();
 
     private async Task InTurnAsync(Func<Task> write)
     {
-        await _turn.WaitAsync();
+        await _lock.WaitAsync();
         try
         {
             await write();
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 }

@@ -65,7 +65,7 @@ internal sealed class PostgresConnections(ServerOptions options) : IDisposable
 }
 
 /// <summary>Checks at startup, and then every 30 seconds, that PostgreSQL allows enough connections for all processes.</summary>
-internal sealed class ConnectionBudget(PostgresConnections connections, HealthBoard health) : IJob
+internal sealed class ConnectionBudget(PostgresConnections connections, HealthRegistry health) : IJob
 {
     private static readonly Problem Shortage = new("database_connections");
 

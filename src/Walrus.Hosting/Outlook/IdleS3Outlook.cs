@@ -10,7 +10,7 @@ using Walrus.S3.Model;
 namespace Walrus.Hosting.Outlook;
 
 /// <summary>Monitors S3's blobs from a process that has S3's key but does not run S3, in case no other process renews them.</summary>
-internal sealed class IdleS3Outlook(KeyRing keys, LedgerReplica replica, HealthBoard health, NetworkClock clock) : IOutlookSource
+internal sealed class IdleS3Outlook(KeyRing keys, LedgerReplica replica, HealthRegistry health, NetworkClock clock) : IOutlookSource
 {
     private static readonly OutlookEntry UnreadableKey =
         new(OutlookKind.Renewals, "s3_blobs", "Checks of S3's blobs", "The file buckets.key is damaged or cannot be read.")

@@ -17,7 +17,7 @@ internal static class OutlookServices
     public static void AddOutlook(this IServiceCollection services, ProcessParts parts)
     {
         services.TryAddHistory(file: null);
-        services.AddSingleton<OutlookBoard>();
+        services.AddSingleton<OutlookRegistry>();
         services.AddSingleton<SpendingMeter>();
         services.AddSingleton<IOutlookSource, LedgerOutlook>();
         services.AddSingleton<IOutlookSource, RenewalOutlook>();

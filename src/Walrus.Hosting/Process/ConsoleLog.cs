@@ -24,7 +24,7 @@ internal sealed class ConsoleLog
         "Microsoft.Extensions.Diagnostics.HealthChecks",
         // A page that stayed open over a restart sends the token of the previous process, and gets a new one.
         "Microsoft.AspNetCore.Antiforgery",
-        // DeadSilos, MembersWatch and GivenUpProcess report membership changes once. Orleans logs a stack trace for each attempt.
+        // DeadSilos, MembershipMonitor and GivenUpProcess report membership changes once. Orleans logs a stack trace for each attempt.
         "Orleans.Runtime.MembershipService",
         // Each probe of DeadSilos is a failed handshake. SiloTls reports a wrong certificate.
         "Orleans.Connections.Security",

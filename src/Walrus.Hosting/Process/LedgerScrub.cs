@@ -15,7 +15,7 @@ namespace Walrus.Hosting.Process;
 /// pass or the pause. Damage cannot be repaired here: the process reports it and continues with the state that it has.
 /// </summary>
 internal sealed partial class LedgerScrub(
-    ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthBoard board, ILogger<LedgerScrub> logger,
+    ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthRegistry registry, ILogger<LedgerScrub> logger,
     ILedgerBookmark? note = null) : IJob
 {
     private static readonly Problem Damaged = new("journal_damaged") { IsLogged = false };
@@ -70,12 +70,12 @@ internal sealed partial class LedgerScrub(
         {
             await _scrub.RunAsync(from, position => SaveAsync(position, stopping), stopping);
             await SaveAsync(position: 0, stopping);
-            board.Report(Damaged, null);
+            registry.Report(Damaged, null);
         }
         catch (StorageException damage)
         {
             Log.Damaged(logger, damage.Message);
-            board.Report(Damaged, $"The ledger's journal is damaged: {damage.Message} Restore it before the next start.");
+            registry.Report(Damaged, $"The ledger's journal is damaged: {damage.Message} Restore it before the next start.");
         }
         catch (IOException unreachable)
         {

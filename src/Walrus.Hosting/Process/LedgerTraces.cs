@@ -24,7 +24,7 @@ internal sealed class LedgerTraces(ServerOptions options)
             : await OfFoldersAsync(cancellationToken);
         if (await OfCheckpointsAsync(cancellationToken) is { } signed)
             traces.Add(signed);
-        ILedgerBookmark note = new StorageFactory(options).CreateSignedNote();
+        ILedgerBookmark note = new StorageFactory(options).CreateSignedBookmark();
         if (await TraceAsync($"the signatures in {options.DataFolder}", note, static () => false, cancellationToken) is { } own)
             traces.Add(own);
         return traces;

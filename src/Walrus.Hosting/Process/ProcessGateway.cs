@@ -35,8 +35,8 @@ internal sealed class ProcessGateway(ServerOptions options, MemberKeys keys)
         AdminToken = options.AdminTokenFile is { } file ? OptionFiles.ReadAdminToken(file) : null,
     };
 
-    public KeeperParts? OpenKeeper() =>
-        options.Keeper is { } keeper ? new KeeperParts(keeper, Path.Combine(options.DataFolder ?? SpoolFolder, "keeper")) : null;
+    public KeeperDependencies? OpenKeeper() =>
+        options.Keeper is { } keeper ? new KeeperDependencies(keeper, Path.Combine(options.DataFolder ?? SpoolFolder, "keeper")) : null;
 
     /// <summary>Deletes the bodies that a killed process was receiving.</summary>
     public void SweepSpool()

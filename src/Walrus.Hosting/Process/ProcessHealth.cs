@@ -10,11 +10,11 @@ namespace Walrus.Hosting.Process;
 /// <summary>
 /// The health check of one listener. It lists all problems of the process, and is Unhealthy if any of them stops the listener's role.
 /// </summary>
-internal sealed class ProcessHealth(HealthBoard board, ListenerRoles role) : IHealthCheck
+internal sealed class ProcessHealth(HealthRegistry registry, ListenerRoles role) : IHealthCheck
 {
     /// <summary>Makes the <c>/health</c> of a listener report the problems of its process.</summary>
     public static void AddTo(WebApplicationBuilder listener, IServiceProvider process, ListenerRoles role) =>
-        listener.Services.AddHealthChecks().AddCheck("process", new ProcessHealth(process.GetRequiredService<HealthBoard>(), role));
+        listener.Services.AddHealthChecks().AddCheck("process", new ProcessHealth(process.GetRequiredService<HealthRegistry>(), role));
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
         Task.FromResult(Check());
@@ -33,7 +33,7 @@ internal sealed class ProcessHealth(HealthBoard board, ListenerRoles role) : IHe
 
     private HealthCheckResult Check()
     {
-        IReadOnlyList<ActiveProblem> problems = board.Check();
+        IReadOnlyList<ActiveProblem> problems = registry.Check();
         if (problems.Count == 0)
             return HealthCheckResult.Healthy();
 

@@ -108,10 +108,10 @@ public sealed record ProcessParts
     internal S3Parts? S3 { get; init; }
 
     /// <summary>The keeper of this process; null when it has none.</summary>
-    internal KeeperParts? Keeper { get; init; }
+    internal KeeperDependencies? Keeper { get; init; }
 
     /// <summary>The dependencies for ordering the ledger by committee consensus.</summary>
-    internal ConsensusParts Consensus { get => Actors.Consensus; init => Actors = Actors with { Consensus = value }; }
+    internal ConsensusDependencies Consensus { get => Actors.Consensus; init => Actors = Actors with { Consensus = value }; }
 
     /// <summary>Why S3 is off although the operator expects it to run; null otherwise.</summary>
     internal string? S3Fault { get; init; }

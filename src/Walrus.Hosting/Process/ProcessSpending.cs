@@ -10,12 +10,12 @@ namespace Walrus.Hosting.Process;
 internal static class ProcessSpending
 {
     /// <exception cref="OptionException">Refills are configured, but the treasury's key is missing or unusable.</exception>
-    public static SpendingParts Open(ServerOptions options, KeyRing keys, Genesis genesis)
+    public static SpendingDependencies Open(ServerOptions options, KeyRing keys, Genesis genesis)
     {
-        SpendingParts parts = new()
+        SpendingDependencies parts = new()
         {
             FeeWalPerDay = (ulong)options.FeeBudget,
-            FeeNote = new StorageFactory(options).CreateFeeNote(),
+            FeeBookmark = new StorageFactory(options).CreateFeeBookmark(),
             RefillWalPerYear = options.S3Refill,
         };
         if (!options.Roles.HasFlag(ServerRoles.S3) || options.S3Refill == 0)

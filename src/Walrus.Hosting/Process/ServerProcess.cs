@@ -209,12 +209,12 @@ public sealed class ServerProcess : IAsyncDisposable
     {
         State = _state,
         StateObstacle = _stateObstacle,
-        JournalScrubNote = LedgerFolder is null
-            ? common.JournalScrubNote
+        JournalScrubBookmark = LedgerFolder is null
+            ? common.JournalScrubBookmark
             : new LocalLedgerBookmark(Path.Combine(_options.DataFolder!, "checkpoints")) { FileName = "scrubbed" },
         Following = _follower?.Settings,
-        SignedNote = new StorageFactory(_options).CreateSignedNote(),
-        ConfirmedNote = new StorageFactory(_options).CreateConfirmedNote(),
+        SignedBookmark = new StorageFactory(_options).CreateSignedBookmark(),
+        ConfirmedBookmark = new StorageFactory(_options).CreateConfirmedBookmark(),
         EpochSnapshots = LedgerFolder is null || !hasNodes ? null : new(SnapshotsIn("epochs"), SnapshotsIn("certificates")),
         Consensus = PlanConsensus(),
         Keys = _keys,
@@ -260,7 +260,7 @@ public sealed class ServerProcess : IAsyncDisposable
         await join.RunAsync(contacts, _transport, cancellationToken);
     }
 
-    private ConsensusParts PlanConsensus() => new()
+    private ConsensusDependencies PlanConsensus() => new()
     {
         Device = new(() => _options.DataFolder is { } data ? new LocalDevice(Path.Combine(data, "consensus")) : new MemoryDevice()),
         KeysFolder = _options.KeysFolder ?? _options.DataFolder,

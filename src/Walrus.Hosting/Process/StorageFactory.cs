@@ -47,15 +47,15 @@ internal sealed class StorageFactory(ServerOptions options)
     };
 
     /// <summary>Creates the record of the highest header that a node of this process has signed.</summary>
-    public ILedgerBookmark CreateSignedNote() => CreateNote("signed");
+    public ILedgerBookmark CreateSignedBookmark() => CreateProcessBookmark("signed");
 
     /// <summary>Creates the record of the time of this process's last confirmation in each epoch.</summary>
-    public ILedgerBookmark CreateConfirmedNote() => CreateNote("confirmed");
+    public ILedgerBookmark CreateConfirmedBookmark() => CreateProcessBookmark("confirmed");
 
     /// <summary>Creates the record of how much of this process's fee budget is spent.</summary>
-    public ILedgerBookmark CreateFeeNote() => CreateNote("fees");
+    public ILedgerBookmark CreateFeeBookmark() => CreateProcessBookmark("fees");
 
-    private ILedgerBookmark CreateNote(string name) => options.DataFolder is { } data && options.Journal != StorageKind.Memory
+    private ILedgerBookmark CreateProcessBookmark(string name) => options.DataFolder is { } data && options.Journal != StorageKind.Memory
         ? new LocalLedgerBookmark(Path.Combine(data, "checkpoints")) { FileName = name, IsSynced = true }
         : new MemoryLedgerBookmark();
 

@@ -143,7 +143,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
         }
 
         // S3's services are created by the first request, not during the start.
-        HealthAnswer health = new ProcessHealth(services.GetRequiredService<HealthBoard>(), ListenerRoles.S3).AnswerAsync;
+        HealthAnswer health = new ProcessHealth(services.GetRequiredService<HealthRegistry>(), ListenerRoles.S3).AnswerAsync;
         application.Run(http =>
         {
             http.Features.Set(health);

@@ -11,7 +11,7 @@ internal sealed partial class FailureLog(ILogger<FailureLog> logger)
     private readonly ConcurrentDictionary<string, bool> _logged = new();
 
     /// <summary>Records a failure and returns the message to show in <c>/health</c>.</summary>
-    public string Note(string work, Exception failure)
+    public string Record(string work, Exception failure)
     {
         // A chain failure is fully described by its message, and its inner exceptions may contain the provider's secret URL.
         if (failure is not ChainException && _logged.TryAdd($"{failure.GetType()}{failure.StackTrace}", true))

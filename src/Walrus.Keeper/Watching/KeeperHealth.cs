@@ -1,15 +1,15 @@
 using Walrus.Evm.Chains;
 using Walrus.Gateway;
 using Walrus.Grains.Health;
-using Walrus.Keeper.Books;
+using Walrus.Keeper.Indexing;
 using Walrus.Keeper.Work;
 
 namespace Walrus.Keeper.Watching;
 
 /// <summary>Reports problems to <c>/health</c> after each round, and builds the report for the dashboard and the metrics.</summary>
 internal sealed class KeeperHealth(
-    Chain chain, KeeperSettings settings, ChainWatch watch, EscrowBook book, Planner planner, GatewayOptions gateway,
-    HealthBoard board, KeeperMetrics metrics)
+    Chain chain, KeeperSettings settings, ChainMonitor monitor, EscrowIndex index, Planner planner, GatewayOptions gateway,
+    HealthRegistry registry, KeeperMetrics metrics)
 {
     // The account should have enough gas for this many transactions.
     private const int GasReserve = 10;
@@ -40,33 +40,33 @@ internal sealed class KeeperHealth(
 
     public void Update()
     {
-        string consequence = watch.View is null ? " No endowment is renewed until the chain has been read once." : "";
-        board.Report(_unreachable, watch.Failure is { } failure ? failure.Message + consequence : null);
-        if (watch.View is not { } view)
+        string consequence = monitor.View is null ? " No endowment is renewed until the chain has been read once." : "";
+        registry.Report(_unreachable, monitor.Failure is { } failure ? failure.Message + consequence : null);
+        if (monitor.View is not { } view)
             return;
         Market market = planner.ReadMarket(view);
-        var orders = book.Orders.Select(order => planner.Plan(order, market)).ToArray();
-        var endowments = book.Endowments.Select(entry => (Entry: entry, entry.Terms)).Where(static known => known.Terms is not null)
+        var orders = index.Orders.Select(order => planner.Plan(order, market)).ToArray();
+        var endowments = index.Endowments.Select(entry => (Entry: entry, entry.Terms)).Where(static known => known.Terms is not null)
             .Select(known => planner.Plan(known.Entry, known.Terms!, market)).ToArray();
         metrics.Report = Report = Report with
         {
-            View = view with { FinalBlock = book.LastBlock },
-            IsStale = watch.Failure is not null,
+            View = view with { FinalBlock = index.LastBlock },
+            IsStale = monitor.Failure is not null,
             Orders = [.. orders.Select(static plan => plan.Report)],
             Endowments = [.. endowments.Select(static plan => plan.Report)],
         };
 
         BigInteger needed = orders.Select(static plan => plan.Job).Concat(endowments.Select(static plan => plan.Job))
             .Select(static job => job?.Cost ?? 0).Append(market.CostOfStoring(market.SizeOf(0), 1, market.Keeping.MaxEpochsAhead)).Max();
-        board.Report(NoWal, settings.Prices.Tokens.Length > 0 && market.Funds < needed
+        registry.Report(NoWal, settings.Prices.Tokens.Length > 0 && market.Funds < needed
             ? $"The account {gateway.Account.Address} has {market.Funds} FROST, and the keeper needs {needed}. Send WAL to it."
             : null);
-        board.Report(NoGas, view.Balance < GasReserve * market.GasCost
+        registry.Report(NoGas, view.Balance < GasReserve * market.GasCost
             ? $"The account {settings.Key.Address} has {view.Balance} wei, which pays for under {GasReserve} transactions. Fund it."
             : null);
         JudgeLightClient(view, market);
         JudgeCredit(market);
-        AreClocksOff = watch.Failure is null && !view.Client.IsFrozen && view.Balance >= market.GasCost && market.Obstacle is not null;
+        AreClocksOff = monitor.Failure is null && !view.Client.IsFrozen && view.Balance >= market.GasCost && market.Obstacle is not null;
         Failure = RoundFailure ?? StoreFailure ?? (AreClocksOff ? $"No proof passes, because {market.Obstacle}." : null);
     }
 
@@ -84,7 +84,7 @@ internal sealed class KeeperHealth(
                orderby endowment.LastsUntil
                select endowment.Id,
         ];
-        board.Report(Stranded, ending.Length > 0
+        registry.Report(Stranded, ending.Length > 0
             ? $"Endowments will end with money left, because their rates do not cover today's gas: {ending.Length} in all, "
                 + $"starting with number {string.Join(", ", ending.Take(EndowmentsNamed))}. `walrus status` shows the dates."
             : null);
@@ -95,8 +95,8 @@ internal sealed class KeeperHealth(
     {
         ulong left = view.Client.TrustedUntil - Math.Min(view.Client.TrustedUntil, market.Now);
         string name = $"The light client {view.Deployment.LightClient.Address}";
-        board.Report(Frozen, view.Client.IsFrozen ? $"{name} is frozen for good. Deploy a new one with `walrus evm deploy`." : null);
-        board.Report(Expiring, !view.Client.IsFrozen && left < view.Deployment.Terms.TrustingPeriod / 3
+        registry.Report(Frozen, view.Client.IsFrozen ? $"{name} is frozen for good. Deploy a new one with `walrus evm deploy`." : null);
+        registry.Report(Expiring, !view.Client.IsFrozen && left < view.Deployment.Terms.TrustingPeriod / 3
             ? $"{name} freezes in {left} s unless it is refreshed. {RoundFailure}".TrimEnd()
             : null);
     }

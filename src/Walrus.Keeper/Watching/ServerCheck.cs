@@ -9,7 +9,7 @@ namespace Walrus.Keeper.Watching;
 /// Checks at startup that the RPC server supports everything the keeper needs, and reports what is missing. The check repeats until it
 /// passes.
 /// </summary>
-internal sealed class ServerCheck(Chain chain, KeeperSettings settings, HealthBoard health) : IJob
+internal sealed class ServerCheck(Chain chain, KeeperSettings settings, HealthRegistry health) : IJob
 {
     private static readonly Problem Unsupported = new("keeper_chain_unsupported");
 

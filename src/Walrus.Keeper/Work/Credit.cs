@@ -1,5 +1,5 @@
 using Walrus.Evm.Contracts;
-using Walrus.Keeper.Books;
+using Walrus.Keeper.Indexing;
 
 namespace Walrus.Keeper.Work;
 

@@ -1,6 +1,6 @@
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Grains.Jobs;
-using Walrus.Keeper.Books;
+using Walrus.Keeper.Indexing;
 
 namespace Walrus.Keeper.Work;
 
@@ -9,7 +9,7 @@ namespace Walrus.Keeper.Work;
 /// cannot delay it.
 /// </summary>
 internal sealed class EndowmentRenewer(
-    KeeperSettings settings, ChainWatch watch, EscrowBook book, Planner planner, KeeperBlobs blobs, RenewalService renewals) : IJob
+    KeeperSettings settings, ChainMonitor monitor, EscrowIndex index, Planner planner, KeeperBlobs blobs, RenewalService renewals) : IJob
 {
     public JobOptions Options { get; } = new("keeper_renewals") { RunsBeforeClockMoves = true, RunsAfterClockStep = true };
 
@@ -17,7 +17,7 @@ internal sealed class EndowmentRenewer(
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        if (watch.View is not { } view)
+        if (monitor.View is not { } view)
             return StepResult.Done;
 
         List<DueBlob> due = FindDue(planner.ReadMarket(view));
@@ -29,7 +29,7 @@ internal sealed class EndowmentRenewer(
     private List<DueBlob> FindDue(Market market)
     {
         List<DueBlob> due = [];
-        foreach (EndowmentEntry entry in book.Endowments)
+        foreach (EndowmentEntry entry in index.Endowments)
         {
             if (planner.FindEndWithoutClaim(entry, market) is { } end)
                 due.AddRange(blobs.FindDue(entry.Blobs, end));

@@ -8,7 +8,7 @@ using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
-using Walrus.Keeper.Books;
+using Walrus.Keeper.Indexing;
 using Walrus.Keeper.Watching;
 using Walrus.Ledger.Evm;
 
@@ -30,9 +30,10 @@ internal interface IKeeperGrain : IGrainWithStringKey
 /// <remarks>The grain is activated on the caller's silo, because only processes that run a keeper have the key.</remarks>
 [PreferLocalPlacement]
 internal sealed class KeeperGrain(
-    Chain chain, KeeperSettings settings, ChainWatch watch, EscrowBook book, Planner planner, KeeperBlobs blobs, LightClientUpkeep upkeep,
+    Chain chain, KeeperSettings settings, ChainMonitor monitor, EscrowIndex index, Planner planner, KeeperBlobs blobs,
+    LightClientMaintenance maintenance,
     StorageProver prover, KeeperMetrics metrics, FailureLog failures, LedgerReplica replica, NetworkClock clock,
-    EscrowWatch events, PaymentCosts costs, IHostApplicationLifetime lifetime) : Grain, IKeeperGrain
+    EscrowMonitor events, PaymentCosts costs, IHostApplicationLifetime lifetime) : Grain, IKeeperGrain
 {
     private const int TransactionsPerRound = 32;
 
@@ -68,14 +69,14 @@ internal sealed class KeeperGrain(
         }
         catch (Exception failure) when (!Stopping.IsCancellationRequested)
         {
-            return failures.Note("Sending transactions", failure);
+            return failures.Record("Sending transactions", failure);
         }
     }
 
     /// <summary>Sends the next transaction, and returns whether it was mined successfully.</summary>
     private async Task<bool> SendNextAsync()
     {
-        ChainView view = watch.IsDue ? await watch.ReadAsync(Stopping) : watch.View!;
+        ChainView view = monitor.IsDue ? await monitor.ReadAsync(Stopping) : monitor.View!;
         TransactionSender sender = SenderOn(view.Deployment.ChainId);
         if (sender.Delay > settings.Sending.Patience)
             _failure = $"A transaction has waited for {sender.Delay.TotalSeconds:0} s. Compare --evm-max-fee with the price of gas.";
@@ -84,7 +85,7 @@ internal sealed class KeeperGrain(
             return false;
 
         // Read the chain after taking the turn, so that the view includes the effects of all earlier turns.
-        view = await watch.ReadAsync(Stopping);
+        view = await monitor.ReadAsync(Stopping);
         WorkItem refresh = new("The light client", stop => MaintainLightClientAsync(view, stop));
         // Limit the duration of the other work, so that the light client is always maintained in time.
         var limit = TimeSpan.FromSeconds(Math.Clamp(view.Deployment.Terms.TrustingPeriod / 12.0, 30, 300));
@@ -110,12 +111,12 @@ internal sealed class KeeperGrain(
         {
             Estimated = (call, gas) =>
             {
-                costs.NoteEstimate(call, gas);
+                costs.RecordEstimate(call, gas);
                 _nextWakeUp = default;
             },
             Mined = (call, receipt) =>
             {
-                costs.NoteReceipt(call, receipt);
+                costs.RecordReceipt(call, receipt);
                 metrics.Count(call, receipt);
             },
         };
@@ -125,12 +126,12 @@ internal sealed class KeeperGrain(
     {
         try
         {
-            if (await upkeep.FindCallAsync(view, Stopping) is not null)
+            if (await maintenance.FindCallAsync(view, Stopping) is not null)
                 return true;
         }
         catch (ChainException failure)
         {
-            _failure = failures.Note("The light client", failure);
+            _failure = failures.Record("The light client", failure);
         }
 
         return ListPayments(view).Any();
@@ -144,13 +145,13 @@ internal sealed class KeeperGrain(
         Market market = planner.ReadMarket(view);
         if (market.Obstacle is not null || !costs.IsMeasured)
             yield break;
-        foreach (OrderEntry order in book.Orders)
+        foreach (OrderEntry order in index.Orders)
         {
             if (planner.Plan(order, market).Job is { Unstored: [] } job)
                 yield return new WorkItem($"Order {Hex.Of(order.Id)}", stop => SettleAsync(order, job, market, stop));
         }
 
-        foreach (EndowmentEntry entry in book.Endowments)
+        foreach (EndowmentEntry entry in index.Endowments)
         {
             if (entry.NextClaimCheck <= clock.GetUtcNow() && planner.Plan(entry, entry.Terms!, market).Job is not null)
                 yield return new WorkItem($"Endowment {entry.Id}", stop => ClaimAsync(entry, market, stop));
@@ -158,7 +159,7 @@ internal sealed class KeeperGrain(
     }
 
     private async Task<PreparedCall?> MaintainLightClientAsync(ChainView view, CancellationToken cancellationToken) =>
-        await upkeep.FindCallAsync(view, cancellationToken) is { } call ? new PreparedCall(call, Budget: null) : null;
+        await maintenance.FindCallAsync(view, cancellationToken) is { } call ? new PreparedCall(call, Budget: null) : null;
 
     private async Task<PreparedCall?> SettleAsync(OrderEntry order, Job job, Market market, CancellationToken cancellationToken)
     {
@@ -202,7 +203,7 @@ internal sealed class KeeperGrain(
         TimeSpan limit = settings.Sending.Patience < BriefWait ? settings.Sending.Patience : BriefWait;
         if (await sender.WaitAsync(limit, Stopping) is not { } receipt)
             return false;
-        await watch.ReadAsync(Stopping);
+        await monitor.ReadAsync(Stopping);
         if (!receipt.Succeeded)
             _failure = $"{name}: the transaction {Hex.Of(receipt.Hash)} has reverted.";
         return receipt.Succeeded;
@@ -226,7 +227,7 @@ internal sealed class KeeperGrain(
         }
         catch (Exception failure) when (failure is not ChainUnreachableException && !Stopping.IsCancellationRequested)
         {
-            _failure = failures.Note(work.Name, failure);
+            _failure = failures.Record(work.Name, failure);
             return false;
         }
     }

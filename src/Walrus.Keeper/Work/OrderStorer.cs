@@ -4,7 +4,7 @@ using Walrus.Core.Encoding;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
-using Walrus.Keeper.Books;
+using Walrus.Keeper.Indexing;
 using Walrus.Keeper.Watching;
 
 namespace Walrus.Keeper.Work;
@@ -13,8 +13,8 @@ namespace Walrus.Keeper.Work;
 /// Reads manifests and stores fully uploaded orders. This work needs the blob data, so it runs in the process that has the data.
 /// </summary>
 internal sealed class OrderStorer(
-    KeeperSettings settings, EscrowBook book, ChainWatch watch, Planner planner, KeeperBlobs blobs, StagedBlobs staged,
-    LedgerReplica replica, NetworkClock clock, KeeperHealth health, FailureLog failures, EscrowWatch events) : IJob
+    KeeperSettings settings, EscrowIndex index, ChainMonitor monitor, Planner planner, KeeperBlobs blobs, StagedBlobs staged,
+    LedgerReplica replica, NetworkClock clock, KeeperHealth health, FailureLog failures, EscrowMonitor events) : IJob
 {
     private const int AtOnce = 4;
 
@@ -33,7 +33,7 @@ internal sealed class OrderStorer(
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         string? failure = null;
-        foreach (Entry entry in book.Orders.Concat<Entry>(book.Endowments))
+        foreach (Entry entry in index.Orders.Concat<Entry>(index.Endowments))
         {
             try
             {
@@ -44,7 +44,7 @@ internal sealed class OrderStorer(
             }
             catch (Exception failed) when (!cancellationToken.IsCancellationRequested)
             {
-                failure = failures.Note($"The blobs of {Path.GetFileName(entry.Folder)} cannot be read or stored", failed);
+                failure = failures.Record($"The blobs of {Path.GetFileName(entry.Folder)} cannot be read or stored", failed);
             }
         }
 
@@ -72,7 +72,7 @@ internal sealed class OrderStorer(
         await order.Turn.WaitAsync(cancellationToken);
         try
         {
-            if (!events.IsCurrent || watch is not { Failure: null, View: { } view })
+            if (!events.IsCurrent || monitor is not { Failure: null, View: { } view })
                 return;
             Market market = planner.ReadMarket(view);
             (OrderReport report, Job? job) = planner.Plan(order, market);
@@ -90,7 +90,7 @@ internal sealed class OrderStorer(
 
     private bool CanSettle(Market market) =>
         market.Obstacle is null && market.Chain.GasPrice <= settings.Sending.MaxFee
-        && book.Orders.Count(order => order.IsWatched && planner.Plan(order, market).Job is { Unstored: [] }) < MaxUnsettled;
+        && index.Orders.Count(order => order.IsWatched && planner.Plan(order, market).Job is { Unstored: [] }) < MaxUnsettled;
 
     /// <summary>
     /// Extends the existing copies, then stores the uploads. If a copy expired in the meantime, the payer could withhold that blob and get

@@ -54,13 +54,13 @@ internal sealed class PaymentCosts(Chain chain, KeeperSettings settings, Network
     /// <summary>
     /// Records a gas estimate. Refreshes are included, because otherwise one high estimate could stop all payments and never be corrected.
     /// </summary>
-    public void NoteEstimate(string call, ulong gas)
+    public void RecordEstimate(string call, ulong gas)
     {
         if (IsLikePayment(call))
             Volatile.Write(ref _lastEstimate, call == "refresh" ? gas + GasAboveRefresh : gas);
     }
 
-    public void NoteReceipt(string call, Receipt receipt)
+    public void RecordReceipt(string call, Receipt receipt)
     {
         if (IsLikePayment(call))
             _lastReceipt = receipt;

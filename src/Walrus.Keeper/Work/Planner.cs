@@ -3,7 +3,7 @@ using Walrus.Gateway;
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
-using Walrus.Keeper.Books;
+using Walrus.Keeper.Indexing;
 using Walrus.Ledger.Objects;
 
 namespace Walrus.Keeper.Work;

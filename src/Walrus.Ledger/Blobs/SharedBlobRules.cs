@@ -43,7 +43,7 @@ internal static class SharedBlobRules
         if (context.State.IsActive(Feature.AssuredRenewals) && SpendsEarlierFunds(context, shared, cost))
         {
             LedgerException.Require(command.Epochs <= PriceSpikes.AllowedEpochs(context.State, shared.Id, blob.End), Reason.EPriceSpike);
-            PriceSpikes.NoteExtension(context.State, shared.Id, blob.End);
+            PriceSpikes.RecordExtension(context.State, shared.Id, blob.End);
         }
 
         BlobObject extended = BlobRules.ExtendBought(context, blob, command.Epochs, cost);

@@ -44,7 +44,7 @@ internal static class PriceSpikes
     /// <summary>
     /// Records a blob's first extension during a spike. Call it before extending the blob, with the blob's current end epoch.
     /// </summary>
-    public static void NoteExtension(LedgerState state, ObjectId id, Epoch end)
+    public static void RecordExtension(LedgerState state, ObjectId id, Epoch end)
     {
         if (state.IsActive(Feature.AssuredRenewals) && IsOn(state) && state.Renewals.SpikeMarks.Find(id) is null)
             state.Renewals.SpikeMarks.Set(id, new SpikeMark(state.Now, end));

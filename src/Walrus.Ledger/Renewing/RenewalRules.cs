@@ -52,7 +52,7 @@ internal static class RenewalRules
         }
 
         WalRules.Destroy(state, fee);
-        PriceSpikes.NoteExtension(state, target.Id, blob.End);
+        PriceSpikes.RecordExtension(state, target.Id, blob.End);
         BlobObject extended = BlobRules.ExtendBought(context, blob, epochs, cost);
         context.Put(target is SharedBlob shared ? shared with { Blob = extended, Funds = shared.Funds - fromFunds } : extended);
     }

@@ -178,7 +178,7 @@ public sealed partial class ChallengeMember(
         {
             // Either the ledger's clock is behind this node's, or the round is over. The next check handles both cases.
             Log.Refused(logger, node.Name, duty.Step, duty.Epoch, refused.Reason);
-            _backoff.NoteRefusal();
+            _backoff.RecordRefusal();
             return TimeSpan.Zero;
         }
         catch (Exception failure)

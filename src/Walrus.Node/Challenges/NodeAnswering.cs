@@ -63,7 +63,7 @@ internal sealed class NodeAnswering(
         {
             // Shards that cannot answer are still read, in order to find any further damage.
             await reader.ReadAsync(blobs, cancellationToken);
-            blobs.ForEach(NoteLacking);
+            blobs.ForEach(RecordMissing);
             ParallelOptions options = new() { MaxDegreeOfParallelism = work.Slots, CancellationToken = cancellationToken };
             await Parallel.ForEachAsync(ListAnswering(), options, (shard, stopping) => new(work.RunAsync(() => Hash(shard), stopping)));
         }
@@ -80,7 +80,7 @@ internal sealed class NodeAnswering(
         }
     }
 
-    private void NoteLacking(BlobBlocks blob)
+    private void RecordMissing(BlobBlocks blob)
     {
         SliverKey[] unread = [.. blob.Slivers.Where(static sliver => !sliver.IsRead).Select(static sliver => sliver.Key)];
         if (unread.Length == 0 || isExcused(blob.Blob.Id))

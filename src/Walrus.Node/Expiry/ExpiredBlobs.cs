@@ -11,7 +11,7 @@ namespace Walrus.Node.Expiry;
 /// </summary>
 internal sealed class ExpiredBlobs(LocalNode node, LedgerReplica replica, BlobReview review)
 {
-    private readonly Dictionary<Guid, NotedEnd?> _cursors = [];
+    private readonly Dictionary<Guid, RecordedEnd?> _cursors = [];
     private readonly HashSet<Guid> _finished = [];
     private Epoch _epoch;
 
@@ -39,7 +39,7 @@ internal sealed class ExpiredBlobs(LocalNode node, LedgerReplica replica, BlobRe
     private async Task<bool> StepAsync(ISliverStore part, CancellationToken cancellationToken)
     {
         Guid id = part.StoreId;
-        IReadOnlyList<NotedEnd> page = part.FindEnded(_epoch, _cursors.GetValueOrDefault(id), BlobReview.PageSize);
+        IReadOnlyList<RecordedEnd> page = part.FindEnded(_epoch, _cursors.GetValueOrDefault(id), BlobReview.PageSize);
         await review.ReviewAsync(part, page.Select(static noted => noted.Blob), wereClosed: false, cancellationToken);
         bool hasMore = page.Count == BlobReview.PageSize;
         if (hasMore)

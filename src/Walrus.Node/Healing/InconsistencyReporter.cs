@@ -52,7 +52,7 @@ public sealed partial class InconsistencyReporter(
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         List<Task<SignedMessage?>> asked = [.. committee.Members.Select(member => member.Name == node.Name
             ? SignAsync(node, committee.Epoch, statement, stop.Token)
-            : AskAsync(member, blob, proof, stop.Token))];
+            : QueryAsync(member, blob, proof, stop.Token))];
         Dictionary<Task, ushort> indices = asked.Select((task, index) => (task, index))
             .ToDictionary(static entry => (Task)entry.task, static entry => (ushort)entry.index);
         try
@@ -80,7 +80,7 @@ public sealed partial class InconsistencyReporter(
         LocalNode node, Epoch epoch, InvalidBlobIdMessage statement, CancellationToken cancellationToken) =>
         work.RunAsync<SignedMessage?>(() => SignedMessage.Sign(node.KeyIn(replica, epoch), epoch, statement), cancellationToken);
 
-    private async Task<SignedMessage?> AskAsync(
+    private async Task<SignedMessage?> QueryAsync(
         CommitteeMember member, BlobId blob, InconsistencyProof proof, CancellationToken cancellationToken)
     {
         try

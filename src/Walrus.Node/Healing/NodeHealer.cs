@@ -87,9 +87,9 @@ public sealed partial class NodeHealer(
     internal bool TryQueue(BlobId blob) => Add(blob, TimeSpan.Zero);
 
     /// <summary>Records that a user has uploaded a blob in full, which ends its grace period.</summary>
-    internal void NoteHeld(BlobId blob)
+    internal void RecordHeld(BlobId blob)
     {
-        rebuilder.Budget.NoteUser();
+        rebuilder.Budget.RecordUser();
         lock (_lock)
         {
             if (!_backlog.TryGetValue(blob, out long due) || due == InProgress)
@@ -105,10 +105,10 @@ public sealed partial class NodeHealer(
     /// Counts a read as user traffic, but only if this node is under repair. Reads on other nodes in this process may come from the repair
     /// itself.
     /// </summary>
-    internal void NoteRead()
+    internal void RecordRead()
     {
         if (node.Shards.Repair.BlobsLeft > 0)
-            rebuilder.Budget.NoteUser();
+            rebuilder.Budget.RecordUser();
     }
 
     /// <summary>Lists the certified blobs in the queue.</summary>

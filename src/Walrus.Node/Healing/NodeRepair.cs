@@ -135,7 +135,7 @@ internal sealed partial class NodeRepair(
     public void Recheck() => Restart(static cursor => cursor, owes: false);
 
     /// <summary>Records that the node is stopped and is therefore missing writes.</summary>
-    public void NoteAbsence() => _wasAbsent = true;
+    public void RecordAbsence() => _wasAbsent = true;
 
     /// <summary>Defers a blob to a later pass.</summary>
     public void Postpone(ulong position)

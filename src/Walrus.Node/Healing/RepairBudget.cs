@@ -37,7 +37,7 @@ internal sealed class RepairBudget(Func<bool> isPaused, TimeProvider time) : IDi
     private bool HasUsers => time.GetTimestamp() < Volatile.Read(ref _usersUntil);
 
     /// <summary>Records that a user has just read or written.</summary>
-    public void NoteUser() =>
+    public void RecordUser() =>
         Volatile.Write(ref _usersUntil, time.GetTimestamp() + (long)(UserMemory.TotalSeconds * time.TimestampFrequency));
 
     /// <summary>

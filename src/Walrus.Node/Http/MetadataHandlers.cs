@@ -9,7 +9,7 @@ namespace Walrus.Node.Http;
 /// <summary>Handles requests for blob metadata (HTTP API 7.1).</summary>
 internal sealed class MetadataHandlers(IStorageNode node, RequestBodies bodies)
 {
-    private static readonly StoreAnswers PutAnswers =
+    private static readonly StoreResponses PutAnswers =
         new("metadata successfully stored", "metadata already stored", "metadata buffered pending registration");
 
     public async Task GetAsync(HttpContext context) =>

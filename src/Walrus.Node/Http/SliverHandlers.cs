@@ -7,7 +7,7 @@ namespace Walrus.Node.Http;
 /// <summary>Handles sliver uploads and downloads (HTTP API 7.2).</summary>
 internal sealed class SliverHandlers(IStorageNode node, RequestBodies bodies)
 {
-    private static readonly StoreAnswers PutAnswers =
+    private static readonly StoreResponses PutAnswers =
         new("sliver stored successfully", "sliver already stored", "sliver buffered pending registration");
 
     public async Task GetAsync(HttpContext context)

@@ -10,7 +10,7 @@ namespace Walrus.Node.Lifecycle;
 /// <param name="Head">The ledger's newest block.</param>
 /// <param name="Stores">A mark for each disk.</param>
 /// <param name="Upkeep">The cursor of expiry and audit.</param>
-internal sealed record CursorRecord(BlockHeader Head, StoreMark[] Stores, UpkeepCursor Upkeep)
+internal sealed record CursorRecord(BlockHeader Head, StoreMark[] Stores, MaintenanceCursor Upkeep)
 {
     private const byte Version = 2;
 
@@ -22,7 +22,7 @@ internal sealed record CursorRecord(BlockHeader Head, StoreMark[] Stores, Upkeep
         BcsReader reader = new(bytes.AsSpan(1));
         BlockHeader head = reader.Value<BlockHeader>();
         StoreMark[] stores = reader.Vector(ReadMark);
-        return new CursorRecord(head, stores, new UpkeepCursor(reader.U64(), ReadAudit(ref reader), ReadAudit(ref reader)));
+        return new CursorRecord(head, stores, new MaintenanceCursor(reader.U64(), ReadAudit(ref reader), ReadAudit(ref reader)));
     }
 
     public byte[] ToBytes()

@@ -14,11 +14,12 @@ namespace Walrus.Node.Lifecycle;
 /// roll them back.
 /// </summary>
 internal sealed class NodeCursors(
-    LocalNode node, IPersistentState<NodeMemory> memory, NodeRepair repair, NodeUpkeep upkeep, LedgerReplica replica, NetworkClock clock)
+    LocalNode node, IPersistentState<NodeMemory> memory, NodeRepair repair, NodeMaintenance maintenance,
+    LedgerReplica replica, NetworkClock clock)
 {
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
 
-    private (byte[]? Repair, UpkeepCursor? Upkeep) _saved;
+    private (byte[]? Repair, MaintenanceCursor? Upkeep) _saved;
     private Guid _savedStore;
     private long _savedAt;
 
@@ -32,7 +33,8 @@ internal sealed class NodeCursors(
     public bool AreOutdated => _savedStore != node.Store.StoreId || Stores.HasChanged || HasMoved;
 
     // A disk that has failed cannot be flushed.
-    private bool HasMoved => (upkeep.Cursor != _saved.Upkeep || !repair.Save().SequenceEqual(_saved.Repair)) && node.DiskFailure is null;
+    private bool HasMoved =>
+        (maintenance.Cursor != _saved.Upkeep || !repair.Save().SequenceEqual(_saved.Repair)) && node.DiskFailure is null;
 
     /// <summary>
     /// Resumes from the saved cursors. They are discarded after a ledger restore, because other blobs are then at the saved positions.
@@ -50,7 +52,7 @@ internal sealed class NodeCursors(
 
         repair.Restored = memory.State.Restored;
         Stores.Resume(saved?.Stores);
-        await upkeep.ResumeAsync(saved?.Upkeep, memory.State.Restored, memory.State.GraceEndMs);
+        await maintenance.ResumeAsync(saved?.Upkeep, memory.State.Restored, memory.State.GraceEndMs);
         IsResumed = true;
     }
 
@@ -59,7 +61,7 @@ internal sealed class NodeCursors(
     public async Task SaveAsync(Guid? store = null)
     {
         StoreMark[] before = Stores.TakeMarks();
-        (byte[]? Repair, UpkeepCursor Upkeep) cursors = (repair.Save(), upkeep.Cursor!);
+        (byte[]? Repair, MaintenanceCursor Upkeep) cursors = (repair.Save(), maintenance.Cursor!);
         await node.Store.FlushAsync();
         BlockHeader head = replica.Read(static machine => machine.Head.Header);
         memory.State.Cursors = new CursorRecord(head, Stores.Advance(before), cursors.Upkeep).ToBytes();

@@ -22,9 +22,9 @@ namespace Walrus.Node.Lifecycle;
 /// </summary>
 internal sealed partial class NodeFollower(
     LocalNode node, IPersistentState<NodeMemory> memory, LedgerReplica replica, CommitteeDirectory committees, IGrainFactory grains,
-    NodeHealer healer, NodeUpkeep upkeep, AccountSubmitters submitters, FollowedLedger ledger, NetworkClock clock, ILogger logger)
+    NodeHealer healer, NodeMaintenance maintenance, AccountSubmitters submitters, FollowedLedger ledger, NetworkClock clock, ILogger logger)
 {
-    private readonly NodeCursors _cursors = new(node, memory, healer.Repair, upkeep, replica, clock);
+    private readonly NodeCursors _cursors = new(node, memory, healer.Repair, maintenance, replica, clock);
     private readonly NodeRepair _repair = healer.Repair;
     private readonly NodeAttester _attester = new(node, replica, committees, submitters, logger);
     private readonly NodeStanding _standing = new(() => memory.State);
@@ -49,13 +49,13 @@ internal sealed partial class NodeFollower(
     public IEnumerable<ShardIndex> ReadOnlyShards => _epoch.Plan.Lost.Union(_epoch.Plan.Old.Where(node.Store.HoldsAnyOf));
 
     /// <summary>Records that the node is stopped and is therefore missing writes.</summary>
-    public void NoteAbsence() => _repair.NoteAbsence();
+    public void RecordAbsence() => _repair.RecordAbsence();
 
     /// <summary>Passes the saved cursor to the repair. The first read of the ledger determines whether the cursor is still valid.</summary>
     public void Resume()
     {
         _repair.Resume(memory.State.Repair);
-        upkeep.NeedsWake = () => _cursors.AreOutdated;
+        maintenance.NeedsWake = () => _cursors.AreOutdated;
     }
 
     /// <summary>Processes the ledger's changes since the last call.</summary>
@@ -67,8 +67,8 @@ internal sealed partial class NodeFollower(
             await _cursors.ResumeAsync(ledger);
         if (_epoch.Epoch < replica.Read(static machine => machine.Epoch) || HasOtherStore() || _cursors.Stores.HasChanged || _isEntering)
             await EnterAsync();
-        if (!upkeep.HasMore)
-            await upkeep.ExpireAsync(CancellationToken.None);
+        if (!maintenance.HasMore)
+            await maintenance.ExpireAsync(CancellationToken.None);
         await FollowRetentionAsync();
         await _repair.FollowAsync();
         if (IsHere())
@@ -96,7 +96,7 @@ internal sealed partial class NodeFollower(
         _isEntering = true;
         _epoch = replica.Read(machine => NodeEpoch.Of(machine, node.Name, held));
         if (_cursors.Stores.HasChanged)
-            await upkeep.RecheckAsync();
+            await maintenance.RecheckAsync();
         StoreContinuity continuity = RecognizeStore(out Guid store);
         _standing.Enter(_epoch, lostStore: continuity == StoreContinuity.Lost);
         _repair.Enter(_epoch, isRecovering: _standing.Status.Kind == NodeStatusKind.RecoveryInProgress);

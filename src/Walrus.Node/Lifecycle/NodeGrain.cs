@@ -44,7 +44,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
     public NodeGrain(
         [PersistentState("node")] IPersistentState<NodeMemory> memory,
         LocalNodes nodes, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, NodeHealers healers,
-        NodeUpkeeps upkeeps, CheckpointSigner checkpoints, ChallengeMembers challenges,
+        NodeMaintenanceRegistry maintainers, CheckpointSigner checkpoints, ChallengeMembers challenges,
         LedgerArchive archive, NetworkClock clock, ILogger<NodeFollower> logger)
     {
         _node = nodes.Get(this.GetPrimaryKeyString());
@@ -54,7 +54,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
         _challenge = challenges.For(_node);
         _ledger = new FollowedLedger(_node, replica, archive, clock.Underlying, logger);
         _follower = new NodeFollower(
-            _node, memory, replica, committees, GrainFactory, _healer, upkeeps.For(_node), submitters, _ledger, clock, logger);
+            _node, memory, replica, committees, GrainFactory, _healer, maintainers.For(_node), submitters, _ledger, clock, logger);
     }
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
@@ -94,7 +94,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
             await retention.RecordConfirmationAsync(epoch);
         }
 
-        _healer.NoteHeld(blob);
+        _healer.RecordHeld(blob);
         SignedMessage signed = await signing;
         return new ConfirmationReply(ConfirmationRefusal.None, signed.SerializedMessage.ToArray(), signed.Signature.ToArray());
     }
@@ -107,7 +107,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
         _isWoken = true;
         _challenge.Wake();
         if (_node.Stopped)
-            _follower.NoteAbsence();
+            _follower.RecordAbsence();
         if (_following || _node.Stopped)
             return;
         _following = true;

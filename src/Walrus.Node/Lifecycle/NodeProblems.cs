@@ -17,7 +17,7 @@ namespace Walrus.Node.Lifecycle;
 /// it must stay reachable for the slivers that it has.
 /// </summary>
 internal sealed partial class NodeProblems(
-    HealthBoard board, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, ILogger<NodeProblems> logger) : BackgroundService
+    HealthRegistry registry, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, ILogger<NodeProblems> logger) : BackgroundService
 {
     private const int EventsPerPage = 1000;
 
@@ -80,7 +80,7 @@ internal sealed partial class NodeProblems(
             : unproven;
 
         void Watch(Problem problem, Func<string?> check) =>
-            board.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name} {text}" : null);
+            registry.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name} {text}" : null);
     }
 
     private static string? FindIndexProblem(LocalNode node) =>

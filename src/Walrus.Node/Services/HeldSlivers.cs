@@ -45,7 +45,7 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
     /// <exception cref="StorageNodeRefusalException">Unavailable: too many responses are in flight.</exception>
     public async ValueTask<IMemoryOwner<byte>?> ReadForAnswerAsync(SliverKey key, CancellationToken cancellationToken)
     {
-        healer.NoteRead();
+        healer.RecordRead();
         if (node.Store.FindSliverLength(key) is not { } length)
             return null;
         MemoryLease lease = await LeaseAsync(length, cancellationToken);
@@ -102,7 +102,7 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
     /// </summary>
     public async ValueTask<LentSlivers> LendAsync(IReadOnlyList<SliverKey> keys, CancellationToken cancellationToken)
     {
-        healer.NoteRead();
+        healer.RecordRead();
         StoredSlivers stored = await node.Store.ReadSliversAsync(keys, cancellationToken);
         try
         {

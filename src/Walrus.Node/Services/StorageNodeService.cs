@@ -208,11 +208,11 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         BlobId blob, BlobPersistence persistence, TimeSpan wait, CancellationToken cancellation)
     {
         ObjectId? deletable = persistence.DeletableObject;
-        ConfirmationReply reply = await AskToConfirmAsync(blob, deletable);
+        ConfirmationReply reply = await RequestConfirmationAsync(blob, deletable);
         if (reply.Refusal == ConfirmationRefusal.NotRegistered && wait > TimeSpan.Zero)
         {
             await _registrations.WaitForRegistrationAsync(blob, wait < MaxRegistrationWait ? wait : MaxRegistrationWait, cancellation);
-            reply = await AskToConfirmAsync(blob, deletable);
+            reply = await RequestConfirmationAsync(blob, deletable);
         }
 
         return reply.Refusal switch
@@ -291,7 +291,7 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         throw Refuse(StorageNodeReason.MetadataNotFound, $"this node has no metadata of blob {blob}");
     }
 
-    private async ValueTask<ConfirmationReply> AskToConfirmAsync(BlobId blob, ObjectId? deletable)
+    private async ValueTask<ConfirmationReply> RequestConfirmationAsync(BlobId blob, ObjectId? deletable)
     {
         if (_replica.Read(machine => machine.IsRegistered(blob)))
             await _intake.Pending.StoreAsync(blob);

@@ -75,7 +75,7 @@ internal sealed partial class BundleTransfer(
             from sliver in fetcher.FetchGroup(request, axis, timeout.Token)
             select TakeAsync(owner, sliver, bundle));
         SliverSlot[] arrived = [.. slots.OfType<SliverSlot>()];
-        if (owner.NoteSpeed((long)arrived.Length * bundle.Metadata.SliverLength(axis), clock.Underlying.GetElapsedTime(started)))
+        if (owner.RecordSpeed((long)arrived.Length * bundle.Metadata.SliverLength(axis), clock.Underlying.GetElapsedTime(started)))
             Log.Avoided(logger, owner.Name, "it is too slow.");
         return arrived;
     }
@@ -92,7 +92,7 @@ internal sealed partial class BundleTransfer(
         }
         catch (Exception failure) when (failure is StorageNodeException or OperationCanceledException)
         {
-            if (owner.NoteFailure(failure, clock.Underlying.GetElapsedTime(started)))
+            if (owner.RecordFailure(failure, clock.Underlying.GetElapsedTime(started)))
                 Log.Avoided(logger, owner.Name, failure.Message);
             return null;
         }

@@ -49,16 +49,16 @@ internal sealed class FormerOwners(LedgerReplica replica, CommitteeDirectory com
         lock (_lock)
         {
             if (_survey is null || _survey.Epoch != committee.Epoch || clock.Underlying.GetElapsedTime(_survey.Started) > SurveyLifetime)
-                _survey = new Survey(committee.Epoch, clock.Underlying.GetTimestamp(), Task.Run(() => AskAllAsync(committee)));
+                _survey = new Survey(committee.Epoch, clock.Underlying.GetTimestamp(), Task.Run(() => QueryAllAsync(committee)));
             return _survey;
         }
     }
 
-    private async Task<ILookup<ShardIndex, FormerOwner>> AskAllAsync(CommitteeSnapshot committee)
+    private async Task<ILookup<ShardIndex, FormerOwner>> QueryAllAsync(CommitteeSnapshot committee)
     {
         CommitteeMember[] nodes = [.. replica.Read(ListFormerMembers), .. committee.Members];
         using CancellationTokenSource timeout = new(SurveyTimeout, clock.Underlying);
-        ShardIndex[][] claims = await Task.WhenAll(nodes.Select(node => AskAsync(node, timeout.Token)));
+        ShardIndex[][] claims = await Task.WhenAll(nodes.Select(node => QueryAsync(node, timeout.Token)));
         return nodes.Zip(claims)
             .SelectMany(static node => node.Second, (node, shard) => (Shard: shard, Owner: Find(node.First, committee.Parameters)))
             .OrderBy(static claim => claim.Owner.IsAvoided)
@@ -76,7 +76,7 @@ internal sealed class FormerOwners(LedgerReplica replica, CommitteeDirectory com
                 new CommitteeMember(node.Id, node.Name, new Uri(node.Url), node.BlsKey.Bytes, []) { NetworkKey = node.NetworkKey }),
     ];
 
-    private async Task<ShardIndex[]> AskAsync(CommitteeMember node, CancellationToken timeout)
+    private async Task<ShardIndex[]> QueryAsync(CommitteeMember node, CancellationToken timeout)
     {
         try
         {
@@ -118,7 +118,7 @@ internal sealed class FormerOwner(CommitteeMember member, RedStuffParameters par
         other.Url == member.Url && other.NetworkKey.Span.SequenceEqual(member.NetworkKey.Span);
 
     /// <summary>Records a failure. Returns true if this failure causes the node to be avoided.</summary>
-    public bool NoteFailure(Exception failure, TimeSpan took)
+    public bool RecordFailure(Exception failure, TimeSpan took)
     {
         // A node that lacks one blob can still serve the others.
         if (failure is StorageNodeRefusedException { IsTransient: false })
@@ -126,8 +126,8 @@ internal sealed class FormerOwner(CommitteeMember member, RedStuffParameters par
         return Avoid(failure is InvalidNodeAnswerException ? PenaltyForWrongData : MinPenalty + PenaltyFactor * took);
     }
 
-    /// <summary>Accumulates the delay of the node's responses. The return value is the same as for <see cref="NoteFailure"/>.</summary>
-    public bool NoteSpeed(long bytes, TimeSpan took)
+    /// <summary>Accumulates the delay of the node's responses. The return value is the same as for <see cref="RecordFailure"/>.</summary>
+    public bool RecordSpeed(long bytes, TimeSpan took)
     {
         lock (_lock)
         {

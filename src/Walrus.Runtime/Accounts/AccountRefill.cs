@@ -17,15 +17,15 @@ namespace Walrus.Grains.Ledger;
 /// receipt address exists on the ledger. Nobody else can predict or remove these addresses.
 /// </remarks>
 internal sealed partial class AccountRefill(
-    SpendingParts parts, LedgerReplica replica, AccountSubmitters submitters, ILogger<AccountRefill> logger)
+    SpendingDependencies parts, LedgerReplica replica, AccountSubmitters submitters, ILogger<AccountRefill> logger)
 {
     public const int InstallmentWal = 1000;
 
-    private const ulong Installment = InstallmentWal * SpendingParts.Wal;
+    private const ulong Installment = InstallmentWal * SpendingDependencies.Wal;
     private const int MaxLostRaces = 5, ForecastYears = 10;
 
     // `walrus node add` needs 100,000 WAL in the treasury. The extra WAL pays for receipts and ordinary fees.
-    private const ulong TreasuryReserve = 100_001 * SpendingParts.Wal;
+    private const ulong TreasuryReserve = 100_001 * SpendingDependencies.Wal;
 
     // Caches the number of installments paid this year, so that their receipts are not looked up again.
     private volatile Tally _known = new(Year: 0, Paid: 0);
@@ -108,7 +108,7 @@ internal sealed partial class AccountRefill(
     {
         DateTimeOffset now = EpochDeadlines.At(machine.Head.Header.TimestampMs);
         // Refills are off by default when the committee orders the ledger, because storage is then bought from other operators.
-        int cap = parts.RefillWalPerYear ?? (machine.OrdersByCommittee ? 0 : SpendingParts.DefaultRefillWalPerYear);
+        int cap = parts.RefillWalPerYear ?? (machine.OrdersByCommittee ? 0 : SpendingDependencies.DefaultRefillWalPerYear);
         if (parts.Treasury is not { } treasury || cap == 0)
             return new Allowance(now, PerYear: 0, Paid: 0, Funded: 0);
         ulong funds = machine.FindAccount(treasury.Address)?.Balance ?? 0;

@@ -318,7 +318,8 @@ public sealed class AccountSubmitter
                 if (_replica.Position != still.Position)
                     still = (_replica.Position, _time.GetTimestamp());
                 if (_time.GetElapsedTime(still.Since) > NormalPause)
-                    _replica.NoteSilence(unknown is JournalLockedException ? unknown : new TimeoutException($"{Orderer} is unreachable."));
+                    _replica.RecordSilence(
+                        unknown is JournalLockedException ? unknown : new TimeoutException($"{Orderer} is unreachable."));
                 if (unknown is LedgerHaltedException || _time.GetElapsedTime(started) > Limit)
                     throw new LedgerSilentException(unknown);
             }

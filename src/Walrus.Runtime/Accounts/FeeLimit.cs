@@ -18,7 +18,8 @@ namespace Walrus.Grains.Ledger;
 /// Applies one <see cref="FeeBudget"/> to all transactions of this process. It also runs as a job that settles offers with an unknown
 /// outcome and saves the budget, so that a restart does not refill it.
 /// </summary>
-internal sealed class FeeLimit(SpendingParts parts, LedgerReplica replica, HealthBoard health, NetworkClock clock) : IJob, IHostedService
+internal sealed class FeeLimit(SpendingDependencies parts, LedgerReplica replica, HealthRegistry health, NetworkClock clock)
+    : IJob, IHostedService
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10), RetryPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan ReportedFor = TimeSpan.FromMinutes(1);
@@ -28,14 +29,14 @@ internal sealed class FeeLimit(SpendingParts parts, LedgerReplica replica, Healt
     private volatile Holdup? _holdup, _refusal;
     private DateTimeOffset _saved;
 
-    public FeeBudget Budget { get; } = new(parts.FeeWalPerDay * SpendingParts.Wal, clock.Underlying);
+    public FeeBudget Budget { get; } = new(parts.FeeWalPerDay * SpendingDependencies.Wal, clock.Underlying);
 
     public JobOptions Options { get; } = new("fee_budget");
 
     public TimeSpan Period => TimeSpan.FromSeconds(5);
 
     public string? Progress => Budget.FullAt > _time.GetUtcNow()
-        ? string.Create(CultureInfo.InvariantCulture, $"{(double)Budget.Available / SpendingParts.Wal:N2} WAL available")
+        ? string.Create(CultureInfo.InvariantCulture, $"{(double)Budget.Available / SpendingDependencies.Wal:N2} WAL available")
         : null;
 
     /// <summary>
@@ -52,7 +53,7 @@ internal sealed class FeeLimit(SpendingParts parts, LedgerReplica replica, Healt
                 return null;
             if (Budget.TryOffer(quote, left) is { } offer)
                 return await DelayAsync(offer, cancellationToken);
-            NoteHoldup();
+            RecordDelay();
             // A waiting store occupies one of a few slots. If each one waited for the full timeout, queued requests would hang for minutes.
             if (quote.Priority == FeePriority.NewWork && _refusal is { } last && _time.GetElapsedTime(last.Timestamp) < MaxWait)
                 break;
@@ -69,7 +70,7 @@ internal sealed class FeeLimit(SpendingParts parts, LedgerReplica replica, Healt
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         health.Watch(new Problem("fees_high"), Explain);
-        if (await parts.FeeNote.ReadAsync(cancellationToken) is { } note)
+        if (await parts.FeeBookmark.ReadAsync(cancellationToken) is { } note)
             Budget.FullAt = _saved = DateTimeOffset.FromUnixTimeMilliseconds(BinaryPrimitives.ReadInt64LittleEndian(note.Span));
     }
 
@@ -105,7 +106,7 @@ internal sealed class FeeLimit(SpendingParts parts, LedgerReplica replica, Healt
     {
         if (offer.Delay == TimeSpan.Zero)
             return offer;
-        NoteHoldup();
+        RecordDelay();
         try
         {
             await Task.Delay(offer.Delay, _time, cancellationToken);
@@ -125,11 +126,11 @@ internal sealed class FeeLimit(SpendingParts parts, LedgerReplica replica, Healt
             return;
         byte[] note = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(note, fullAt.ToUnixTimeMilliseconds());
-        await parts.FeeNote.WriteAsync(note, cancellationToken);
+        await parts.FeeBookmark.WriteAsync(note, cancellationToken);
         _saved = fullAt;
     }
 
-    private void NoteHoldup() => _holdup = new Holdup(_time.GetTimestamp(), replica.Read(static machine => machine.Fees));
+    private void RecordDelay() => _holdup = new Holdup(_time.GetTimestamp(), replica.Read(static machine => machine.Fees));
 
     private string? Explain()
     {

@@ -22,7 +22,7 @@ public sealed partial class TranscriptKeeper(
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(5);
 
     private readonly TranscriptFiles _files = new(folder);
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SemaphoreSlim _lock = new(1, 1);
     private ChallengeTranscript? _last;
 
     /// <summary>Opens an epoch's transcript as a JSON stream, or returns null if this process does not have it.</summary>
@@ -36,7 +36,7 @@ public sealed partial class TranscriptKeeper(
     public override void Dispose()
     {
         base.Dispose();
-        _turn.Dispose();
+        _lock.Dispose();
     }
 
     /// <inheritdoc/>
@@ -78,7 +78,7 @@ public sealed partial class TranscriptKeeper(
     /// </summary>
     private async Task<TimeSpan?> TryGatherAsync(CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellationToken);
+        await _lock.WaitAsync(cancellationToken);
         try
         {
             (Epoch epoch, ulong? endMs) = replica.Read(static machine => (machine.Epoch, machine.ChallengeSchedule?.EndMs));
@@ -95,7 +95,7 @@ public sealed partial class TranscriptKeeper(
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 

@@ -40,7 +40,7 @@ public sealed partial class CheckpointGatherer(
     {
         int count = signers.Nodes.Length;
         Queue<int> others = new(Enumerable.Range(0, count).Select(i => (int)(((ulong)i + header.Height) % (ulong)count)));
-        List<Task<Answer>> asked = AskEnough(others, signers, header.Height);
+        List<Task<Response>> asked = QueryEnough(others, signers, header.Height);
         Task expired = Task.Delay(Limit, clock.Underlying);
         Task firstWave = Task.Delay(FirstWave, clock.Underlying);
         while (asked.Count > 0)
@@ -48,7 +48,7 @@ public sealed partial class CheckpointGatherer(
             Task next = await Task.WhenAny([.. asked, expired, .. others.Count > 0 ? [firstWave] : Array.Empty<Task>()]);
             if (next == expired)
                 return null;
-            if (next is Task<Answer> done)
+            if (next is Task<Response> done)
             {
                 asked.Remove(done);
                 if (Take(signatures, await done) && await Task.Run(signatures.TryCertify) is { } certificate)
@@ -58,46 +58,46 @@ public sealed partial class CheckpointGatherer(
             if (next != firstWave && asked.Count > 0)
                 continue;
             while (others.TryDequeue(out int member))
-                asked.Add(AskAsync(member, signers, header.Height));
+                asked.Add(QueryAsync(member, signers, header.Height));
         }
 
         return null;
     }
 
-    private List<Task<Answer>> AskEnough(Queue<int> order, Signers signers, ulong height)
+    private List<Task<Response>> QueryEnough(Queue<int> order, Signers signers, ulong height)
     {
-        List<Task<Answer>> asked = [];
+        List<Task<Response>> asked = [];
         int weight = 0;
         while (!CertificateStrength.Quorum.IsReachedBy(weight, signers.Roster.Certifying.Shards) && order.TryDequeue(out int member))
         {
             weight += signers.Roster.Members[member].Weight;
-            asked.Add(AskAsync(member, signers, height));
+            asked.Add(QueryAsync(member, signers, height));
         }
 
         return asked;
     }
 
-    private async Task<Answer> AskAsync(int member, Signers signers, ulong height)
+    private async Task<Response> QueryAsync(int member, Signers signers, ulong height)
     {
         try
         {
             using CancellationTokenSource limit = new(Limit, clock.Underlying);
             SignedMessage? signed = signers.Nodes[member] is { } node ? await node.GetCheckpointSignatureAsync(height, limit.Token) : null;
-            return new Answer((ushort)member, signed);
+            return new Response((ushort)member, signed);
         }
         catch (Exception failure)
         {
             // A node that is down or sends an invalid response is treated as not having signed.
             Log.NotSigned(logger, signers.Nodes[member]?.Url, height, failure);
-            return new Answer((ushort)member, null);
+            return new Response((ushort)member, null);
         }
     }
 
-    private static bool Take(ConfirmationAggregator signatures, Answer answer)
+    private static bool Take(ConfirmationAggregator signatures, Response response)
     {
         try
         {
-            return answer.Signed is { } signed && signatures.Add(answer.Member, signed) && signatures.IsEnough;
+            return response.Signed is { } signed && signatures.Add(response.Member, signed) && signatures.IsEnough;
         }
         catch (ProtocolException)
         {
@@ -123,7 +123,7 @@ public sealed partial class CheckpointGatherer(
         return committee?.Epoch == header.Epoch && committee.Members.Count > 0 ? CommitteeRoster.Of(committee) : null;
     }
 
-    private readonly record struct Answer(ushort Member, SignedMessage? Signed);
+    private readonly record struct Response(ushort Member, SignedMessage? Signed);
 
     private static partial class Log
     {

@@ -188,7 +188,7 @@ public sealed partial class CheckpointKeeper(
         {
             _newest = checkpoint;
             await store.PutCheckpointAsync(own.Height, BcsFormat.ToBytes(checkpoint));
-            replica.NoteSigned(own.Height);
+            replica.RecordSigned(own.Height);
         }
 
         return checkpoint;

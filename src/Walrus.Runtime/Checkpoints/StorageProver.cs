@@ -32,7 +32,7 @@ internal sealed partial class StorageProver(
 
     private readonly LruCache<Bytes32, Recent> _recent = new(RememberedProofs);
 
-    private sealed record Answer(ushort Member, SignedMessage? Signed, string? Refusal);
+    private sealed record Response(ushort Member, SignedMessage? Signed, string? Refusal);
 
     private sealed class Recent
     {
@@ -73,8 +73,8 @@ internal sealed partial class StorageProver(
     private static BlobNotPermanentException NotPermanent(LedgerMachine machine, BlobId blob) => new(
         blob, machine.IsCertified(blob) ? "is deletable; store it as permanent" : "is unknown, expired, not certified or invalid");
 
-    private static string Explain(IEnumerable<Answer> answers) =>
-        answers.Select(static answer => answer.Refusal).OfType<string>().FirstOrDefault() is { } refusal
+    private static string Explain(IEnumerable<Response> responses) =>
+        responses.Select(static response => response.Refusal).OfType<string>().FirstOrDefault() is { } refusal
             ? $"too few storage nodes signed; one of them failed with: {refusal}"
             : "too few storage nodes signed in time";
 
@@ -109,16 +109,16 @@ internal sealed partial class StorageProver(
         ProtocolMessage message = new(request.Epoch, statement);
         ConfirmationAggregator signatures = new(roster.Certifying, message);
         using CancellationTokenSource limit = new(Limit, clock.Underlying);
-        ImmutableArray<Task<Answer>> all = AskAll(roster, request, message.ToBytes(), limit.Token);
-        for (List<Task<Answer>> open = [.. all]; open.Count > 0;)
+        ImmutableArray<Task<Response>> all = QueryAll(roster, request, message.ToBytes(), limit.Token);
+        for (List<Task<Response>> open = [.. all]; open.Count > 0;)
         {
-            Task<Task<Answer>> next = Task.WhenAny(open);
+            Task<Task<Response>> next = Task.WhenAny(open);
             bool isQuiet = signatures.IsEnough && await Task.WhenAny(next, Task.Delay(Lull, clock.Underlying)) != next;
             if (isQuiet && signatures.TryCertify() is not null)
                 break;
             open.Remove(await next);
-            if (await await next is { Signed: { } signed } answer)
-                signatures.Add(answer.Member, signed);
+            if (await await next is { Signed: { } signed } response)
+                signatures.Add(response.Member, signed);
         }
 
         await limit.CancelAsync();
@@ -127,26 +127,27 @@ internal sealed partial class StorageProver(
             : throw new ProofUnavailableException(Explain(await Task.WhenAll(all)));
     }
 
-    private ImmutableArray<Task<Answer>> AskAll(CommitteeRoster roster, StatementRequest request, byte[] message, CancellationToken limit)
+    private ImmutableArray<Task<Response>> QueryAll(
+        CommitteeRoster roster, StatementRequest request, byte[] message, CancellationToken limit)
     {
         byte[] body = BcsFormat.ToBytes(request);
-        return [.. roster.Members.Select((member, index) => AskAsync((ushort)index, member.Node))];
+        return [.. roster.Members.Select((member, index) => QueryAsync((ushort)index, member.Node))];
 
-        async Task<Answer> AskAsync(ushort member, ObjectId id)
+        async Task<Response> QueryAsync(ushort member, ObjectId id)
         {
             if (committees.Locate(id) is not { } node)
-                return new Answer(member, null, $"node {id} has no address");
+                return new Response(member, null, $"node {id} has no address");
             try
             {
                 SignedMessage signed = await LedgerSource.OfNode(connector, node.Url, node.NetworkKey).SignStatementAsync(body, limit);
                 return signed.SerializedMessage.Span.SequenceEqual(message)
-                    ? new Answer(member, signed, null)
-                    : new Answer(member, null, $"node {id} signed another message");
+                    ? new Response(member, signed, null)
+                    : new Response(member, null, $"node {id} signed another message");
             }
             catch (Exception failure) when (failure is LedgerApiException or OperationCanceledException)
             {
                 Log.NotSigned(logger, node.Url, failure);
-                return new Answer(member, null, failure is LedgerApiException ? failure.Message : null);
+                return new Response(member, null, failure is LedgerApiException ? failure.Message : null);
             }
         }
     }

@@ -18,7 +18,7 @@ namespace Walrus.Grains.Consensus;
 /// offset at the switch to consensus, or an offset from <c>clock/catch-up</c>. In development, the nodes vote for any offset.
 /// </summary>
 internal sealed partial class ClockVoter(
-    ConsensusParts parts, LocalNodes nodes, LedgerReplica replica, AccountSubmitters accounts, NetworkClock clock,
+    ConsensusDependencies parts, LocalNodes nodes, LedgerReplica replica, AccountSubmitters accounts, NetworkClock clock,
     ILogger<ClockVoter> logger)
     : BackgroundService
 {

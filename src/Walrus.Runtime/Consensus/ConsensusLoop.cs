@@ -12,7 +12,7 @@ internal interface IConsensusIo
     /// <summary>Returns whether the last request to a peer got no response, and nothing has been received from the peer since.</summary>
     bool IsUnreachable(NodeId peer);
 
-    void NoteHeard(NodeId peer);
+    void RecordContact(NodeId peer);
 
     void SendMessage(Voter sender, NodeId to, byte[] message);
 
@@ -35,8 +35,8 @@ internal interface IConsensusIo
 /// executes their outputs. The loop has no threads or timers of its own, so a simulator can run it.
 /// </summary>
 internal sealed class ConsensusLoop(
-    LoopEvents events, IConsensusIo io, LocalVoters voters, HeightKeeper heights, TransactionPool pool, TransactionForwarder forwarder,
-    DecisionFetcher fetcher, ConsensusWatch watch, LedgerReplica replica, NetworkClock clock)
+    LoopEvents events, IConsensusIo io, LocalVoters voters, HeightWriter heights, TransactionPool pool, TransactionForwarder forwarder,
+    DecisionFetcher fetcher, ConsensusMonitor monitor, LedgerReplica replica, NetworkClock clock)
 {
     private const int EventsPerSync = 64, AbsentProposerMs = 100;
     private static readonly TimeSpan BusyPoll = TimeSpan.FromMilliseconds(100), Second = TimeSpan.FromSeconds(1);
@@ -65,7 +65,7 @@ internal sealed class ConsensusLoop(
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         await voters.LoadAsync(await heights.IsFirstAsync(cancellationToken), cancellationToken);
-        await watch.StartAsync(cancellationToken);
+        await monitor.StartAsync(cancellationToken);
         await StartHeightAsync(cancellationToken);
         pool.Added = events.Wake;
     }
@@ -92,7 +92,7 @@ internal sealed class ConsensusLoop(
                 CarryOut(voter, output);
         }
 
-        watch.NoteRound(Height, voters.OfNodes, hasWork);
+        monitor.RecordRound(Height, voters.OfNodes, hasWork);
         IEnumerable<Output.Decide> decisions = outputs.SelectMany(static own => own).OfType<Output.Decide>();
         if (decisions.FirstOrDefault(output => output.Decision.Height == Context.Height) is { } decide)
         {
@@ -151,7 +151,7 @@ internal sealed class ConsensusLoop(
                 Resume(voter, request);
                 break;
             case LoopEvent.FoundAhead(NodeId peer, ulong height):
-                fetcher.NoteClaim(peer, height);
+                fetcher.RecordClaim(peer, height);
                 Fetch(voters.Members.FirstOrDefault() ?? voters.Observer, peer);
                 break;
             case LoopEvent.Fetched(NodeId peer, List<Decision> decisions):
@@ -198,22 +198,22 @@ internal sealed class ConsensusLoop(
                 Execute(voter, height, request);
                 break;
             case Output.DoubleVote evidence:
-                watch.NoteDoubleVote(evidence);
+                monitor.RecordDoubleVote(evidence);
                 break;
             case Output.Rejected(NodeId from, string reason) when !height.IsOver && replica.RequiredUpgrade is null:
                 _rejectedAt[from] = _time.GetTimestamp();
-                watch.NoteRejected(from, reason);
+                monitor.RecordRejected(from, reason);
                 break;
         }
     }
 
     private void Receive(NodeId from, NodeId to, Message message)
     {
-        io.NoteHeard(from);
+        io.RecordContact(from);
         bool isMuted = _rejectedAt.TryGetValue(from, out long at) && _time.GetElapsedTime(at) < Second;
         if (isMuted || voters.Find(to) is not { IsRunning: true } voter)
             return;
-        fetcher.NoteClaim(from, message.Height);
+        fetcher.RecordClaim(from, message.Height);
         if (message is not Request { Round: Request.DecisionsOnly })
             voter.Handle(new Input.Received(from, message), Now);
         else if (message.Height > Context.Height)
@@ -290,7 +290,7 @@ internal sealed class ConsensusLoop(
     {
         Voter? member = voters.Members.FirstOrDefault();
         if (voters.Find(peer) is null && (member is null ? asker == voters.Observer && replica.IsLed : asker == member))
-            fetcher.Ask(peer, Context.Height);
+            fetcher.Request(peer, Context.Height);
     }
 
     private bool Verify(NodeId from, Decision decision)

@@ -75,7 +75,7 @@ internal sealed class ConsensusIo(PeerLinks links, LoopEvents events, IGrainFact
 
     public bool IsUnreachable(NodeId peer) => links.IsUnreachable(peer);
 
-    public void NoteHeard(NodeId peer) => links.NoteHeard(peer);
+    public void RecordContact(NodeId peer) => links.RecordContact(peer);
 
     public void SendMessage(Voter sender, NodeId to, byte[] message) => links.Send(sender, to, "v1/consensus/messages", message);
 

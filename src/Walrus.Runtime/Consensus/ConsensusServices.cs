@@ -6,7 +6,7 @@ using Walrus.Storage.Devices;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>The dependencies that a process needs when the committee orders the ledger.</summary>
-internal sealed record ConsensusParts
+internal sealed record ConsensusDependencies
 {
     /// <summary>The folder for signing records and evidence. It is created only when the committee orders the ledger.</summary>
     public Lazy<IStorageDevice> Device { get; init; } = new(static () => new MemoryDevice());
@@ -41,7 +41,7 @@ internal sealed class PeerAddresses(IReadOnlyDictionary<string, Uri>? given)
 
 internal static class ConsensusServices
 {
-    public static void AddConsensus(this IServiceCollection services, ConsensusParts parts)
+    public static void AddConsensus(this IServiceCollection services, ConsensusDependencies parts)
     {
         services.AddSingleton(parts);
         services.AddSingleton<TransactionPool>();
@@ -53,9 +53,9 @@ internal static class ConsensusServices
         services.AddSingleton<DecisionArchive>();
         services.AddSingleton<DecisionFetcher>();
         services.AddSingleton<LocalVoters>();
-        services.AddSingleton<HeightKeeper>();
+        services.AddSingleton<HeightWriter>();
         services.AddSingleton<EvidenceLog>();
-        services.AddSingleton<ConsensusWatch>();
+        services.AddSingleton<ConsensusMonitor>();
         services.AddSingleton<ConsensusInbox>();
         services.AddSingleton<ConsensusLoop>();
         services.AddHostedService(static provider =>

@@ -84,7 +84,7 @@ internal static class BlobTable
     }
 
     /// <summary>Starts the grace period of a blob that has no row.</summary>
-    public static async Task NoteStrayBlobAsync(this SqlSession db, Placement stray) =>
+    public static async Task RecordStrayBlobAsync(this SqlSession db, Placement stray) =>
         db.Execute($"{Insert} NOTHING", await db.ToRowAsync(NoBucket, stray, live: 0));
 
     public static void ReleaseBlob(this SqlSession db, long blob, long bytes) =>

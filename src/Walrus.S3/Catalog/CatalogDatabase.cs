@@ -11,7 +11,7 @@ namespace Walrus.S3.Catalog;
 /// Runs transactions on the catalog, which is opened on first use. Writes are serialized, so each evaluates its conditions against the
 /// latest state. Queued writes share one commit, and none completes before that commit is durable.
 /// </summary>
-internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFounding founding, NetworkClock clock, HealthBoard health)
+internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFounding founding, NetworkClock clock, HealthRegistry health)
 {
     private const int MaxWritesPerCommit = 60;
 
@@ -20,7 +20,7 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
     private static readonly Problem Unwritable = new("s3_database_read_only");
 
     private readonly string _owner = $"account {setup.Key.Account.Address} of network {NetworkId.Of(founding.Genesis)}";
-    private readonly SilenceWatch _silence = new(engine, clock.Underlying);
+    private readonly SilenceMonitor _silence = new(engine, clock.Underlying);
     private readonly Lock _lock = new();
     private readonly List<PendingWrite> _pending = [];
     private Task? _opening;
@@ -75,7 +75,7 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
         catch (SilentDatabaseException silent)
         {
             pending.Done.TrySetCanceled(CancellationToken.None);
-            throw NoteFailure(Unreadable, silent);
+            throw RecordFailure(Unreadable, silent);
         }
     }
 
@@ -98,7 +98,7 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
         }
         catch (DbException failure)
         {
-            throw NoteFailure(Unreadable, failure);
+            throw RecordFailure(Unreadable, failure);
         }
 
         async Task<T> RunAsync()
@@ -144,7 +144,7 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
             catch (Exception failure)
             {
                 // Fail the later batches too, because each would wait for the same timeout.
-                Exception answer = failure is DbException database ? NoteFailure(Unwritable, database) : failure;
+                Exception answer = failure is DbException database ? RecordFailure(Unwritable, database) : failure;
                 Array.ForEach(writes, write => write.Done.TrySetException(answer));
             }
 
@@ -236,7 +236,7 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
         }
     }
 
-    private S3Exception NoteFailure(Problem problem, DbException failure)
+    private S3Exception RecordFailure(Problem problem, DbException failure)
     {
         lock (_lock)
             _opening = _opening?.IsCompleted == false ? _opening : null;

@@ -35,7 +35,7 @@ internal static class LockTable
     public static readonly TimeSpan RequestTime = TimeSpan.FromMinutes(1);
 
     /// <summary>Marks a version as pending if it is in compliance mode and no record has its date.</summary>
-    public static void NoteLock(this SqlSession db, Bucket bucket, ObjectSummary version)
+    public static void RecordLock(this SqlSession db, Bucket bucket, ObjectSummary version)
     {
         if (version.Attributes.CompliantUntil is not { } until)
             return;

@@ -201,8 +201,8 @@ internal static class ObjectTable
         db.Execute(
             $"UPDATE {TableOf(version)} SET attributes = $2, parts = $3, first_extent = $4 WHERE id = $1",
             version.Summary.Id, version.Summary.Attributes.Encode(), Part.Encode(version.Parts), FirstExtentOf(version));
-        db.NoteLock(bucket, version.Summary);
-        await db.NoteIfExposedAsync(bucket, version.Summary);
+        db.RecordLock(bucket, version.Summary);
+        await db.RecordIfExposedAsync(bucket, version.Summary);
     }
 
     private static async Task InsertAsync(this SqlSession db, Bucket bucket, StoredObject stored)
@@ -220,8 +220,8 @@ internal static class ObjectTable
         else
             db.Execute($"INSERT INTO object_version ({Stored}, age, superseded) VALUES ({Values}, -$1, $15)", [.. row, summary.Superseded]);
         db.CountBytes(bucket, summary.Size);
-        db.NoteLock(bucket, summary);
-        await db.NoteIfExposedAsync(bucket, summary);
+        db.RecordLock(bucket, summary);
+        await db.RecordIfExposedAsync(bucket, summary);
     }
 
     /// <summary>Finds the row of a recorded version, under its original name or the name that an earlier restore gave it.</summary>
@@ -271,7 +271,7 @@ internal static class ObjectTable
             current.Summary.Id, now);
         db.Execute("DELETE FROM object WHERE id = $1", current.Summary.Id);
         if (replaced?.Summary.Id != current.Summary.Id)
-            await db.NoteIfExposedAsync(bucket, current.Summary with { Superseded = now });
+            await db.RecordIfExposedAsync(bucket, current.Summary with { Superseded = now });
     }
 
     private static void Remove(this SqlSession db, Bucket bucket, StoredObject version, DateTimeOffset now, bool bypassesGovernance)
@@ -287,7 +287,7 @@ internal static class ObjectTable
     /// Flags the bucket if an unencrypted version is no longer public. The bucket may have become private during the upload, or an ACL or a
     /// newer version may have made this version private.
     /// </summary>
-    private static async Task NoteIfExposedAsync(this SqlSession db, Bucket bucket, ObjectSummary version)
+    private static async Task RecordIfExposedAsync(this SqlSession db, Bucket bucket, ObjectSummary version)
     {
         if (bucket.Exposes(version))
             await db.SaveSettingsAsync(bucket, bucket.Settings with { HasExposedObjects = true });

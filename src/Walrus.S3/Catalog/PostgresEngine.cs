@@ -140,7 +140,7 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
         public override async Task CommitAsync()
         {
             string? warning = null;
-            connection.Notice += NoteWarning;
+            connection.Notice += RecordWarning;
             try
             {
                 Execute("COMMIT");
@@ -148,13 +148,13 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
             }
             finally
             {
-                connection.Notice -= NoteWarning;
+                connection.Notice -= RecordWarning;
             }
 
             if (warning is not null)
                 throw new NpgsqlException($"The commit is not confirmed: {warning}");
 
-            void NoteWarning(object sender, NpgsqlNoticeEventArgs notice) =>
+            void RecordWarning(object sender, NpgsqlNoticeEventArgs notice) =>
                 warning = notice.Notice.InvariantSeverity == "WARNING" ? notice.Notice.MessageText : warning;
         }
 

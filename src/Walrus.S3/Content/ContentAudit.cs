@@ -28,7 +28,7 @@ internal sealed class ContentAudit(
             return new BlobTrouble(IsLost: true, "the blob is blocked");
         if (!account.IsCertified(blob.Blob))
             return new BlobTrouble(IsLost: true, "the ledger does not have the blob, or it has expired");
-        return await AskNodesAsync(blob.Blob, cancellationToken) ?? CheckLifetime(blob.Object);
+        return await QueryNodesAsync(blob.Blob, cancellationToken) ?? CheckLifetime(blob.Object);
     }
 
     private BlobTrouble? CheckLifetime(ObjectId id) => account.Find(id) switch
@@ -39,7 +39,7 @@ internal sealed class ContentAudit(
         _ => null,
     };
 
-    private async Task<BlobTrouble?> AskNodesAsync(BlobId blob, CancellationToken cancellationToken)
+    private async Task<BlobTrouble?> QueryNodesAsync(BlobId blob, CancellationToken cancellationToken)
     {
         CommitteeSnapshot committee = committees.For(blob);
         bool?[] answers = await Task.WhenAll(committee.Members.Select(member => HoldsAsync(committee, member, blob, cancellationToken)));

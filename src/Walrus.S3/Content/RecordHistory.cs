@@ -41,7 +41,7 @@ internal sealed class RecordHistory
             }
 
             foreach (SignedTransaction signed in block.Transactions.Where(signed => signed.Transaction.Sender == account))
-                history.Note(signed.Transaction, DateTimeOffset.FromUnixTimeMilliseconds((long)block.Header.TimestampMs));
+                history.Record(signed.Transaction, DateTimeOffset.FromUnixTimeMilliseconds((long)block.Header.TimestampMs));
         }
 
         return history;
@@ -50,7 +50,7 @@ internal sealed class RecordHistory
     /// <summary>
     /// Records a transaction. It may have aborted, which is harmless because only blobs that are currently certified are read.
     /// </summary>
-    private void Note(Transaction transaction, DateTimeOffset time)
+    private void Record(Transaction transaction, DateTimeOffset time)
     {
         foreach (RegisterBlob registered in transaction.Commands.OfType<RegisterBlob>().Where(static command => !command.Deletable))
             Registered.TryAdd(registered.BlobId, long.CreateSaturating(registered.Size));

@@ -21,7 +21,7 @@ internal sealed class BlobComparison(CatalogDatabase catalog, BlobAccount accoun
                 strays.Add(stray);
         }
 
-        await NoteStraysAsync(strays, cancellationToken);
+        await RecordStraysAsync(strays, cancellationToken);
         return await CorrectRowsAsync(rows, cancellationToken);
     }
 
@@ -62,7 +62,7 @@ internal sealed class BlobComparison(CatalogDatabase catalog, BlobAccount accoun
         if (page.Length == 0)
             return;
         List<ObjectId> known = await catalog.QueryAsync(db => db.ListBlobObjectsAsync(page[0].Id, page[^1].Id));
-        await NoteStraysAsync(page.OfType<BlobObject>().ExceptBy(known, static blob => blob.Id), cancellationToken);
+        await RecordStraysAsync(page.OfType<BlobObject>().ExceptBy(known, static blob => blob.Id), cancellationToken);
     }
 
     private bool IsRight(BlobRow row) => row.State == BlobState.Kept && account.FindHeld(row.Object)?.End.Value == row.EndEpoch;
@@ -77,6 +77,6 @@ internal sealed class BlobComparison(CatalogDatabase catalog, BlobAccount accoun
     private bool IsBack(BlobRow row) =>
         row.State == BlobState.Gone && (row.Live > 0 ? account.Holds(row.Object) : account.Find(row.Object) is not null);
 
-    private Task NoteStraysAsync(IEnumerable<BlobObject> strays, CancellationToken cancellationToken) => Task.WhenAll(
-        strays.Select(stray => catalog.WriteAsync(db => db.NoteStrayBlobAsync(BlobNetwork.Place(stray, bytes: 0)), cancellationToken)));
+    private Task RecordStraysAsync(IEnumerable<BlobObject> strays, CancellationToken cancellationToken) => Task.WhenAll(
+        strays.Select(stray => catalog.WriteAsync(db => db.RecordStrayBlobAsync(BlobNetwork.Place(stray, bytes: 0)), cancellationToken)));
 }

@@ -8,7 +8,7 @@ using Walrus.Grains.Outlook;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>Reports when the first of S3's blobs expires. If S3 stops, it must be running again by then.</summary>
-internal sealed class BlobExpiryOutlook(LedgerReplica replica, HealthBoard health) : IOutlookSource
+internal sealed class BlobExpiryOutlook(LedgerReplica replica, HealthRegistry health) : IOutlookSource
 {
     private static readonly OutlookEntry Blank = new(OutlookKind.Renewals, "s3_blobs", "Renewals of S3's blobs", "") { LosesData = true };
     private static readonly Problem Overdue = new("s3_blobs_overdue");

@@ -61,7 +61,7 @@ internal sealed class BucketGrain(
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
         foreach (string task in _failures.Keys)
-            health.NoteTask(task, Bucket, failure: null);
+            health.RecordTask(task, Bucket, failure: null);
         if (Bucket == BlobTable.NoBucket)
             relief.HandOver();
         return Task.CompletedTask;
@@ -73,7 +73,7 @@ internal sealed class BucketGrain(
         (int failures, DateTimeOffset retryAt, string cause) = _failures.GetValueOrDefault(task);
         if (clock.GetUtcNow() < retryAt)
         {
-            health.NoteTask(task, Bucket, cause);
+            health.RecordTask(task, Bucket, cause);
             return 0;
         }
 
@@ -85,7 +85,7 @@ internal sealed class BucketGrain(
                 return await run();
             });
             metrics.CountTask(task, "done", items);
-            health.NoteTask(task, Bucket, failure: null);
+            health.RecordTask(task, Bucket, failure: null);
             _failures.Remove(task);
             return items;
         }
@@ -93,7 +93,7 @@ internal sealed class BucketGrain(
         {
             metrics.CountTask(task, "failed", 1);
             health.LogFailure(task, Bucket, failure);
-            health.NoteTask(task, Bucket, failure.Message);
+            health.RecordTask(task, Bucket, failure.Message);
             _failures[task] = (failures + 1, clock.GetUtcNow() + retryPause * (1 << Math.Min(failures, 3)), failure.Message);
             return 0;
         }

@@ -21,7 +21,7 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed partial class CatalogSnapshots(
     S3Setup setup, CatalogDatabase catalog, SnapshotIndex index, BlobAccount account, BlobNetwork network, ContentReader reader,
-    SpoolSpace space, NetworkClock clock, HealthBoard health, ILogger<CatalogSnapshots> logger)
+    SpoolSpace space, NetworkClock clock, HealthRegistry health, ILogger<CatalogSnapshots> logger)
 {
     /// <summary>
     /// How long superseded snapshots are kept. A ledger that is restored from a backup knows only the snapshots from that time.

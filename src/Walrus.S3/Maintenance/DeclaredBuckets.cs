@@ -70,11 +70,11 @@ internal sealed class DeclaredBuckets(
             foreach (DeclaredBucket bucket in setup.Settings.Buckets)
                 await ApplyAsync(bucket, cancellationToken);
             _exist = true;
-            health.NoteTask(TaskName, BlobTable.NoBucket, failure: null);
+            health.RecordTask(TaskName, BlobTable.NoBucket, failure: null);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            health.NoteTask(TaskName, BlobTable.NoBucket, failure.Message);
+            health.RecordTask(TaskName, BlobTable.NoBucket, failure.Message);
             throw;
         }
     }

@@ -26,7 +26,7 @@ internal interface ISliverDisks
 /// <remarks>Disks that are broken and nodes that are down do not count: deleting would only make the last snapshot less complete.</remarks>
 internal sealed class DiskRelief(
     CatalogDatabase catalog, CatalogSnapshots snapshots, BlobMaintenance maintenance, SpoolSpace spool, CommitteeProbe probe,
-    LedgerReplica replica, HealthBoard health, NetworkClock clock, ISliverDisks? sliverDisks = null)
+    LedgerReplica replica, HealthRegistry health, NetworkClock clock, ISliverDisks? sliverDisks = null)
 {
     private static readonly Problem Full = new("s3_disks_full");
 
@@ -107,7 +107,7 @@ internal sealed class DiskRelief(
     private async Task<bool> AreNodesBlockedAsync(CancellationToken cancellationToken)
     {
         (Committee committee, int shards) = replica.Read(static machine => (machine.CurrentCommittee, (int)machine.Genesis.Shards));
-        ProbeResult[] nodes = await probe.AskAsync(_ => committee.Members.Select(static member => member.Node), cancellationToken);
+        ProbeResult[] nodes = await probe.QueryAsync(_ => committee.Members.Select(static member => member.Node), cancellationToken);
         ProbeResult[] responding = Array.FindAll(nodes, static node => node.Health is not null);
         ProbeResult[] writable = Array.FindAll(responding, static node => !node.Health!.Problems.Contains(NodeHandicaps.Disk));
         int weight = writable.Sum(node => committee.Find(node.Node.Id)!.Weight);

@@ -102,7 +102,7 @@ internal sealed partial class MaintenanceDriver(
         try
         {
             bool hasWorked = await RunRoundAsync(keep, cancellationToken).WaitAsync(cancellationToken);
-            Health.NoteTask(TaskName, BlobTable.NoBucket, failure: null);
+            Health.RecordTask(TaskName, BlobTable.NoBucket, failure: null);
             return hasWorked ? StepResult.More : StepResult.Done;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
@@ -110,7 +110,7 @@ internal sealed partial class MaintenanceDriver(
             services.GetRequiredService<S3Metrics>().CountTask(TaskName, "failed", 1);
 
             // The catalog reports its own failures.
-            Health.NoteTask(TaskName, BlobTable.NoBucket, failure is S3Exception ? null : failure.Message);
+            Health.RecordTask(TaskName, BlobTable.NoBucket, failure is S3Exception ? null : failure.Message);
             throw;
         }
     }

@@ -48,11 +48,11 @@ internal sealed class RenewalDriver(
         try
         {
             await rescue.StepAsync(cancellationToken);
-            NoteResult(failure: null);
+            RecordResult(failure: null);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            NoteResult(failure.Message);
+            RecordResult(failure.Message);
             throw;
         }
     }
@@ -61,7 +61,7 @@ internal sealed class RenewalDriver(
     {
         long due = await ReportBacklogAsync();
         string? failure = due > 0 ? await RenewAsync(cancellationToken) : null;
-        NoteResult(failure);
+        RecordResult(failure);
 
         bool hasShrunk = due > 0 && await ReportBacklogAsync() < due;
         return hasShrunk ? StepResult.More : StepResult.FailedIf(failure);
@@ -76,14 +76,14 @@ internal sealed class RenewalDriver(
         }
         catch (Exception lost) when (!cancellationToken.IsCancellationRequested)
         {
-            NoteResult(lost.Message);
+            RecordResult(lost.Message);
             throw;
         }
     }
 
-    private void NoteResult(string? failure)
+    private void RecordResult(string? failure)
     {
-        services.GetRequiredService<S3Health>().NoteTask(BlobRenewals.TaskName, BlobTable.NoBucket, failure);
+        services.GetRequiredService<S3Health>().RecordTask(BlobRenewals.TaskName, BlobTable.NoBucket, failure);
         if (failure is not null)
             services.GetRequiredService<S3Metrics>().CountTask(BlobRenewals.TaskName, "failed", 1);
     }

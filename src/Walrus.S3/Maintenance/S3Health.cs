@@ -11,7 +11,7 @@ namespace Walrus.S3.Maintenance;
 /// <summary>Measures the state of the buckets for metrics and for <c>/health</c>.</summary>
 internal sealed partial class S3Health(
     CatalogDatabase catalog, StoreBudget budget, BlobAccount account, BlobNetwork network, S3Metrics metrics, NetworkClock clock,
-    HealthBoard board, S3Outlook outlook, AccountRefill refill, ILogger<S3Health> logger)
+    HealthRegistry registry, S3Outlook outlook, AccountRefill refill, ILogger<S3Health> logger)
 {
     private static readonly Problem Lost = new("s3_objects_lost"), LowFunds = new("s3_funds_low"), Full = new("s3_network_full");
     private static readonly Problem Failing = new("s3_maintenance_failing");
@@ -22,7 +22,7 @@ internal sealed partial class S3Health(
     private readonly ConcurrentDictionary<(string Task, long Bucket), string> _failures = [];
 
     /// <summary>Records the result of a task. <paramref name="failure"/> is null if it succeeded.</summary>
-    public void NoteTask(string task, long bucket, string? failure)
+    public void RecordTask(string task, long bucket, string? failure)
     {
         if (failure is null)
             _failures.TryRemove((task, bucket), out _);
@@ -42,7 +42,7 @@ internal sealed partial class S3Health(
     public void ForgetTasksExcept(IReadOnlyCollection<long> busyBuckets)
     {
         foreach ((string Task, long Bucket) stale in _failures.Keys.Where(key => !busyBuckets.Contains(key.Bucket)))
-            NoteTask(stale.Task, stale.Bucket, failure: null);
+            RecordTask(stale.Task, stale.Bucket, failure: null);
     }
 
     public async Task MeasureAsync()
@@ -56,19 +56,19 @@ internal sealed partial class S3Health(
 
         double funded = account.EpochsCovered(usage.Units) ?? double.PositiveInfinity;
         metrics.RecordAccount(funded, account.EpochDuration, unsaved, usage.PendingFiles);
-        board.Report(Lost, usage.LostBlobs == 0 ? null
+        registry.Report(Lost, usage.LostBlobs == 0 ? null
             : $"The ledger lacks {usage.LostBlobs} of the blobs that S3 objects need. 'walrus s3 verify' lists their keys.");
-        board.Report(LowFunds, !lacksFunds ? null
+        registry.Report(LowFunds, !lacksFunds ? null
             : $"The S3 account cannot keep its objects for {FundsWarning.Days} more days, and stores stop at {StoreBudget.Reserve.Days}. "
             + $"{refill.Obstacle} Fund it: {account.FundingCommand}".TrimStart());
-        board.Report(Full, !await IsOutOfSpaceAsync() ? null
+        registry.Report(Full, !await IsOutOfSpaceAsync() ? null
             : "The network had no free space for an S3 store. Delete objects, add nodes, or let the nodes vote for more capacity.");
     }
 
     private async Task<bool> IsOutOfSpaceAsync() =>
         network.LacksSpace && await catalog.QueryAsync(static db => db.FindReleasedBlobsAsync(evenInSnapshot: true, limit: 1)) is [];
 
-    private void ReportFailures() => board.Report(
+    private void ReportFailures() => registry.Report(
         Failing, _failures.Select(static failure => $"The S3 task '{failure.Key.Task}' failed and will be retried: {failure.Value}")
             .FirstOrDefault());
 

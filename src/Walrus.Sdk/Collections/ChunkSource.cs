@@ -10,7 +10,7 @@ namespace Walrus.Sdk;
 internal readonly record struct SizedBlob(BlobId Id, long Size);
 
 /// <summary>Reads the blobs of collections. It verifies a root against its id; callers verify chunks against their hashes.</summary>
-internal sealed class ChunkSource(ClientParts parts)
+internal sealed class ChunkSource(ClientDependencies parts)
 {
     private const int CachedPageBytes = 16 << 20;
     private const int RangesAtOnce = 4;

@@ -7,7 +7,7 @@ using Walrus.Ledger.Commands;
 namespace Walrus.Sdk;
 
 /// <summary>Deletes the account's copy of a collection (collections 2), and reports which files remain readable.</summary>
-internal sealed class CollectionDeletion(ClientParts parts, BlobId id, Action<string> warn)
+internal sealed class CollectionDeletion(ClientDependencies parts, BlobId id, Action<string> warn)
 {
     private readonly ChunkSource _source = new(parts);
     private readonly Holdings _holdings = new(parts);

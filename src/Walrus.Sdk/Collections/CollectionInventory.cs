@@ -15,7 +15,7 @@ internal sealed record InventoryEntry(BlobId Id, string? Name, Lifespan? Lifespa
 /// attribute names the account, if the account once published it, or if it is the current or previous version of one of the account's
 /// sites.
 /// </summary>
-internal sealed class CollectionInventory(ClientParts parts)
+internal sealed class CollectionInventory(ClientDependencies parts)
 {
     // Anyone can add unverified entries, so the work spent on them is limited.
     private const int MaxUnverified = 1000;

@@ -74,7 +74,7 @@ internal sealed record Prices(LedgerInfo Info, RedStuffParameters Encoding, Epoc
 }
 
 /// <summary>Queries the gateway for the stored copies of a collection's blobs, and extends the account's copies.</summary>
-internal sealed class Holdings(ClientParts parts)
+internal sealed class Holdings(ClientDependencies parts)
 {
     private const int ProofsAtOnce = 8;
 

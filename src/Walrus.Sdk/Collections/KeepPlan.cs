@@ -16,12 +16,12 @@ internal sealed class KeepPlan
 {
     private const int CommandsPerBlob = 4;
 
-    private readonly ClientParts _parts;
+    private readonly ClientDependencies _parts;
     private readonly SizedBlob[] _blobs;
     private readonly Prices _prices;
     private readonly Step[] _steps;
 
-    private KeepPlan(ClientParts parts, SizedBlob[] blobs, Epoch until, Prices prices, HoldingsBody holdings)
+    private KeepPlan(ClientDependencies parts, SizedBlob[] blobs, Epoch until, Prices prices, HoldingsBody holdings)
     {
         (_parts, _blobs, _prices, Until) = (parts, blobs, prices, until);
         Keeping keeping = prices.KeepingWith(holdings.RenewalFee);
@@ -54,7 +54,8 @@ internal sealed class KeepPlan
     public long CopiedBytes => _steps.Where(static step => step.NeedsCopy).Sum(static step => step.Blob.Size);
 
     /// <exception cref="WalrusException">A blob has expired or was deleted.</exception>
-    public static async Task<KeepPlan> CreateAsync(ClientParts parts, SizedBlob[] blobs, Epoch until, CancellationToken cancellationToken)
+    public static async Task<KeepPlan> CreateAsync(
+        ClientDependencies parts, SizedBlob[] blobs, Epoch until, CancellationToken cancellationToken)
     {
         _ = parts.Client.Account;
         HoldingsBody holdings =

@@ -26,7 +26,7 @@ internal sealed record Lifespan(Epoch PaidEnd, Epoch End, bool IsKept)
 }
 
 /// <summary>Queries the gateway for the <see cref="Lifespan"/> of collections. It never pays for a read.</summary>
-internal sealed class Lifespans(ClientParts parts)
+internal sealed class Lifespans(ClientDependencies parts)
 {
     private readonly Holdings _holdings = new(parts);
     private readonly ChunkSource _source = new(parts) { MayBuyRoots = false };

@@ -18,7 +18,7 @@ internal sealed class Publication
     // Computing a blob id uses all processors and a lot of memory, so only one runs at a time.
     private static readonly SemaphoreSlim Encoder = new(1, 1);
 
-    private readonly ClientParts _parts;
+    private readonly ClientDependencies _parts;
     private readonly PublishOptions _options;
     private readonly Prices _prices;
     private readonly Holdings _holdings;
@@ -35,7 +35,7 @@ internal sealed class Publication
     private long _uploaded;
     private ulong _paid;
 
-    private Publication(ClientParts parts, PublishOptions options, Prices prices, uint epochs, CollectionLayout layout)
+    private Publication(ClientDependencies parts, PublishOptions options, Prices prices, uint epochs, CollectionLayout layout)
     {
         (_parts, _options, _prices) = (parts, options, prices);
         _holdings = new Holdings(parts);
@@ -69,7 +69,7 @@ internal sealed class Publication
     public DateTimeOffset LastsUntil => _prices.Calendar.StartOf(End);
 
     public static async Task<Publication> PlanAsync(
-        ClientParts parts, IEnumerable<CollectionFile> files, PublishOptions options, IProgress<long>? hashing,
+        ClientDependencies parts, IEnumerable<CollectionFile> files, PublishOptions options, IProgress<long>? hashing,
         Action<string> warn, CancellationToken cancellationToken)
     {
         CollectionFile[] sorted = FileHashing.Sort(files);
@@ -321,7 +321,7 @@ internal sealed record GatewayLimits(long Accepted, long Served)
 
     public long PackBytes => Math.Max(Accepted, MinPackBytes);
 
-    public static async Task<GatewayLimits> GetAsync(ClientParts parts, CancellationToken cancellationToken)
+    public static async Task<GatewayLimits> GetAsync(ClientDependencies parts, CancellationToken cancellationToken)
     {
         HoldingsBody stated = await new Holdings(parts).GetAsync([default(BlobId)], cancellationToken).ConfigureAwait(false);
         bool uploadsToNodes = parts is { Verified: not null, Account: not null };

@@ -22,7 +22,7 @@ internal sealed class LedgerRelays(GatewayConnection gateway, IStorageNodeConnec
     /// <summary>
     /// Queries the gateway, and falls back to the first valid response from a node. If there is none, the gateway's result is used.
     /// </summary>
-    public async Task<T> AskAsync<T>(Func<GatewayConnection, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+    public async Task<T> QueryAsync<T>(Func<GatewayConnection, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
     {
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<T> first = ask(gateway, done.Token);

@@ -62,7 +62,7 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
 
     /// <summary>Fetches a proof of a blob's state, and checks that it is genuine, recent, and not older than any seen before.</summary>
     public Task<AvailabilityProof> ProveAsync(BlobId blob, CancellationToken cancellationToken) =>
-        _relays.AskAsync((relay, limit) => ProveAsync(relay, blob, limit), cancellationToken);
+        _relays.QueryAsync((relay, limit) => ProveAsync(relay, blob, limit), cancellationToken);
 
     private async Task<AvailabilityProof> ProveAsync(GatewayConnection relay, BlobId blob, CancellationToken cancellationToken)
     {
@@ -118,7 +118,7 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
     /// <summary>Gets the committee of the latest proof. Its keys and weights are proven; addresses and shard numbers are hints.</summary>
     public async Task<CommitteeSnapshot> GetCommitteeAsync(CancellationToken cancellationToken)
     {
-        CommitteeSnapshot committee = await _relays.AskAsync(GetCommitteeAsync, cancellationToken).ConfigureAwait(false);
+        CommitteeSnapshot committee = await _relays.QueryAsync(GetCommitteeAsync, cancellationToken).ConfigureAwait(false);
         _relays.Learn(committee.Members.Select(static member => (member.Url, member.NetworkKey)));
         return committee;
     }

@@ -50,7 +50,7 @@ internal sealed class AzureJournalFile(AppendBlobClient blob) : IStorageFile
 
     private static NotSupportedException ReadOnly() => new("A segment's blob is only appended to.");
 
-    private Task<byte[]> DownloadAsync(long offset, int length, CancellationToken cancellationToken) => AzureErrors.AskAsync(
+    private Task<byte[]> DownloadAsync(long offset, int length, CancellationToken cancellationToken) => AzureErrors.QueryAsync(
         blob.Uri,
         async () =>
         {

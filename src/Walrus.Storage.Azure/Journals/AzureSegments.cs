@@ -24,13 +24,13 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
 
     /// <summary>Creates the container if it does not exist.</summary>
     public Task CreateContainerAsync(CancellationToken cancellationToken) =>
-        AzureErrors.AskAsync(Where, () => container.CreateIfNotExistsAsync(cancellationToken: cancellationToken), cancellationToken);
+        AzureErrors.QueryAsync(Where, () => container.CreateIfNotExistsAsync(cancellationToken: cancellationToken), cancellationToken);
 
     /// <summary>Lists the segment numbers in ascending order. The list is empty if the container does not exist.</summary>
     /// <exception cref="JournalCorruptedException">There is a gap in the segment numbers.</exception>
     public async Task<List<long>> ListAsync(CancellationToken cancellationToken)
     {
-        List<long> numbers = await AzureErrors.AskAsync(Where, () => ListBlobsAsync(cancellationToken), cancellationToken);
+        List<long> numbers = await AzureErrors.QueryAsync(Where, () => ListBlobsAsync(cancellationToken), cancellationToken);
         for (int i = 0; i < numbers.Count; i++)
         {
             if (numbers[i] != i + 1)
@@ -135,7 +135,8 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
 
     /// <summary>Returns the number of blocks in a segment.</summary>
     public async Task<int> CountBlocksAsync(long number, CancellationToken cancellationToken) =>
-        (await AzureErrors.AskAsync(Where, () => Blob(number).GetPropertiesAsync(cancellationToken: cancellationToken), cancellationToken))
+        (await AzureErrors.QueryAsync(
+            Where, () => Blob(number).GetPropertiesAsync(cancellationToken: cancellationToken), cancellationToken))
             .Value.BlobCommittedBlockCount;
 
     /// <summary>Creates the exception for damage in a segment.</summary>

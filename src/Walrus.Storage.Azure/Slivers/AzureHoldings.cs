@@ -107,7 +107,7 @@ internal sealed class AzureHoldings(BlobContainerClient container, string prefix
     }
 
     /// <inheritdoc cref="IEndIndex.ListEnded"/>
-    public List<NotedEnd> ListEnded(Epoch now, NotedEnd? after, int limit)
+    public List<RecordedEnd> ListEnded(Epoch now, RecordedEnd? after, int limit)
     {
         lock (_writer)
             return _ends.ListEnded(now, after, limit);

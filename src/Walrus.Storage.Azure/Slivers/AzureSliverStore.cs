@@ -76,7 +76,7 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
     /// <inheritdoc/>
     public Epoch? FindEnd(BlobId blob) => _held.FindEnd(blob);
 
-    IReadOnlyList<NotedEnd> IEndIndex.ListEnded(Epoch now, NotedEnd? after, int limit) => _held.ListEnded(now, after, limit);
+    IReadOnlyList<RecordedEnd> IEndIndex.ListEnded(Epoch now, RecordedEnd? after, int limit) => _held.ListEnded(now, after, limit);
 
     /// <inheritdoc/>
     public IReadOnlyList<BlobId> ListBlobs(BlobId? after, int limit) => _held.Index.ListBlobs(after, limit);

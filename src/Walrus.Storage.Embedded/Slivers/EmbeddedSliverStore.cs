@@ -65,9 +65,9 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
             : null;
 
     /// <summary>The number of keys that were read from the current index.</summary>
-    internal long IndexReads => Index.Ask(0, static (books, _) => books.Reads);
+    internal long IndexReads => Index.Query(0, static (contents, _) => contents.Reads);
 
-    private IndexHistory History => Index.Ask(0, static (books, _) => books.History);
+    private IndexHistory History => Index.Query(0, static (contents, _) => contents.History);
 
     private StoreWriter Writer => _disposed ? throw new ObjectDisposedException(nameof(EmbeddedSliverStore)) : _writer;
 
@@ -191,50 +191,50 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
     /// <inheritdoc/>
     public Epoch? FindEnd(BlobId blob)
     {
-        IndexedBlob known = Index.Ask(blob, static (books, blob) => books.Catalog.FindBlob(blob));
+        IndexedBlob known = Index.Query(blob, static (contents, blob) => contents.Catalog.FindBlob(blob));
         return known.HasEnd ? known.End : null;
     }
 
     /// <inheritdoc/>
     public IReadOnlyList<BlobId> ListBlobs(BlobId? after, int limit) =>
-        Index.Ask((after, limit), static (books, page) => books.Catalog.ListBlobs(page.after, page.limit));
+        Index.Query((after, limit), static (contents, page) => contents.Catalog.ListBlobs(page.after, page.limit));
 
     /// <inheritdoc/>
     public IReadOnlyList<SliverKey> ListSlivers(BlobId blob)
     {
-        List<SliverKey> slivers = Index.Ask(blob, static (books, blob) => books.Catalog.ListSlivers(blob));
+        List<SliverKey> slivers = Index.Query(blob, static (contents, blob) => contents.Catalog.ListSlivers(blob));
         if (!_writer.Hidden.IsEmpty)
             slivers.RemoveAll(key => _writer.Hidden.Contains(EntryKey.Sliver(key)));
         return slivers;
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<SliverKey> ListSlivers(ShardIndex shard, Axis axis, BlobId? after, int limit) => Index.Ask(
+    public IReadOnlyList<SliverKey> ListSlivers(ShardIndex shard, Axis axis, BlobId? after, int limit) => Index.Query(
         (shard, axis, after, limit),
-        static (books, page) => books.Catalog.ListSlivers(page.shard, page.axis, page.after, page.limit));
+        static (contents, page) => contents.Catalog.ListSlivers(page.shard, page.axis, page.after, page.limit));
 
     /// <inheritdoc/>
     public async ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default)
     {
         await _reader.CacheHeadersAsync(blob, cancellationToken);
-        return await NoteIfAsync(IsKnown, LogRecordKind.DeleteBlob, new(blob, 0), cancellationToken) > 0;
+        return await RecordIfAsync(IsKnown, LogRecordKind.DeleteBlob, new(blob, 0), cancellationToken) > 0;
 
         bool IsKnown(SliverCatalog catalog) => catalog.FindBlob(blob) is { Entries: > 0 } or { HasEnd: true };
     }
 
     /// <inheritdoc/>
-    public async ValueTask<bool> DeleteSliverAsync(SliverKey key, CancellationToken cancellationToken = default) => await NoteIfAsync(
+    public async ValueTask<bool> DeleteSliverAsync(SliverKey key, CancellationToken cancellationToken = default) => await RecordIfAsync(
         catalog => catalog.Find(EntryKey.Sliver(key)) is not null, LogRecordKind.DeleteEntry, EntryKey.Sliver(key), cancellationToken) > 0;
 
     /// <inheritdoc/>
     public ValueTask<int> DeleteShardAsync(ShardIndex shard, CancellationToken cancellationToken = default) =>
-        NoteIfAsync(catalog => catalog.HoldsShard(shard), LogRecordKind.DeleteShard, new(default, shard.Value), cancellationToken);
+        RecordIfAsync(catalog => catalog.HoldsShard(shard), LogRecordKind.DeleteShard, new(default, shard.Value), cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask SetEndAsync(BlobId blob, Epoch end, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfZero(end.Value, nameof(end));
-        await NoteIfAsync(catalog => catalog.FindBlob(blob).End != end, LogRecordKind.End, new(blob, end.Value), cancellationToken);
+        await RecordIfAsync(catalog => catalog.FindBlob(blob).End != end, LogRecordKind.End, new(blob, end.Value), cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -244,9 +244,9 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         // Delete one page at a time, so that puts can run in between.
         for (int page = ExpiredAtATime; page == ExpiredAtATime; deleted += page)
         {
-            await Writer.NoteAsync(catalog =>
+            await Writer.RecordAsync(catalog =>
             {
-                List<NotedEnd> expired = catalog.ListEnded(now, after: null, ExpiredAtATime);
+                List<RecordedEnd> expired = catalog.ListEnded(now, after: null, ExpiredAtATime);
                 page = expired.Count;
                 return expired.ConvertAll(static noted => LogEntry.Note(LogRecordKind.DeleteBlob, new EntryKey(noted.Blob, 0)));
             }, cancellationToken);
@@ -264,9 +264,9 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         int damaged = 0;
         await Writer.Queue.RunAsync(async () =>
         {
-            foreach (BlobId blob in await Index.AskInTurnAsync(static books => books.Catalog.ListBlobs(null, int.MaxValue)))
+            foreach (BlobId blob in await Index.QueryInOrderAsync(static contents => contents.Catalog.ListBlobs(null, int.MaxValue)))
             {
-                foreach ((uint slot, LogLocation location) in await Index.AskInTurnAsync(books => books.Catalog.EntriesOf(blob)))
+                foreach ((uint slot, LogLocation location) in await Index.QueryInOrderAsync(contents => contents.Catalog.EntriesOf(blob)))
                 {
                     if (slot == EntryKey.MetadataSlot || !plan.TryDraw(location.Length, out int index, out byte mask))
                         continue;
@@ -281,7 +281,7 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
     /// <inheritdoc/>
     public SliverStoreStatistics GetStatistics()
     {
-        IndexState state = Index.Ask(0, static (books, _) => books.State);
+        IndexState state = Index.Query(0, static (contents, _) => contents.State);
         SliverLog log = _writer.Log;
         return new(
             state.Blobs, state.Slivers, state.LiveBytes, log.Sizes.Total, log.Count,
@@ -301,8 +301,8 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         _lock?.Dispose();
     }
 
-    IReadOnlyList<NotedEnd> IEndIndex.ListEnded(Epoch now, NotedEnd? after, int limit) =>
-        Index.Ask((now, after, limit), static (books, page) => books.Catalog.ListEnded(page.now, page.after, page.limit));
+    IReadOnlyList<RecordedEnd> IEndIndex.ListEnded(Epoch now, RecordedEnd? after, int limit) =>
+        Index.Query((now, after, limit), static (contents, page) => contents.Catalog.ListEnded(page.now, page.after, page.limit));
 
     StoreContinuity IDiskStore.CompareWith(StoreMark earlier)
     {
@@ -328,9 +328,9 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
     /// <summary>Runs a pass of the rewriter now.</summary>
     internal Task RewriteAsync(CancellationToken cancellationToken) => _rewriter.RewriteAsync(cancellationToken);
 
-    private ValueTask<int> NoteIfAsync(
+    private ValueTask<int> RecordIfAsync(
         Func<SliverCatalog, bool> isNeeded, LogRecordKind kind, EntryKey key, CancellationToken cancellationToken) =>
-        Writer.NoteAsync(catalog => isNeeded(catalog) ? [LogEntry.Note(kind, key)] : [], cancellationToken);
+        Writer.RecordAsync(catalog => isNeeded(catalog) ? [LogEntry.Note(kind, key)] : [], cancellationToken);
 
     private static async ValueTask FlipAsync(IStorageFile file, long offset, byte mask, CancellationToken cancellationToken)
     {

@@ -44,7 +44,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
     public async ValueTask<List<EntryKey>> HideHeadlessAsync(BlobId blob, CancellationToken cancellationToken)
     {
         List<EntryKey> hidden = [];
-        IndexRow[] rows = writer.Index.Ask(blob, static (books, blob) => books.Catalog.RowsOf(blob));
+        IndexRow[] rows = writer.Index.Query(blob, static (contents, blob) => contents.Catalog.RowsOf(blob));
         foreach (IGrouping<LogPoint, IndexRow> bundle in rows.GroupBy(static row => row.Location.BundleHeader.Start))
         {
             if (await HasHeaderAsync(bundle.Key, cancellationToken))
@@ -67,7 +67,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
     /// </summary>
     public async ValueTask CacheHeadersAsync(BlobId blob, CancellationToken cancellationToken)
     {
-        List<IndexRow> rows = writer.Index.Ask(blob, static (books, blob) => books.Catalog.EntriesOf(blob));
+        List<IndexRow> rows = writer.Index.Query(blob, static (contents, blob) => contents.Catalog.EntriesOf(blob));
         if (rows.Sum(static row => (long)row.Location.Length) < MinCachedBlobBytes)
             return;
         byte[] page = new byte[FileWindow.BytesAfterJump];
@@ -192,7 +192,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
     /// <summary>Locates the requested slivers that are stored, and sorts them in log order.</summary>
     private List<WantedSliver> Locate(IReadOnlyList<SliverKey> keys)
     {
-        List<WantedSliver> wanted = writer.Index.Ask(keys, static (books, keys) => Locate(books.Catalog, keys));
+        List<WantedSliver> wanted = writer.Index.Query(keys, static (contents, keys) => Locate(contents.Catalog, keys));
         if (!writer.Hidden.IsEmpty)
             wanted.RemoveAll(sliver => writer.Hidden.Contains(EntryKey.Sliver(keys[sliver.Position])));
         wanted.Sort(static (one, other) => one.Location.Record.CompareTo(other.Location.Record));

@@ -114,16 +114,16 @@ internal sealed class StoreRewriter : IAsyncDisposable
     private async Task<LogSegment?> ChooseAsync(HashSet<LogSegment> except)
     {
         List<SegmentCost> costs = [];
-        await _writer.Queue.RunAsync(async () => costs = await _writer.Index.AskInTurnAsync(books => CostsOf(books, except)));
+        await _writer.Queue.RunAsync(async () => costs = await _writer.Index.QueryInOrderAsync(contents => CostsOf(contents, except)));
         return SegmentChoice.FindNext(costs, _options.SegmentBytes);
     }
 
-    private List<SegmentCost> CostsOf(SliverBooks books, HashSet<LogSegment> except)
+    private List<SegmentCost> CostsOf(IndexContents contents, HashSet<LogSegment> except)
     {
         SliverLog log = _writer.Log;
         uint open = log.DurablePoint.Segment;
         return [.. log.Snapshot().Select(segment => new SegmentCost(
-            segment, books.UseOf(segment.Number).LiveBytes, log.Sizes.Of(segment.Number),
+            segment, contents.UseOf(segment.Number).LiveBytes, log.Sizes.Of(segment.Number),
             MayGo: segment.Number < open && !except.Contains(segment)))];
     }
 
@@ -159,7 +159,8 @@ internal sealed class StoreRewriter : IAsyncDisposable
         }
     }
 
-    private bool IsLive(LogWalk walk) => _writer.Index.Ask(walk, static (books, walk) => books.Catalog.IsLive(walk.Header, walk.Location));
+    private bool IsLive(LogWalk walk) =>
+        _writer.Index.Query(walk, static (contents, walk) => contents.Catalog.IsLive(walk.Header, walk.Location));
 
     private async ValueTask WaitWhilePausedAsync(CancellationToken cancellationToken)
     {
@@ -175,7 +176,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
             if (log != _writer.Log)
                 return;
             List<LogEntry> entries = Arrange(
-                await _writer.Index.AskInTurnAsync(books => copies.FindAll(copy => books.Catalog.IsLive(copy.Header, copy.Location))));
+                await _writer.Index.QueryInOrderAsync(contents => copies.FindAll(copy => contents.Catalog.IsLive(copy.Header, copy.Location))));
             await _writer.AppendAsync(entries);
             Interlocked.Add(ref _rewrittenBytes, entries.Sum(static entry => (long)entry.HeaderLength + entry.Payload.Length));
         });
@@ -208,7 +209,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
         SliverLog log = _writer.Log;
         List<LogSegment> blocking = [];
         await ReclaimAsync();
-        await _writer.Queue.RunAsync(async () => blocking = await _writer.Index.AskInTurnAsync(FindBlocking), cancellationToken);
+        await _writer.Queue.RunAsync(async () => blocking = await _writer.Index.QueryInOrderAsync(FindBlocking), cancellationToken);
         foreach (LogSegment segment in blocking.Where(static segment => segment.HasUnsyncedHoles))
         {
             await WaitWhilePausedAsync(cancellationToken);
@@ -220,12 +221,12 @@ internal sealed class StoreRewriter : IAsyncDisposable
         ValueTask ReclaimAsync() => _writer.Queue.RunAsync(
             () => _writer.Index.ReclaimAsync(reclaim => reclaim.RunAgainAsync(_writer.Log.DurablePoint)), cancellationToken);
 
-        List<LogSegment> FindBlocking(SliverBooks books)
+        List<LogSegment> FindBlocking(IndexContents contents)
         {
-            List<LogSegment> found = new LogReclaim(log, books).FindBlocking(log.DurablePoint);
+            List<LogSegment> found = new LogReclaim(log, contents).FindBlocking(log.DurablePoint);
             // Earlier releases may have left deleted records behind. Only a scan of the log can confirm that they are dead.
             foreach (LogSegment segment in found)
-                segment.ContradictsIndex |= books.UseOf(segment.Number).HasUnerased;
+                segment.ContradictsIndex |= contents.UseOf(segment.Number).HasUnerased;
             return found;
         }
     }

@@ -66,11 +66,11 @@ internal sealed class StoreWriter : IAsyncDisposable
 
     /// <summary>Appends the payload-free records that <paramref name="choose"/> returns, on the write queue.</summary>
     /// <returns>The number of entries that they delete.</returns>
-    public async ValueTask<int> NoteAsync(Func<SliverCatalog, List<LogEntry>> choose, CancellationToken cancellationToken)
+    public async ValueTask<int> RecordAsync(Func<SliverCatalog, List<LogEntry>> choose, CancellationToken cancellationToken)
     {
         int removed = 0;
         await Queue.RunAsync(
-            async () => removed = await AppendNotesAsync(await Index.AskInTurnAsync(books => choose(books.Catalog))), cancellationToken);
+            async () => removed = await AppendNotesAsync(await Index.QueryInOrderAsync(contents => choose(contents.Catalog))), cancellationToken);
         return removed;
     }
 
@@ -89,24 +89,24 @@ internal sealed class StoreWriter : IAsyncDisposable
                 _unsynced.Enqueue((put.Key, locations[i], put.Former));
         }
         int removed = 0;
-        bool isEntered = await Index.ChangeAsync(books =>
+        bool isEntered = await Index.ChangeAsync(contents =>
         {
             for (int i = 0; i < entries.Count; i++)
             {
                 LogEntry entry = entries[i];
-                removed += books.Apply(entry.Kind, entry.Key, locations[i], entry.Former);
+                removed += contents.Apply(entry.Kind, entry.Key, locations[i], entry.Former);
             }
-            Commit(books);
+            Commit(contents);
         });
         await RemoveStaleHiddenAsync(entries);
         return isEntered ? removed : entries.Count;
     }
 
     /// <summary>Commits the open batch, after which the index reflects everything that was appended.</summary>
-    public void Commit(SliverBooks books)
+    public void Commit(IndexContents contents)
     {
-        books.Mark = _log.LastMark ?? books.Mark;
-        books.Commit(_log.End, _log.DurablePoint);
+        contents.Mark = _log.LastMark ?? contents.Mark;
+        contents.Commit(_log.End, _log.DurablePoint);
     }
 
     /// <summary>Completes when everything that was appended before the call is durable.</summary>
@@ -161,10 +161,10 @@ internal sealed class StoreWriter : IAsyncDisposable
         await Index.RebuildAsync(cancellationToken);
         foreach (LogSegment segment in _log.Snapshot())
             segment.ContradictsIndex = false;
-        await Index.ChangeAsync(books =>
+        await Index.ChangeAsync(contents =>
         {
-            Hidden.RemoveStale(books.Find);
-            books.Persist();
+            Hidden.RemoveStale(contents.Find);
+            contents.Persist();
         });
         MaintenanceDue?.Invoke();
     }, cancellationToken);
@@ -194,10 +194,10 @@ internal sealed class StoreWriter : IAsyncDisposable
             await FlushAsync();
             await Queue.RunAsync(async () => await _log.AppendAsync([]));
             await FlushAsync();
-            await Queue.RunAsync(async () => await Index.ChangeAsync(books =>
+            await Queue.RunAsync(async () => await Index.ChangeAsync(contents =>
             {
-                Commit(books);
-                books.Persist();
+                Commit(contents);
+                contents.Persist();
             }));
         }
         catch (StoreUnwritableException)
@@ -214,7 +214,7 @@ internal sealed class StoreWriter : IAsyncDisposable
         bool isDropped = false;
         await Queue.RunAsync(async () =>
         {
-            if (Hidden.Contains(key) || await Index.AskInTurnAsync(books => books.Find(key) != location))
+            if (Hidden.Contains(key) || await Index.QueryInOrderAsync(contents => contents.Find(key) != location))
                 return;
             await drop();
             Interlocked.Increment(ref _dropped);
@@ -234,12 +234,12 @@ internal sealed class StoreWriter : IAsyncDisposable
     {
         if (Hidden.IsEmpty)
             return;
-        await Index.ChangeAsync(books =>
+        await Index.ChangeAsync(contents =>
         {
             if (appended.Exists(static entry => entry.Kind == LogRecordKind.DeleteShard))
-                Hidden.RemoveStale(books.Find);
+                Hidden.RemoveStale(contents.Find);
             foreach (BlobId blob in appended.Select(static entry => entry.Key.Blob).Distinct())
-                Hidden.RemoveStale(blob, books.Find);
+                Hidden.RemoveStale(blob, contents.Find);
         });
     }
 
@@ -247,7 +247,7 @@ internal sealed class StoreWriter : IAsyncDisposable
     {
         try
         {
-            await AppendForCallerAsync(await Index.AskInTurnAsync(books => SelectNew(books, requests)));
+            await AppendForCallerAsync(await Index.QueryInOrderAsync(contents => SelectNew(contents, requests)));
             requests.ForEach(static request => request.SetResult(request.Accepted));
         }
         catch (Exception error)
@@ -259,17 +259,17 @@ internal sealed class StoreWriter : IAsyncDisposable
     }
 
     /// <summary>Selects the entries that are not stored yet. Multiple entries from one request become a bundle.</summary>
-    private List<LogEntry> SelectNew(SliverBooks books, List<PutRequest> requests)
+    private List<LogEntry> SelectNew(IndexContents contents, List<PutRequest> requests)
     {
         _seen.Clear();
         _entries.Clear();
         foreach (PutRequest request in requests)
         {
             int first = _entries.Count;
-            bool isNewBlob = request.Puts.Count > 1 && books.FindBlob(request.Puts[0].Key.Blob).Entries == 0;
+            bool isNewBlob = request.Puts.Count > 1 && contents.FindBlob(request.Puts[0].Key.Blob).Entries == 0;
             foreach (LogEntry put in request.Puts)
             {
-                LogLocation? held = isNewBlob ? null : books.Find(put.Key);
+                LogLocation? held = isNewBlob ? null : contents.Find(put.Key);
                 if ((held is null || Hidden.Contains(put.Key)) && _seen.Add(put.Key))
                     _entries.Add(put with { Former = held });
             }
@@ -368,16 +368,16 @@ internal sealed class StoreWriter : IAsyncDisposable
     /// </summary>
     private async ValueTask RollBackAsync()
     {
-        await Index.ChangeAsync(books =>
+        await Index.ChangeAsync(contents =>
         {
             foreach ((EntryKey key, LogLocation location, LogLocation? former) in _unsynced)
             {
-                if (books.Find(key) == location)
-                    books.Undo(key, location, former);
+                if (contents.Find(key) == location)
+                    contents.Undo(key, location, former);
             }
-            Commit(books);
+            Commit(contents);
             // The log is about to be truncated to a point before the index's position.
-            books.Invalidate();
+            contents.Invalidate();
         });
         _unsynced.Clear();
         try
@@ -411,6 +411,6 @@ internal sealed class StoreWriter : IAsyncDisposable
         Hidden.RemoveStale(static _ => null);
         _log = new SliverLog(_device, _options, storeId);
         _refusal = null;
-        await Index.ChangeAsync(static books => books.PersistIfNew());
+        await Index.ChangeAsync(static contents => contents.PersistIfNew());
     }
 }

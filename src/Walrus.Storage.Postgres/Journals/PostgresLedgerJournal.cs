@@ -187,7 +187,7 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         try
         {
             TimeSpan limit = 2 * _options.AnswerPatience;
-            return await AskAsync(connection => ReadHeadAsync(connection, CancellationToken.None), limit, cancellationToken);
+            return await QueryAsync(connection => ReadHeadAsync(connection, CancellationToken.None), limit, cancellationToken);
         }
         catch (IOException error) when (error.InnerException is PostgresException missing
             && missing.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName)
@@ -330,7 +330,7 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
     /// </summary>
     private Task<(List<JournalRecord> Records, uint Chain)> ReadPageAsync(
         long from, long end, int bytes, CancellationToken cancellationToken) =>
-        AskAsync(
+        QueryAsync(
             connection => ReadPageAsync(connection, from, Math.Min(end, from + PageRowsMax), bytes, CancellationToken.None),
             Timeout.InfiniteTimeSpan,
             cancellationToken);
@@ -371,7 +371,7 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         return (long)(await command.ExecuteScalarAsync(cancellationToken))!;
     }
 
-    private async Task<T> AskAsync<T>(Func<NpgsqlConnection, Task<T>> ask, TimeSpan limit, CancellationToken cancellationToken)
+    private async Task<T> QueryAsync<T>(Func<NpgsqlConnection, Task<T>> ask, TimeSpan limit, CancellationToken cancellationToken)
     {
         try
         {

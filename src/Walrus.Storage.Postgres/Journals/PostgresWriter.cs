@@ -143,14 +143,14 @@ internal sealed class PostgresWriter : IAsyncDisposable
     {
         try
         {
-            return await _others.QueryAsync(AskAsync, _options.AnswerPatience, _options.Time, CancellationToken.None);
+            return await _others.QueryAsync(QueryAsync, _options.AnswerPatience, _options.Time, CancellationToken.None);
         }
         catch (NpgsqlException)
         {
             return false;
         }
 
-        async Task<bool> AskAsync(NpgsqlConnection other)
+        async Task<bool> QueryAsync(NpgsqlConnection other)
         {
             await using NpgsqlCommand ask = PostgresSchema.Command(other, PostgresSchema.IsAtWork, Process);
             return await ask.ExecuteScalarAsync() is true;

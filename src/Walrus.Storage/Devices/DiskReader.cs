@@ -31,7 +31,7 @@ internal sealed class DiskReader
 
     private static readonly int Page = Environment.SystemPageSize;
 
-    private readonly SemaphoreSlim _turns = new(MaxUnderWay);
+    private readonly SemaphoreSlim _slots = new(MaxUnderWay);
     private readonly LruCache<(SafeFileHandle File, long Offset), StrongBox<uint>> _misses = new(RememberedReads);
 
     /// <inheritdoc cref="IStorageFile.ReadRunAsync"/>
@@ -71,7 +71,7 @@ internal sealed class DiskReader
     /// </summary>
     private async ValueTask<T?> RunOnDiskThreadAsync<T>(Func<T> read)
     {
-        await _turns.WaitAsync();
+        await _slots.WaitAsync();
         try
         {
             T? result = default;
@@ -80,7 +80,7 @@ internal sealed class DiskReader
         }
         finally
         {
-            _turns.Release();
+            _slots.Release();
         }
     }
 

@@ -107,7 +107,7 @@ internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
     {
         IEnumerable<DiskStore> targets = copies.Select(static copy => copy.Target).Distinct();
         await Task.WhenAll(targets.Select(target => disks.FlushAsync(target, cancellationToken)));
-        disks.NoteMove();
+        disks.RecordMove();
 
         bool isComplete = true;
         foreach ((BlobId blob, DiskStore target) in copies)

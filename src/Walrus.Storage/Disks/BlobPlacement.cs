@@ -40,7 +40,7 @@ internal sealed class BlobPlacement(DiskSet disks)
                 return result;
 
             await disks.FlushAsync(target, cancellationToken);
-            disks.NoteMove();
+            disks.RecordMove();
             await DeleteOriginalsAsync(blob, target, cancellationToken);
             return result;
         });
@@ -69,7 +69,7 @@ internal sealed class BlobPlacement(DiskSet disks)
             catch (StoreUnwritableException error)
             {
                 // The blob still counts as moved, so that a read-only disk can be emptied.
-                source.NoteRefusal(error);
+                source.RecordRefusal(error);
             }
         }
 
@@ -95,13 +95,13 @@ internal sealed class BlobPlacement(DiskSet disks)
             try
             {
                 T result = await write(target, Array.FindAll(holders, holder => holder != target));
-                target.NoteSuccess();
+                target.RecordSuccess();
                 return result;
             }
             catch (StoreUnwritableException error)
             {
                 refusal = error;
-                target.NoteRefusal(error);
+                target.RecordRefusal(error);
                 untried.Remove(target);
             }
         }

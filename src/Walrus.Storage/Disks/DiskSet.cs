@@ -70,7 +70,7 @@ internal sealed class DiskSet
                 return;
             disk.Failure = reason;
             Remove(disk);
-            NoteLoss();
+            RecordLoss();
         }
     }
 
@@ -81,7 +81,7 @@ internal sealed class DiskSet
             _inService = [.. _inService.Where(other => other != disk)];
     }
 
-    public void NoteLoss()
+    public void RecordLoss()
     {
         lock (_lock)
             _id = NewId();
@@ -90,7 +90,7 @@ internal sealed class DiskSet
     /// <summary>
     /// Records a move, so that concurrent queries retry. Call this after copying blobs and before deleting the originals.
     /// </summary>
-    public void NoteMove() => Interlocked.Increment(ref _moves);
+    public void RecordMove() => Interlocked.Increment(ref _moves);
 
     /// <summary>
     /// Queries the disks without a lock. Retries if a blob moved during the query, because it could be missed on both disks.
@@ -118,7 +118,7 @@ internal sealed class DiskSet
         }
         catch (StoreUnwritableException error)
         {
-            disk.NoteRefusal(error);
+            disk.RecordRefusal(error);
             if (_inService.Any(other => other != disk && other is { IsLeaving: false, IsReadOnly: false }))
                 Fail(disk, error.Message);
             throw;

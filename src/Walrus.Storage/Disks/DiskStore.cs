@@ -65,14 +65,14 @@ internal sealed class DiskStore(string folder, ISliverStore store, TimeProvider 
             throw new StoreUnwritableException(folder, "its disk does not respond");
     }
 
-    public void NoteRefusal(StoreUnwritableException error) =>
+    public void RecordRefusal(StoreUnwritableException error) =>
         _refusal = new Refusal(error.Message, error.InnerException is { } cause && DiskFull.Is(cause), time.GetTimestamp());
 
     /// <summary>
     /// Clears the last write error if the store reports that it is writable. A successful put does not prove that, because a put of
     /// existing data always succeeds.
     /// </summary>
-    public void NoteSuccess()
+    public void RecordSuccess()
     {
         if (_refusal is not null && store.GetStatistics().Unwritable is null)
             _refusal = null;

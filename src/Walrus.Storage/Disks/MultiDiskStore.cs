@@ -172,7 +172,7 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
         }
         finally
         {
-            Disks.NoteLoss();
+            Disks.RecordLoss();
         }
     }
 
@@ -271,7 +271,7 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
             catch (StoreUnwritableException error)
             {
                 refusal = error;
-                disk.NoteRefusal(error);
+                disk.RecordRefusal(error);
             }
         }
 

@@ -34,12 +34,13 @@ internal sealed class ExpiryIndex
     public List<BlobId> ListExpired(Epoch now) => ListEnded(now, after: null, int.MaxValue).ConvertAll(static noted => noted.Blob);
 
     /// <inheritdoc cref="IEndIndex.ListEnded"/>
-    public List<NotedEnd> ListEnded(Epoch now, NotedEnd? after, int limit)
+    public List<RecordedEnd> ListEnded(Epoch now, RecordedEnd? after, int limit)
     {
         (Epoch, BlobId) from = after is { } last ? (last.End, last.Blob) : _byEpoch.Min;
         if (from.CompareTo(_byEpoch.Max) > 0)
             return [];
-        IEnumerable<NotedEnd> rest = _byEpoch.GetViewBetween(from, _byEpoch.Max).Select(static pair => new NotedEnd(pair.End, pair.Blob));
+        IEnumerable<RecordedEnd> rest =
+            _byEpoch.GetViewBetween(from, _byEpoch.Max).Select(static pair => new RecordedEnd(pair.End, pair.Blob));
         return [.. rest.Where(noted => noted != after).TakeWhile(noted => noted.End <= now).Take(limit)];
     }
 

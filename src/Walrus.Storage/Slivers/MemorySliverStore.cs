@@ -99,7 +99,7 @@ public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, 
         }
     }
 
-    IReadOnlyList<NotedEnd> IEndIndex.ListEnded(Epoch now, NotedEnd? after, int limit)
+    IReadOnlyList<RecordedEnd> IEndIndex.ListEnded(Epoch now, RecordedEnd? after, int limit)
     {
         lock (_writer)
             return _ends.ListEnded(now, after, limit);

@@ -124,13 +124,13 @@ internal static class S3Benchmark
         List<long> peaks = [];
         s3.Server.ResetPeakMemory();
         TimeSpan time =
-            await S3UnderTest.TimeAsync(() => s3.PutAsync("/bench/huge", new HugeContent(s3.Options.UploadGigabytes * 1000, NotePeak)));
-        NotePeak();
+            await S3UnderTest.TimeAsync(() => s3.PutAsync("/bench/huge", new HugeContent(s3.Options.UploadGigabytes * 1000, RecordPeak)));
+        RecordPeak();
         Print(
             $"memory above idle, {s3.Options.UploadGigabytes} GB in one request of {time.TotalSeconds:F0} s",
             $"{peaks.Max()} MB; by tenths {string.Join(' ', peaks)}", $"idle: {idle / 1_000_000} MB", "≤ 300 MB", peaks.Max() <= 300);
 
-        void NotePeak()
+        void RecordPeak()
         {
             peaks.Add((s3.Server.PeakMemory() - idle) / 1_000_000);
             s3.Server.ResetPeakMemory();

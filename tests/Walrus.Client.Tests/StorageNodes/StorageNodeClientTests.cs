@@ -49,7 +49,8 @@ public sealed class StorageNodeClientTests : ApiFixture
     }
 
     [Theory]
-    [MemberData(nameof(StorageNodeAnswersTests.Statuses), MemberType = typeof(StorageNodeAnswersTests), DisableDiscoveryEnumeration = true)]
+    [MemberData(
+        nameof(StorageNodeResponsesTests.Statuses), MemberType = typeof(StorageNodeResponsesTests), DisableDiscoveryEnumeration = true)]
     public async Task Client_reads_every_kind_of_blob_status(BlobStatus status, string json)
     {
         Node.Status = status;

@@ -55,7 +55,7 @@ internal sealed class SimulatedNode(Simulator world, int key, bool isSecondCopy)
 
         // This is the smallest tolerance at which a node that lost its signing record can safely resume voting.
         TimingOptions timing = new() { LostRecordToleranceMs = 4 * Scenario.SkewMs };
-        _validator = new Validator(new ValidatorParts(Id, default, Signatures, _ledger, timing), _records[^1].Record, ClockMs);
+        _validator = new Validator(new ValidatorDependencies(Id, default, Signatures, _ledger, timing), _records[^1].Record, ClockMs);
         StartHeight();
     }
 

@@ -7,7 +7,7 @@ using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
-using Walrus.Keeper.Books;
+using Walrus.Keeper.Indexing;
 using Walrus.Keeper.Watching;
 using Walrus.Keeper.Work;
 using Walrus.Server.Tests;
@@ -79,7 +79,7 @@ public sealed class CreditTests
         const long WeiPerFrost = 1_000_000_000_000;
         await using KeeperRig rig = await KeeperRig.StartAsync(slots: 0, period: "1000d", "--evm-tokens", $"native={WeiPerFrost}000000000");
         byte[] kept = [1], thin = [2];
-        Market market = rig.Get<Planner>().ReadMarket(rig.Get<ChainWatch>().View!);
+        Market market = rig.Get<Planner>().ReadMarket(rig.Get<ChainMonitor>().View!);
         // At the time of the quote, a renewal's storage costs ten times its gas. The gas price then rises twentyfold.
         BigInteger storage = market.CostOfKeeping(market.SizeOf(1), 1) * WeiPerFrost, gas = storage * 38 / 10;
         BigInteger rate = (storage * 39 * 3 / 2 + 4 * gas) / 38, gasPrice = 20 * gas * market.Chain.GasPrice / market.GasCost;

@@ -6,7 +6,7 @@ using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Grains.Health;
-using Walrus.Keeper.Books;
+using Walrus.Keeper.Indexing;
 using Walrus.Keeper.Work;
 using Walrus.Server.Tests;
 
@@ -21,7 +21,7 @@ public sealed class ProviderTests
     public async Task Endowments_are_read_from_a_pruned_server_and_only_final_deposits_count()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
-        EscrowBook book = rig.Get<EscrowBook>();
+        EscrowIndex index = rig.Get<EscrowIndex>();
         (rig.Faults.FinalityLag, rig.Faults.Chances[Fault.PrunedState]) = (140, 1);
         Endowment terms = new(KeeperRig.User, KeeperRig.Keeper, default, default, 1, 1, Endowment.Day, 0, Balance: 5);
         await rig.SendAsync(rig.Escrow.Endow(terms, KeeperRig.ContentsOf([1])));
@@ -30,14 +30,14 @@ public sealed class ProviderTests
         await rig.SendAsync(rig.Escrow.Fund(2, default, 1000));
         await rig.Anvil.CallAsync("anvil_mine", 1);
 
-        await Until("both events are read", () => book.LastBlock == second.Block, rig.Describe);
+        await Until("both events are read", () => index.LastBlock == second.Block, rig.Describe);
         await rig.AdvanceNetworkAsync("""{"seconds":1}""");
-        Assert.Equal(1, Assert.Single(book.Endowments).Id);
+        Assert.Equal(1, Assert.Single(index.Endowments).Id);
 
         await rig.Anvil.CallAsync("anvil_reorg", 2, Array.Empty<object>());
         await rig.Anvil.CallAsync("anvil_mine", 140);
-        await Until("both are known", () => book.Endowments.Count() == 2, rig.Describe);
-        Assert.All(book.Endowments, static entry => Assert.Equal(5, entry.Terms!.Balance));
+        await Until("both are known", () => index.Endowments.Count() == 2, rig.Describe);
+        Assert.All(index.Endowments, static entry => Assert.Equal(5, entry.Terms!.Balance));
         Assert.True(rig.Faults.Strikes.ContainsKey(Fault.PrunedState));
     }
 
@@ -51,7 +51,7 @@ public sealed class ProviderTests
         await rig.RestartAsync("--evm-timeout", "2s");
 
         await rig.UntilProblemAsync("keeper_chain_unsupported");
-        Assert.Matches("--evm-confirmations.*eth_getLogs", rig.Get<HealthBoard>().FindReason("keeper_chain_unsupported"));
+        Assert.Matches("--evm-confirmations.*eth_getLogs", rig.Get<HealthRegistry>().FindReason("keeper_chain_unsupported"));
         await rig.UntilProblemAsync("keeper_events_behind");
         await rig.AdvanceAsync(4);
         Assert.Equal("live", (await rig.RunAsync("status")).GetProperty("state").GetString());
@@ -66,32 +66,33 @@ public sealed class ProviderTests
         await rig.Anvil.CallAsync("anvil_mine", 3);
         await rig.UploadAsync(order, [1]);
         await rig.UntilAsync(order, "settled");
-        Assert.Null(rig.Get<HealthBoard>().FindReason("keeper_chain_unsupported"));
+        Assert.Null(rig.Get<HealthRegistry>().FindReason("keeper_chain_unsupported"));
     }
 
     [Fact]
     public async Task A_cursor_without_a_timestamp_is_kept_when_the_final_block_lags()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
-        BookFolder folder = new(rig.Get<Keeper.KeeperParts>() with { Folder = rig.PathOf("old") });
+        IndexFolder folder = new(rig.Get<Keeper.KeeperDependencies>() with { Folder = rig.PathOf("old") });
         ChainBlock final = await rig.Chain.GetBlockAsync(Chain.Latest, default);
         folder.SaveCursor(final with { Number = final.Number + 1, Time = 0 });
-        EscrowBook book = new(
-            rig.Chain, rig.Get<Keeper.KeeperSettings>(), folder, rig.Get<StagedBlobs>(), rig.Get<EndowmentReader>(), rig.Get<ChainWatch>());
+        EscrowIndex index = new(
+            rig.Chain, rig.Get<Keeper.KeeperSettings>(), folder, rig.Get<StagedBlobs>(),
+            rig.Get<EndowmentReader>(), rig.Get<ChainMonitor>());
 
-        await Assert.ThrowsAsync<ChainException>(() => book.UpdateAsync(final, default));
-        Assert.Equal(final.Number + 1, book.LastBlock);
+        await Assert.ThrowsAsync<ChainException>(() => index.UpdateAsync(final, default));
+        Assert.Equal(final.Number + 1, index.LastBlock);
     }
 
     [Fact]
     public async Task A_missing_or_lagging_block_is_retried_and_only_a_replaced_block_resets_the_index()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
-        (EscrowBook book, EscrowWatch events) = (rig.Get<EscrowBook>(), rig.Get<EscrowWatch>());
+        (EscrowIndex index, EscrowMonitor events) = (rig.Get<EscrowIndex>(), rig.Get<EscrowMonitor>());
         string snapshot = $"{await rig.Anvil.CallAsync("evm_snapshot")}";
         Order order = await rig.OrderAsync([[1]]);
         await rig.UntilAsync(order, "awaitingUpload");
-        OrderEntry? entry = book.Find(order.Id);
+        OrderEntry? entry = index.Find(order.Id);
 
         rig.Faults.FinalityLag = 1;
         await Until("the lag is noticed", () => !events.IsCurrent);
@@ -101,14 +102,14 @@ public sealed class ProviderTests
         (rig.Faults.LongestLogRange, rig.Faults.Chances[Fault.ShortLogRanges]) = (1, 1);
         rig.Proxy.Requests.Clear();
         rig.Faults.Chances[Fault.NullBlock] = 0;
-        await Until("the keeper has caught up", () => events.IsCurrent && book.LastBlock > 40, rig.Describe);
-        Assert.Same(entry, book.Find(order.Id));
+        await Until("the keeper has caught up", () => events.IsCurrent && index.LastBlock > 40, rig.Describe);
+        Assert.Same(entry, index.Find(order.Id));
         int rounds = rig.Proxy.Requests.Count(static sent => $"{sent.Parameters}".Contains(Chain.Finalized, StringComparison.Ordinal));
         Assert.True(rounds >= 2, "One round has scanned all 40 ranges.");
 
         await rig.Anvil.CallAsync("evm_revert", snapshot);
         await rig.AdvanceAsync("""{"seconds":600}""");
-        await Until("the order is gone", () => book.Find(order.Id) is null, rig.Describe);
+        await Until("the order is gone", () => index.Find(order.Id) is null, rig.Describe);
     }
 
     [Theory]

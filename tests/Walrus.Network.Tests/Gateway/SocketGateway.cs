@@ -46,7 +46,7 @@ internal sealed class SocketGateway : IAsyncDisposable
     /// <param name="readMemory">The memory budget for the reads that <paramref name="look"/> intercepts.</param>
     public static async Task<SocketGateway> StartAsync(
         WalrusNetwork network, Func<GatewayOptions, GatewayOptions>? change = null,
-        Func<HttpRequestMessage, HttpResponseMessage?>? look = null, FindGateway? find = null, IKeeperDesk? keeper = null,
+        Func<HttpRequestMessage, HttpResponseMessage?>? look = null, FindGateway? find = null, IKeeperService? keeper = null,
         long readMemory = 64 << 20)
     {
         IServiceProvider services = network.Services(0);

@@ -150,7 +150,7 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
 
     /// <summary>Returns the names of S3's problems in <c>/health</c>.</summary>
     internal string[] Problems() =>
-        [.. Service<HealthBoard>().Check().Select(static active => active.Problem.Name).Where(static name => name is ['s', '3', ..])
+        [.. Service<HealthRegistry>().Check().Select(static active => active.Problem.Name).Where(static name => name is ['s', '3', ..])
             .Order()];
 
     /// <summary>Returns the keys that <c>walrus s3 verify</c> reports, each followed by "lost" or "at risk".</summary>

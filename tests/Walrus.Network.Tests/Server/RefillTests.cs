@@ -49,7 +49,7 @@ public sealed class RefillTests : IDisposable
         await using HostedServer server = await HostedServer.StartAsync(Arguments("--fee-budget", "8"), environment: null);
         string health = await server.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel);
         Assert.Contains("s3_refill_off", health, StringComparison.Ordinal);
-        Assert.Equal(2 * SpendingParts.Wal, server.Services.GetRequiredService<FeeLimit>().Budget.Available);
+        Assert.Equal(2 * SpendingDependencies.Wal, server.Services.GetRequiredService<FeeLimit>().Budget.Available);
     }
 
     [Fact]

@@ -54,12 +54,12 @@ public sealed class EmbeddedStoreCrashTests
         await PutTogetherAsync(store, Bytes.Keys(3, 5));
         await FlushAsync(store, device);
         await store.DeleteBlobAsync(Bytes.Blob(1), Cancel);
-        NoteDeleted(key => key.Blob == Bytes.Blob(1));
+        RecordDeleted(key => key.Blob == Bytes.Blob(1));
         await PutAsync(store, Bytes.Key(4, 1), 200);
         await FlushAsync(store, device);
         await PutAsync(store, Bytes.Key(5), 150);
         await store.DeleteShardAsync(new ShardIndex(1), Cancel);
-        NoteDeleted(key => key.Shard == new ShardIndex(1));
+        RecordDeleted(key => key.Shard == new ShardIndex(1));
         await PutAsync(store, Bytes.Key(6), 60);
         await FlushAsync(store, device);
         await PutTogetherAsync(store, Bytes.Keys(7, 2));
@@ -85,7 +85,7 @@ public sealed class EmbeddedStoreCrashTests
         _flushed.Add(new(device.Count, [.. _held], [.. _deleted]));
     }
 
-    private void NoteDeleted(Func<SliverKey, bool> which)
+    private void RecordDeleted(Func<SliverKey, bool> which)
     {
         _deleted.UnionWith(_held.Where(which));
         _held.RemoveWhere(key => which(key));

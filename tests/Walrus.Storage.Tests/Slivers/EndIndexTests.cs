@@ -22,7 +22,7 @@ public sealed class EndIndexTests
             await store.SetEndAsync(Bytes.Blob(blob), new Epoch(blob / 5u + 1), Cancel);
 
         List<BlobId> found = [];
-        for (NotedEnd? after = null; store.FindEnded(new Epoch(2), after, limit: 3) is { Count: > 0 } page; after = page[^1])
+        for (RecordedEnd? after = null; store.FindEnded(new Epoch(2), after, limit: 3) is { Count: > 0 } page; after = page[^1])
         {
             found.AddRange(page.Select(noted => noted.Blob));
             await store.DeleteBlobAsync(page[0].Blob, Cancel);

@@ -25,11 +25,11 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
         await Task.WhenAll(Enumerable.Range(0, 20).Select(async i =>
         {
             await journal.FindAsync(0, Cancel);
-            await AskAsync<object>((i % 2 == 0 ? orleans : s3).Source, "SELECT pg_sleep(0.02)");
+            await QueryAsync<object>((i % 2 == 0 ? orleans : s3).Source, "SELECT pg_sleep(0.02)");
         }));
 
         const string Sessions = "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND usesysid <> 0";
-        Assert.InRange(await AskAsync<long>(s3.Source, Sessions), 3, 5);
+        Assert.InRange(await QueryAsync<long>(s3.Source, Sessions), 3, 5);
     }
 
     [Fact]
@@ -39,9 +39,9 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
         PostgresPool first = PostgresPool.Acquire(database), last = PostgresPool.Acquire(database);
         first.Dispose();
         first.Dispose();
-        Assert.Equal(1, await AskAsync<int>(last.Source, "SELECT 1"));
+        Assert.Equal(1, await QueryAsync<int>(last.Source, "SELECT 1"));
         last.Dispose();
-        await Assert.ThrowsAsync<ObjectDisposedException>(() => AskAsync<int>(last.Source, "SELECT 1"));
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => QueryAsync<int>(last.Source, "SELECT 1"));
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
         await using NpgsqlDataSource unpooled = pool.CreateSessions();
         // The second query reuses a connection that was returned to the pool.
         foreach (NpgsqlDataSource source in new[] { pool.Source, pool.Source, unpooled })
-            Assert.InRange(await AskAsync<int>(source, Seconds), 1, 15);
+            Assert.InRange(await QueryAsync<int>(source, Seconds), 1, 15);
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
     {
         string database = await server.CreateDatabaseAsync();
         using PostgresPool tcp = PostgresPool.Acquire(database);
-        string folder = await AskAsync<string>(tcp.Source, "SHOW unix_socket_directories");
+        string folder = await QueryAsync<string>(tcp.Source, "SHOW unix_socket_directories");
         await using PostgresLedgerJournal journal = new($"{database};Host={folder}");
         Assert.Equal(0, await journal.GetHeadAsync(Cancel));
         Assert.Equal(0, await journal.AcquireWriterAsync(Cancel));
@@ -88,7 +88,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
     {
         string database = await server.CreateDatabaseAsync();
         using (PostgresPool owner = PostgresPool.Acquire(database))
-            await AskAsync<object>(owner.Source, "CREATE ROLE limited LOGIN CONNECTION LIMIT 0");
+            await QueryAsync<object>(owner.Source, "CREATE ROLE limited LOGIN CONNECTION LIMIT 0");
         await using PostgresLedgerJournal journal = new(database + ";Username=limited");
         IOException full = await Assert.ThrowsAsync<IOException>(() => journal.CheckConnectionAsync(Cancel));
         Assert.Matches("has no connection left .* needs up to 10. Raise max_connections", full.Message);
@@ -115,7 +115,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
         Assert.Contains("did not respond within 2 s", silence.Message, StringComparison.Ordinal);
     }
 
-    private static async Task<T> AskAsync<T>(NpgsqlDataSource source, string sql)
+    private static async Task<T> QueryAsync<T>(NpgsqlDataSource source, string sql)
     {
         await using NpgsqlConnection connection = await source.OpenConnectionAsync(Cancel);
         await using NpgsqlCommand command = PostgresSchema.Command(connection, sql);

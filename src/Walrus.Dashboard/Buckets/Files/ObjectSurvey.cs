@@ -32,7 +32,7 @@ internal sealed class ObjectSurvey(S3Session session, SliverSurvey slivers) : ID
         Pending = new(Level.Notice, "Pending", "Small files wait in the database for a few minutes, and then go to the nodes together."),
         Empty = new(Level.Good, "Empty", "Only its name is stored.");
 
-    private readonly SemaphoreSlim _turns = new(ObjectsAtOnce);
+    private readonly SemaphoreSlim _slots = new(ObjectsAtOnce);
     private readonly CancellationTokenSource _leaving = new();
     private readonly Dictionary<BlobId, Task<ImmutableArray<NodeSlivers>>> _answers = [];
     private string? _moment;
@@ -40,10 +40,10 @@ internal sealed class ObjectSurvey(S3Session session, SliverSurvey slivers) : ID
     /// <summary>
     /// Returns the health of an object's weakest blob. The nodes' responses are reused until <paramref name="moment"/> changes.
     /// </summary>
-    public async Task<ObjectSafety> AskAsync(
+    public async Task<ObjectSafety> QueryAsync(
         string bucket, string key, string? version, int shardsToRead, string moment, CancellationToken cancellationToken)
     {
-        await _turns.WaitAsync(cancellationToken);
+        await _slots.WaitAsync(cancellationToken);
         try
         {
             S3PlacementBody placement = await session.Client.GetPlacementAsync(bucket, key, version, cancellationToken);
@@ -52,7 +52,7 @@ internal sealed class ObjectSurvey(S3Session session, SliverSurvey slivers) : ID
 
             List<(BlobId Blob, ImmutableArray<NodeSlivers> Nodes)> blobs = [];
             foreach (BlobId blob in placement.BlobIds.Take(MaxBlobs).Select(static id => BlobId.Parse(id)))
-                blobs.Add((blob, await AskAsync(blob, moment).WaitAsync(cancellationToken)));
+                blobs.Add((blob, await QueryAsync(blob, moment).WaitAsync(cancellationToken)));
             (BlobId weakest, ImmutableArray<NodeSlivers> nodes) = blobs.MinBy(static blob => ObjectSafety.CountPresent(blob.Nodes));
             ObjectSafety safety = ObjectSafety.Of(weakest, nodes, shardsToRead);
             string note = placement switch
@@ -67,13 +67,13 @@ internal sealed class ObjectSurvey(S3Session session, SliverSurvey slivers) : ID
         }
         finally
         {
-            _turns.Release();
+            _slots.Release();
         }
     }
 
     public void Dispose() => _leaving.Cancel();
 
-    private Task<ImmutableArray<NodeSlivers>> AskAsync(BlobId blob, string moment)
+    private Task<ImmutableArray<NodeSlivers>> QueryAsync(BlobId blob, string moment)
     {
         if (_moment != moment)
             _answers.Clear();

@@ -12,7 +12,7 @@ namespace Walrus.Gateway.Blobs.Renewing;
 internal sealed record RenewalBacklog(string Name, long Due, Epoch? EarliestEnd, bool KeepsUp, bool WaitsForPrice, string? Failure);
 
 /// <summary>Monitors whether one payer's renewals are keeping up. This class is thread-safe.</summary>
-internal sealed class BacklogWatch(string name)
+internal sealed class BacklogMonitor(string name)
 {
     // The tolerated lag in epochs. A lag of one is normal right after an epoch change.
     private const int ToleratedLag = 1;
@@ -25,13 +25,13 @@ internal sealed class BacklogWatch(string name)
     // The last epoch in which renewals were keeping up, and the earliest end epoch at that time.
     private (Epoch At, Epoch End)? _baseline;
 
-    public void NoteResult(RenewalResult result)
+    public void RecordResult(RenewalResult result)
     {
         lock (_lock)
             _lastResult = result;
     }
 
-    public void NoteBacklog(long due, Epoch? earliestEnd, Epoch now, Epoch? latestEndToRenew)
+    public void RecordBacklog(long due, Epoch? earliestEnd, Epoch now, Epoch? latestEndToRenew)
     {
         lock (_lock)
         {

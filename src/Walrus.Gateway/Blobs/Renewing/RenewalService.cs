@@ -25,7 +25,7 @@ internal sealed class RenewalService(IRenewalLedger ledger)
     private const int MaxStalePlans = 100;
 
     private readonly RenewalPipeline _pipeline = new(ledger);
-    private readonly ConcurrentDictionary<string, BacklogWatch> _watches = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, BacklogMonitor> _watches = new(StringComparer.Ordinal);
 
     /// <summary>During a price spike, only blobs that end by this epoch are renewed. Null if there is no spike.</summary>
     public Epoch? LatestEndToRenew =>
@@ -35,7 +35,7 @@ internal sealed class RenewalService(IRenewalLedger ledger)
     public IReadOnlyList<RenewalBacklog> Backlogs =>
     [
         .. _watches.Values
-            .Select(watch => watch.Read(Now, LatestEndToRenew))
+            .Select(monitor => monitor.Read(Now, LatestEndToRenew))
             .OrderBy(static backlog => backlog.Name, StringComparer.Ordinal),
     ];
 
@@ -43,7 +43,7 @@ internal sealed class RenewalService(IRenewalLedger ledger)
 
     /// <summary>Records the renewals that are still due after a payer's round.</summary>
     public void ReportBacklog(string payerName, long due, Epoch? earliestEnd) =>
-        WatchOf(payerName).NoteBacklog(due, earliestEnd, Now, LatestEndToRenew);
+        WatchOf(payerName).RecordBacklog(due, earliestEnd, Now, LatestEndToRenew);
 
     /// <summary>Funds the payer's signers in advance, because that transaction could be outbid by the time the first blob is due.</summary>
     public Task PrepareAsync(RenewalPayer payer, CancellationToken cancellationToken) =>
@@ -65,7 +65,7 @@ internal sealed class RenewalService(IRenewalLedger ledger)
         foreach (DueBlob[] page in pages)
             result = result.Plus(await RenewPageAsync(payer, [.. page], fairShare, cancellationToken));
         if (!payer.CannotWait && result != RenewalResult.None)
-            WatchOf(payer.Name).NoteResult(result);
+            WatchOf(payer.Name).RecordResult(result);
         return result;
     }
 
@@ -110,7 +110,7 @@ internal sealed class RenewalService(IRenewalLedger ledger)
         };
     }
 
-    private BacklogWatch WatchOf(string payerName) => _watches.GetOrAdd(payerName, static name => new BacklogWatch(name));
+    private BacklogMonitor WatchOf(string payerName) => _watches.GetOrAdd(payerName, static name => new BacklogMonitor(name));
 }
 
 internal static class RenewalServices

@@ -25,7 +25,7 @@ internal sealed class FollowedCheckpoints(LedgerSources sources, LedgerReplica r
             return await _own.LatestAsync();
         (ulong height, CommitteeRoster? signers) =
             replica.Read(static machine => (machine.Head.Height, CheckpointGatherer.RosterOf(machine, machine.Head.Header)));
-        Checkpoint? relayed = await AskAsync(sources.Working.Take(1), async ledger =>
+        Checkpoint? relayed = await QueryAsync(sources.Working.Take(1), async ledger =>
         {
             Checkpoint checkpoint = await ledger.GetCheckpointAsync();
             bool isExecuted = replica.Copier is { } copier && await copier.ReachAsync(checkpoint.Header.Height, CancellationToken.None);
@@ -41,7 +41,7 @@ internal sealed class FollowedCheckpoints(LedgerSources sources, LedgerReplica r
     {
         if (replica.Headers.FindOpenTurn(epoch) is not { } turn)
             return null;
-        return await AskAsync(sources.Working.Concat(sources.Members(MembersPerAttempt)), async ledger =>
+        return await QueryAsync(sources.Working.Concat(sources.Members(MembersPerAttempt)), async ledger =>
         {
             CommitteeHandover handover = await ledger.GetHandoverAsync(epoch);
             handover.Verify(turn.Outgoing, founding.Certificates);
@@ -49,7 +49,7 @@ internal sealed class FollowedCheckpoints(LedgerSources sources, LedgerReplica r
         });
     }
 
-    private static async Task<T?> AskAsync<T>(IEnumerable<LedgerSource> candidates, Func<LedgerClient, Task<T?>> ask) where T : class
+    private static async Task<T?> QueryAsync<T>(IEnumerable<LedgerSource> candidates, Func<LedgerClient, Task<T?>> ask) where T : class
     {
         foreach (LedgerSource source in candidates)
         {

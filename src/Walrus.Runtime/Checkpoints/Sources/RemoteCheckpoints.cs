@@ -16,12 +16,12 @@ public sealed partial class RemoteCheckpoints(LedgerClient ledger, ILogger<Remot
         await LatestAsync() is { } latest && latest.Header.Height == height ? latest : null;
 
     /// <inheritdoc/>
-    public Task<Checkpoint?> LatestAsync() => AskAsync(ledger.GetCheckpointAsync());
+    public Task<Checkpoint?> LatestAsync() => QueryAsync(ledger.GetCheckpointAsync());
 
     /// <inheritdoc/>
-    public Task<CommitteeHandover?> FindHandoverAsync(Epoch epoch) => AskAsync(ledger.GetHandoverAsync(epoch));
+    public Task<CommitteeHandover?> FindHandoverAsync(Epoch epoch) => QueryAsync(ledger.GetHandoverAsync(epoch));
 
-    private async Task<T?> AskAsync<T>(Task<T> asked) where T : class
+    private async Task<T?> QueryAsync<T>(Task<T> asked) where T : class
     {
         try
         {

@@ -152,7 +152,7 @@ internal sealed class HeightBlocks(
         }
         catch (UpgradeRequiredException upgrade)
         {
-            replica.NoteUpgrade(upgrade);
+            replica.RecordUpgrade(upgrade);
             return null;
         }
     }

@@ -16,7 +16,7 @@ namespace Walrus.Grains.Consensus;
 /// process on an idle network both receive no messages, so this class queries the members to tell the difference. It is thread-safe.
 /// </summary>
 internal sealed class CommitteeContact(
-    LedgerReplica replica, CommitteeProbe probe, LocalVoters voters, DecisionFetcher fetcher, ConsensusWatch watch, LoopEvents events,
+    LedgerReplica replica, CommitteeProbe probe, LocalVoters voters, DecisionFetcher fetcher, ConsensusMonitor monitor, LoopEvents events,
     NetworkClock clock) : BackgroundService
 {
     /// <summary>The number of blocks by which a participating process may briefly lag.</summary>
@@ -54,7 +54,7 @@ internal sealed class CommitteeContact(
     /// The reason why this process's transactions are not being decided, or null if none is known. The message is safe to show to any
     /// caller.
     /// </summary>
-    public string? Halt => watch.Waiting is var waiting && waiting < SlowBlock ? null
+    public string? Halt => monitor.Waiting is var waiting && waiting < SlowBlock ? null
         : replica.JournalTrouble is not null ? "This operator cannot write its copy of the ledger. Use another operator's gateway."
         : _shortage is { } shortage && shortage.Head == Head ? shortage.Reason
         : waiting > LostBlock ? $"The ledger has stopped: the committee has not decided block {Head + 1} for {waiting.TotalSeconds:0} s."
@@ -86,7 +86,7 @@ internal sealed class CommitteeContact(
     }
 
     /// <summary>Records the results of probing all members that run in other processes.</summary>
-    public void Note(IReadOnlyList<ProbeResult> results)
+    public void Record(IReadOnlyList<ProbeResult> results)
     {
         (List<Seat> seats, HeightClaims claims) = ReadSeats();
         List<(Seat Seat, string Why)> absent = [];
@@ -145,8 +145,8 @@ internal sealed class CommitteeContact(
 
     private async Task FollowVotersAsync(CancellationToken stopping)
     {
-        if (watch.Waiting >= SlowBlock - Period)
-            Note(await Task.WhenAll(ReadSeats().Seats.Where(static seat => seat.Own is null).Select(AskAsync)).WaitAsync(stopping));
+        if (monitor.Waiting >= SlowBlock - Period)
+            Record(await Task.WhenAll(ReadSeats().Seats.Where(static seat => seat.Own is null).Select(QueryAsync)).WaitAsync(stopping));
     }
 
     /// <summary>Collects the members' claims. It waits briefly for a quorum of responses, and then accepts more than a third.</summary>
@@ -165,7 +165,7 @@ internal sealed class CommitteeContact(
         Learn(claims);
         return claims;
 
-        Task AskAny(Seat seat) => AskAsync(seat);
+        Task AskAny(Seat seat) => QueryAsync(seat);
     }
 
     /// <summary>Returns the members, and the claims of the members that run in this process.</summary>
@@ -211,24 +211,24 @@ internal sealed class CommitteeContact(
     /// Probes a member with a request that is sent after this call. Concurrent callers share the request, so each member has at most one in
     /// flight.
     /// </summary>
-    private Task<ProbeResult> AskAsync(Seat seat)
+    private Task<ProbeResult> QueryAsync(Seat seat)
     {
         ObjectId id = seat.Node.Id;
         lock (_lock)
         {
             if (_queued.TryGetValue(id, out Task<ProbeResult>? next))
                 return next;
-            next = _queued[id] = AskAfterAsync(_lastAsked.GetValueOrDefault(id));
+            next = _queued[id] = QueryAfterAsync(_lastAsked.GetValueOrDefault(id));
             _lastAsked[id] = Task.WhenAll(next, Task.Delay(Spacing, clock.Underlying));
             return next;
         }
 
-        async Task<ProbeResult> AskAfterAsync(Task? previous)
+        async Task<ProbeResult> QueryAfterAsync(Task? previous)
         {
             await (previous ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             lock (_lock)
                 _queued.Remove(id);
-            return await probe.AskAsync(seat.Node);
+            return await probe.QueryAsync(seat.Node);
         }
     }
 

@@ -23,9 +23,9 @@ internal sealed class DecisionFetcher(IConsensusIo io, LocalVoters voters, Netwo
     public bool IsBehind => _isBehind;
 
     /// <summary>Records that a peer claims to be at this height, and therefore to have all earlier decisions.</summary>
-    public void NoteClaim(NodeId peer, ulong height) => _claims[peer] = height;
+    public void RecordClaim(NodeId peer, ulong height) => _claims[peer] = height;
 
-    public void Ask(NodeId peer, ulong height)
+    public void Request(NodeId peer, ulong height)
     {
         if (!_waiting.Contains(peer) && !_running.Exists(fetch => fetch.Peer == peer))
             _waiting.Add(peer);

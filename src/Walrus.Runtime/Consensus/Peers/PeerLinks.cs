@@ -32,7 +32,7 @@ internal static class ConsensusLimits
 /// Sends messages and transactions to nodes in other processes, and requests decisions from them. Delivery is not guaranteed.
 /// </summary>
 internal sealed partial class PeerLinks(
-    ConsensusParts parts, IStorageNodeConnector shared, LedgerFounding founding, LedgerReplica replica, NetworkClock clock,
+    ConsensusDependencies parts, IStorageNodeConnector shared, LedgerFounding founding, LedgerReplica replica, NetworkClock clock,
     ILogger<PeerLinks> logger)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -49,7 +49,7 @@ internal sealed partial class PeerLinks(
     /// <summary>Returns whether the last request to a peer got no response, and nothing has been received from the peer since.</summary>
     public bool IsUnreachable(NodeId peer) => _unreachable.GetValueOrDefault(peer);
 
-    public void NoteHeard(NodeId peer) => _unreachable.TryRemove(peer, out _);
+    public void RecordContact(NodeId peer) => _unreachable.TryRemove(peer, out _);
 
     /// <summary>
     /// Queues an item for one of a peer's routes. A sender that is a member authenticates itself, which gives it its own quota at the peer.
@@ -72,12 +72,12 @@ internal sealed partial class PeerLinks(
         {
             using PooledBytes body = await ChannelTo(peer).GetBytesAsync(
                 path, ConsensusLimits.BatchBytes, Timeout, cancellationToken, Identify(asker, peer, PeerCredential.BodyOfFetch(from)));
-            NoteHeard(peer);
+            RecordContact(peer);
             return [.. MessageFormat.ReadAll(body.Memory.Span, ConsensusLimits.BatchItems).OfType<Decision>()];
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            NoteFailure(peer, failure);
+            RecordFailure(peer, failure);
             return [];
         }
     }
@@ -94,16 +94,16 @@ internal sealed partial class PeerLinks(
             await ChannelTo(to).SendAsync(
                 HttpMethod.Post, path, new UploadContent(body), Timeout, static (_, _) => Task.FromResult(true), CancellationToken.None,
                 Identify(sender, to, body));
-            NoteHeard(to);
+            RecordContact(to);
         }
         // A peer controls its URL and its responses, so it can cause any exception. Important messages are resent.
         catch (Exception failure)
         {
-            NoteFailure(to, failure);
+            RecordFailure(to, failure);
         }
     }
 
-    private void NoteFailure(NodeId peer, Exception failure)
+    private void RecordFailure(NodeId peer, Exception failure)
     {
         _unreachable[peer] = failure is NodeUnreachableException;
         Log.NotReached(logger, peer.ToObjectId(), failure.Message);

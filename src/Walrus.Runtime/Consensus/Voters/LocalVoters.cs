@@ -14,7 +14,8 @@ namespace Walrus.Grains.Consensus;
 /// decides which nodes get a new signing record.
 /// </summary>
 internal sealed partial class LocalVoters(
-    ConsensusParts parts, LocalNodes nodes, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, ILogger<LocalVoters> logger)
+    ConsensusDependencies parts, LocalNodes nodes, LedgerFounding founding, LedgerReplica replica,
+    NetworkClock clock, ILogger<LocalVoters> logger)
 {
     private readonly long _startedAtMs = clock.WallMilliseconds;
     private readonly Digest _network = NetworkId.Of(founding.Genesis).Bytes.ToDigest();

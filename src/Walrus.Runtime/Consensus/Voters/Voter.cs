@@ -54,7 +54,7 @@ internal sealed class Voter(
         foreach (ValidatorSet old in _keys.Keys.Where(set => set != _height.Context.Validators).ToList())
             _keys.Remove(old);
         (_height, _keys[height.Context.Validators], HasDecided, HasSeenBlock) = (height, height.Keys, false, false);
-        Validator ??= new Validator(new ValidatorParts(id, network, this, this, new TimingOptions()), record?.Synced, startedAtMs);
+        Validator ??= new Validator(new ValidatorDependencies(id, network, this, this, new TimingOptions()), record?.Synced, startedAtMs);
         Handle(new Input.StartHeight(height.Context), clockMs);
     }
 

@@ -32,27 +32,27 @@ internal sealed record ProbeResult(StorageNode Node, NodeHealth? Health, string?
 }
 
 /// <summary>Probes the health of storage nodes over HTTP, using the addresses and keys that are recorded on the ledger.</summary>
-internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients clients, ConsensusParts parts, NetworkClock clock)
+internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients clients, ConsensusDependencies parts, NetworkClock clock)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    public async Task<ProbeResult[]> AskAsync(Func<LedgerMachine, IEnumerable<ObjectId>> choose, CancellationToken cancellationToken)
+    public async Task<ProbeResult[]> QueryAsync(Func<LedgerMachine, IEnumerable<ObjectId>> choose, CancellationToken cancellationToken)
     {
         StorageNode[] nodes = replica.Read(machine => choose(machine).Select(id => machine.FindNode(id)!).ToArray());
         using CancellationTokenSource limit = new(Timeout, clock.Underlying);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        ProbeResult[] results = await Task.WhenAll(nodes.Select(node => AskAsync(node, either.Token)));
+        ProbeResult[] results = await Task.WhenAll(nodes.Select(node => QueryAsync(node, either.Token)));
         cancellationToken.ThrowIfCancellationRequested();
         return results;
     }
 
-    public async Task<ProbeResult> AskAsync(StorageNode node)
+    public async Task<ProbeResult> QueryAsync(StorageNode node)
     {
         using CancellationTokenSource limit = new(Timeout, clock.Underlying);
-        return await AskAsync(node, limit.Token);
+        return await QueryAsync(node, limit.Token);
     }
 
-    private async Task<ProbeResult> AskAsync(StorageNode node, CancellationToken cancellationToken)
+    private async Task<ProbeResult> QueryAsync(StorageNode node, CancellationToken cancellationToken)
     {
         try
         {

@@ -19,7 +19,7 @@ namespace Walrus.Grains.Health;
 /// </summary>
 internal sealed class NetworkSurvey(
     LedgerReplica replica, ILedgerJournal journal, CommitteeProbe probe, ProcessReporter self, ISiloStatusOracle silos,
-    IGrainFactory grains, NetworkClock clock, ConsensusWatch consensus, ILogger<NetworkSurvey> logger)
+    IGrainFactory grains, NetworkClock clock, ConsensusMonitor consensus, ILogger<NetworkSurvey> logger)
 {
     /// <summary>
     /// The problem that is reported when a process has found unreadable blobs. The grace period covers startup, when nodes briefly cannot
@@ -52,10 +52,10 @@ internal sealed class NetworkSurvey(
     private async Task<NetworkStatusBody> SurveyAsync()
     {
         ulong height = replica.Read(static machine => machine.Head.Height);
-        Task<ProbeResult[]> probing = AskNodesAsync();
-        (Task<ProcessStatusBody[]> asking, Task<bool> reading) = (AskProcessesAsync(), JournalAnswersAsync());
+        Task<ProbeResult[]> probing = QueryNodesAsync();
+        (Task<ProcessStatusBody[]> asking, Task<bool> reading) = (QueryProcessesAsync(), JournalAnswersAsync());
         (ProbeResult[] probed, ProcessStatusBody[] processes, bool journalAnswers) = (await probing, await asking, await reading);
-        replica.Contact?.Note(probed);
+        replica.Contact?.Record(probed);
         ulong? catchingUpTo = replica.Contact is { IsBehind: true } contact ? contact.ProvenHeight : null;
         string? proposer = consensus.Describe()?.Proposer;
         string? orderer = proposer is null
@@ -149,10 +149,10 @@ internal sealed class NetworkSurvey(
     /// <summary>
     /// Probes the nodes. A transfer can take many epochs, so former members are included while they report that they still have shards.
     /// </summary>
-    private async Task<ProbeResult[]> AskNodesAsync()
+    private async Task<ProbeResult[]> QueryNodesAsync()
     {
-        Task<ProbeResult[]> asking = probe.AskAsync(PossibleSources, CancellationToken.None);
-        ProbeResult[] withDuties = await probe.AskAsync(NodesWithDuties, CancellationToken.None);
+        Task<ProbeResult[]> asking = probe.QueryAsync(PossibleSources, CancellationToken.None);
+        ProbeResult[] withDuties = await probe.QueryAsync(NodesWithDuties, CancellationToken.None);
         IEnumerable<ProbeResult> sources = (await asking).Where(static result => result.Health?.ShardSummary.ReadOnly > 0);
         return [.. withDuties.UnionBy(sources, static result => result.Node.Id)];
     }
@@ -210,10 +210,10 @@ internal sealed class NetworkSurvey(
     /// <summary>
     /// Queries the active silos. The cluster does not keep the roles of a dead silo, so this method remembers the gateways it has seen.
     /// </summary>
-    private async Task<ProcessStatusBody[]> AskProcessesAsync()
+    private async Task<ProcessStatusBody[]> QueryProcessesAsync()
     {
         SiloAddress[] active = [.. silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Union([silos.SiloAddress])];
-        ProcessStatusBody?[] answers = await Task.WhenAll(active.Select(AskProcessAsync));
+        ProcessStatusBody?[] answers = await Task.WhenAll(active.Select(QueryProcessAsync));
         long now = clock.Underlying.GetTimestamp();
         List<ProcessStatusBody> found = [];
         foreach ((SiloAddress silo, ProcessStatusBody? answer) in active.Zip(answers))
@@ -237,7 +237,7 @@ internal sealed class NetworkSurvey(
 
     private static ProcessStatusBody Silent(string name, string[] roles) => new(name, Answers: false, roles, IsOrderer: false, 0, [], []);
 
-    private async Task<ProcessStatusBody?> AskProcessAsync(SiloAddress silo)
+    private async Task<ProcessStatusBody?> QueryProcessAsync(SiloAddress silo)
     {
         if (silo.Equals(silos.SiloAddress))
             return self.Report();

@@ -18,13 +18,13 @@ internal sealed record DiskReport(Func<NodeDeviceBody[]> ListDevices, Func<DiskB
 
 /// <summary>Describes this process.</summary>
 internal sealed class ProcessReporter(
-    ProcessIdentity identity, HealthBoard board, LedgerReplica replica, NetworkClock clock,
-    JobBoard? jobs = null, OutlookBoard? outlook = null, DiskReport? disks = null)
+    ProcessIdentity identity, HealthRegistry registry, LedgerReplica replica, NetworkClock clock,
+    JobRegistry? jobs = null, OutlookRegistry? outlook = null, DiskReport? disks = null)
 {
     public ProcessStatusBody Report()
     {
         ActiveProblemBody[] problems =
-            [.. board.Check().Select(static active => new ActiveProblemBody(active.Problem.Name, active.Problem.Node, active.Reason))];
+            [.. registry.Check().Select(static active => new ActiveProblemBody(active.Problem.Name, active.Problem.Node, active.Reason))];
         JobBody[]? running = jobs?.List().Select(Describe).ToArray();
         OutlookBody[]? entries = outlook?.Describe();
         DiskBody[]? listed = disks?.ListDisks();

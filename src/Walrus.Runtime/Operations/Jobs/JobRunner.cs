@@ -8,7 +8,8 @@ using Walrus.Grains.Placement;
 namespace Walrus.Grains.Jobs;
 
 /// <summary>Schedules and runs the steps of one job. It backs off after failures, logs them and reports them in <c>/health</c>.</summary>
-internal sealed partial class JobRunner(IJob job, JobBoard board, HealthBoard health, TimeProvider time, ILogger logger) : BackgroundService
+internal sealed partial class JobRunner(IJob job, JobRegistry registry, HealthRegistry health, TimeProvider time, ILogger logger)
+    : BackgroundService
 {
     private readonly SemaphoreSlim _lock = new(1, 1);
 
@@ -30,7 +31,7 @@ internal sealed partial class JobRunner(IJob job, JobBoard board, HealthBoard he
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        board.Add(this);
+        registry.Add(this);
         ReportHealth();
         return base.StartAsync(cancellationToken);
     }

@@ -16,7 +16,7 @@ internal static class JobServices
     /// </summary>
     public static IServiceCollection AddJob<TJob>(this IServiceCollection services) where TJob : class, IJob
     {
-        services.TryAddSingleton<JobBoard>();
+        services.TryAddSingleton<JobRegistry>();
         services.TryAddSingleton<TJob>();
         if (typeof(TJob).IsAssignableTo(typeof(IHostedService)))
             services.AddSingleton(static provider => (IHostedService)provider.GetRequiredService<TJob>());
@@ -28,8 +28,8 @@ internal static class JobServices
         TJob job = services.GetRequiredService<TJob>();
         JobRunner runner = new(
             job,
-            services.GetRequiredService<JobBoard>(),
-            services.GetRequiredService<HealthBoard>(),
+            services.GetRequiredService<JobRegistry>(),
+            services.GetRequiredService<HealthRegistry>(),
             services.GetRequiredService<NetworkClock>().Underlying,
             services.GetRequiredService<ILogger<TJob>>())
         {

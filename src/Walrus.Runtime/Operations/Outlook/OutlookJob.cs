@@ -8,7 +8,7 @@ namespace Walrus.Grains.Outlook;
 
 /// <summary>Reads every source, adds forecasts from the history, and publishes the result.</summary>
 internal sealed class OutlookJob(
-    IEnumerable<IOutlookSource> sources, OutlookHistory history, OutlookBoard board, SpendingMeter spending, LedgerReplica replica,
+    IEnumerable<IOutlookSource> sources, OutlookHistory history, OutlookRegistry registry, SpendingMeter spending, LedgerReplica replica,
     NetworkClock clock) : IJob
 {
     private static readonly Problem Failing = new("outlook_failing") { Grace = TimeSpan.FromMinutes(1) };
@@ -47,7 +47,7 @@ internal sealed class OutlookJob(
             }
         }
 
-        board.Publish(_entries.Values.SelectMany(static entries => entries));
+        registry.Publish(_entries.Values.SelectMany(static entries => entries));
         history.Save();
         return failures is [] ? StepResult.Done : throw new AggregateException("Part of the outlook is outdated.", failures);
     }

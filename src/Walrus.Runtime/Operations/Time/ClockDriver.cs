@@ -21,7 +21,7 @@ public sealed class ClockDriver(
 {
     private static readonly TimeSpan StageTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan SlowMember = TimeSpan.FromSeconds(3);
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SemaphoreSlim _lock = new(1, 1);
 
     /// <summary>Work outside the ledger that the clock waits for after each step, such as extending blobs before they expire.</summary>
     internal ConcurrentQueue<Func<CancellationToken, Task>> AfterStep { get; } = new();
@@ -41,7 +41,7 @@ public sealed class ClockDriver(
     /// <summary>Moves the clock by <paramref name="span"/>.</summary>
     public async Task AdvanceAsync(TimeSpan span, CancellationToken cancellation = default)
     {
-        await _turn.WaitAsync(cancellation);
+        await _lock.WaitAsync(cancellation);
         try
         {
             await RunAsync(BeforeAdvance, cancellation);
@@ -51,14 +51,14 @@ public sealed class ClockDriver(
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 
     /// <summary>Moves the clock until <paramref name="count"/> more epochs have started and settled.</summary>
     public async Task AdvanceEpochsAsync(uint count, CancellationToken cancellation = default)
     {
-        await _turn.WaitAsync(cancellation);
+        await _lock.WaitAsync(cancellation);
         try
         {
             await RunAsync(BeforeAdvance, cancellation);
@@ -68,7 +68,7 @@ public sealed class ClockDriver(
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 
@@ -79,7 +79,7 @@ public sealed class ClockDriver(
     /// <returns>The amount that the clock was advanced, or zero if the ledger is not ahead.</returns>
     public async Task<TimeSpan> CatchUpAsync(CancellationToken cancellation = default)
     {
-        await _turn.WaitAsync(cancellation);
+        await _lock.WaitAsync(cancellation);
         try
         {
             if (replica.Copier is { } copier)
@@ -92,12 +92,12 @@ public sealed class ClockDriver(
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _turn.Dispose();
+    public void Dispose() => _lock.Dispose();
 
     /// <summary>
     /// Advances the clock to the next deadline of the epoch or its storage challenge, or to <paramref name="target"/> if that is earlier.

@@ -27,7 +27,7 @@ internal sealed class RefusalBackoff<TStep>(NetworkClock clock, TimeSpan first, 
     }
 
     /// <summary>Records that the last attempt was rejected. The delay doubles each time.</summary>
-    public void NoteRefusal()
+    public void RecordRefusal()
     {
         _refusedAt = clock.Underlying.GetTimestamp();
         _pause = TimeSpan.FromTicks(Math.Clamp(2 * _pause.Ticks, first.Ticks, max.Ticks));

@@ -9,7 +9,7 @@ namespace Walrus.Grains.Ledger;
 /// </summary>
 internal sealed class FollowedBlocks(JournalWriter writer, BlockDates dates) : IDisposable
 {
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SemaphoreSlim _lock = new(1, 1);
     private TimeSpan _journaledOffset;
 
     /// <summary>The steady clock's timestamp when the last block was written.</summary>
@@ -21,7 +21,7 @@ internal sealed class FollowedBlocks(JournalWriter writer, BlockDates dates) : I
     /// </exception>
     public async Task WriteAsync(IEnumerable<Block> blocks, CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellationToken);
+        await _lock.WaitAsync(cancellationToken);
         try
         {
             foreach (Block block in blocks.Where(block => block.Header.Height > writer.Machine.Head.Height))
@@ -34,11 +34,11 @@ internal sealed class FollowedBlocks(JournalWriter writer, BlockDates dates) : I
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 
-    public void Dispose() => _turn.Dispose();
+    public void Dispose() => _lock.Dispose();
 
     private PreparedBlock Execute(Block block)
     {

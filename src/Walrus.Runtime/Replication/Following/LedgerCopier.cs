@@ -106,7 +106,7 @@ internal sealed class LedgerCopier : BackgroundService
             }
             catch (UpgradeRequiredException upgrade)
             {
-                _replica.NoteUpgrade(upgrade);
+                _replica.RecordUpgrade(upgrade);
             }
             catch (Exception failure) when (failure is IOException or StorageException && !_replica.HasFailed)
             {

@@ -26,7 +26,7 @@ public sealed class LedgerPast(
     // An anonymous request must not be able to fill the disk with a second copy of a large state.
     private const int MaxSnapshotMiB = 64;
 
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SemaphoreSlim _lock = new(1, 1);
 
     /// <summary>Runs a query on the state after the block at a height.</summary>
     /// <exception cref="LedgerPastException">The block does not exist yet, or no stored state is close enough before it.</exception>
@@ -37,7 +37,7 @@ public sealed class LedgerPast(
         ulong head = replica.Read(static machine => machine.Head.Height);
         if (height > head)
             throw new LedgerPastException($"Block {height} does not exist yet: the last one is {head}.");
-        await _turn.WaitAsync(cancellation);
+        await _lock.WaitAsync(cancellation);
         try
         {
             return await Task.Run(() => replica.StateFolder?.WithScratchAsync(QueryAsync) ?? QueryAsync(store: null), cancellation);
@@ -48,14 +48,14 @@ public sealed class LedgerPast(
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
 
         async Task<T> QueryAsync(StoreOptions? store) => query(await RebuildAsync(height, store, cancellation));
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _turn.Dispose();
+    public void Dispose() => _lock.Dispose();
 
     private async Task<LedgerMachine> RebuildAsync(ulong height, StoreOptions? store, CancellationToken cancellationToken)
     {

@@ -91,12 +91,12 @@ internal sealed class SnapshotCertifier : BackgroundService
             CommitteeRoster roster = _replica.Read(static machine => CommitteeRoster.Of(machine.CurrentCommittee));
             if (roster.Epoch > summary.Epoch || _snapshots.Written.Count > 0)
                 return null;
-            if (roster.Epoch == summary.Epoch && await AskAllAsync(roster, summary, stopping) is { } certificate)
+            if (roster.Epoch == summary.Epoch && await QueryAllAsync(roster, summary, stopping) is { } certificate)
                 return certificate;
         }
     }
 
-    private async Task<Certificate?> AskAllAsync(CommitteeRoster roster, SnapshotSummary summary, CancellationToken stopping)
+    private async Task<Certificate?> QueryAllAsync(CommitteeRoster roster, SnapshotSummary summary, CancellationToken stopping)
     {
         byte[] message = summary.Message.ToBytes();
         SignedMessage?[] answers = await Task.WhenAll(roster.Members.Select(async member =>

@@ -48,11 +48,11 @@ internal sealed class SnapshotJoin(
         IEnumerable<LedgerSource> others = from peer in Peers.Given
                                            where !founding.Genesis.Nodes.Any(node => node.Name == peer.Key)
                                            select LedgerSource.OfNode(nodes, peer.Value, default);
-        LedgerSource?[] answers = await Task.WhenAll(founders.Concat(others).Select(AskAsync));
+        LedgerSource?[] answers = await Task.WhenAll(founders.Concat(others).Select(QueryAsync));
         cancellationToken.ThrowIfCancellationRequested();
         return answers.OfType<LedgerSource>().Take(1);
 
-        async Task<LedgerSource?> AskAsync(LedgerSource founder)
+        async Task<LedgerSource?> QueryAsync(LedgerSource founder)
         {
             try
             {

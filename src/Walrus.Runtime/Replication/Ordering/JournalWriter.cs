@@ -20,7 +20,7 @@ namespace Walrus.Grains.Ledger;
 internal sealed class JournalWriter(LedgerReplica replica, ILedgerJournal journal, TimeProvider time, CancellationToken ending)
     : IAsyncDisposable
 {
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SemaphoreSlim _lock = new(1, 1);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // This buffer is reused for all blocks that are executed here.
@@ -64,7 +64,7 @@ internal sealed class JournalWriter(LedgerReplica replica, ILedgerJournal journa
     public void StopLeading()
     {
         _leads = false;
-        replica.ReleaseTurn();
+        replica.ReleaseLock();
     }
 
     /// <summary>Appends the entry of a decided block, unless the journal has that height. Returns the journal's head.</summary>
@@ -81,7 +81,7 @@ internal sealed class JournalWriter(LedgerReplica replica, ILedgerJournal journa
         _ended.TrySetCanceled(CancellationToken.None);
         _ended.Task.Ignore();
         await journal.ReleaseWriterAsync();
-        replica.EndLead(holdsTurn: _leads);
+        replica.EndLead(holdsLock: _leads);
     }
 
     /// <summary>
@@ -106,7 +106,7 @@ internal sealed class JournalWriter(LedgerReplica replica, ILedgerJournal journa
 
     private async Task<long> AppendAsync(ReadOnlyMemory<byte>[] entries, ulong? height, CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellationToken);
+        await _lock.WaitAsync(cancellationToken);
         try
         {
             if (_ended.Task.IsCompleted)
@@ -128,7 +128,7 @@ internal sealed class JournalWriter(LedgerReplica replica, ILedgerJournal journa
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 }

@@ -54,7 +54,7 @@ public sealed partial class LedgerReplica
     }
 
     /// <summary>Records a verified checkpoint, and wakes the nodes that wait for one.</summary>
-    internal void NoteSigned(ulong height)
+    internal void RecordSigned(ulong height)
     {
         if (Retention is not { } retention || height <= retention.SignedHeight)
             return;

@@ -69,7 +69,7 @@ public sealed partial class LedgerReplica
             await store.AfterSnapshotAsync(restored.Header);
     }
 
-    private async Task SaveAsync(SnapshotKeeper snapshots)
+    private async Task SaveAsync(SnapshotScheduler snapshots)
     {
         if (_follower.Store is { } store)
             await store.SaveAsync(wait: true);

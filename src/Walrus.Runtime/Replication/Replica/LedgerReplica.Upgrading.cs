@@ -18,7 +18,7 @@ public sealed partial class LedgerReplica
     /// Records that the next block needs a later release. The report is cleared if a block at that height is executed after all, so a
     /// forged block cannot make it permanent.
     /// </summary>
-    internal void NoteUpgrade(UpgradeRequiredException upgrade)
+    internal void RecordUpgrade(UpgradeRequiredException upgrade)
     {
         _upgrade = upgrade;
         Announce();
@@ -30,7 +30,7 @@ public sealed partial class LedgerReplica
     internal void CheckRules()
     {
         if (RequiredUpgrade is null && Read(static machine => machine.FindRequiredUpgrade()) is { } upgrade)
-            NoteUpgrade(upgrade);
+            RecordUpgrade(upgrade);
     }
 
     /// <summary>Waits until the replica has applied all journal entries, and throws if an entry requires a later release.</summary>

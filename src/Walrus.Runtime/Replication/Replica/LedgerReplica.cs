@@ -32,8 +32,8 @@ public sealed partial class LedgerReplica : BackgroundService
     private readonly LedgerFounding _founding;
     private readonly StartProgress _progress;
     private readonly StateLoader? _loader;
-    private readonly SnapshotKeeper? _keeper;
-    private readonly EventKeeper? _events;
+    private readonly SnapshotScheduler? _keeper;
+    private readonly EventLogWriter? _events;
     private readonly LedgerSnapshotOptions _options = new();
     private readonly Lock _state = new();
 
@@ -41,7 +41,7 @@ public sealed partial class LedgerReplica : BackgroundService
     private readonly Lock _executing = new();
 
     // Held by the machine's only writer: the loop that follows the journal, or the orderer.
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SemaphoreSlim _lock = new(1, 1);
     private readonly CancellationTokenSource _ending = new();
     private readonly Lock _waiters = new();
     private TaskCompletionSource _moved = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -78,14 +78,14 @@ public sealed partial class LedgerReplica : BackgroundService
         Answering = new LedgerCondition("The ledger", troubles);
         Copying = new LedgerCondition("This process's journal", troubles);
         Blocks = meters is null ? null : new BlockMetrics(meters);
-        _events = events is null ? null : new EventKeeper(events, logger);
+        _events = events is null ? null : new EventLogWriter(events, logger);
         _founding = founding;
         _progress = new StartProgress(logger, _time);
         if (snapshots is not null)
         {
             _loader = new StateLoader(snapshots, journal, founding, checkpoints, _progress, logger);
             _options = options ?? new LedgerSnapshotOptions();
-            _keeper = new SnapshotKeeper(snapshots, journal, _options, clock, Headers, _events, _executing, _state, logger);
+            _keeper = new SnapshotScheduler(snapshots, journal, _options, clock, Headers, _events, _executing, _state, logger);
         }
 
         _follower = new LedgerFollower(founding, clock, Headers, signatures: null);
@@ -215,7 +215,7 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <exception cref="Exception">Any failure that prevents the replica from following the journal.</exception>
     internal async Task<JournalWriter> LeadAsync(LedgerFounding founding, CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellationToken);
+        await _lock.WaitAsync(cancellationToken);
         try
         {
             _ending.Token.ThrowIfCancellationRequested();
@@ -230,7 +230,7 @@ public sealed partial class LedgerReplica : BackgroundService
         {
             // The next orderer needs the lock.
             await _journal.ReleaseWriterAsync();
-            _turn.Release();
+            _lock.Release();
             throw;
         }
     }
@@ -252,7 +252,7 @@ public sealed partial class LedgerReplica : BackgroundService
     }
 
     /// <summary>Reports that the orderer is not responding or not producing blocks, unless a known failure already explains that.</summary>
-    internal void NoteSilence(Exception cause)
+    internal void RecordSilence(Exception cause)
     {
         // A stalled committee is reported separately, with its cause.
         if (!OrdersByCommittee && (JournalTrouble ?? Copier?.Dates.Trouble) is null)
@@ -262,14 +262,14 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>From now on, takes a snapshot whenever an epoch begins.</summary>
     internal void OfferSnapshots(EpochSnapshots epochs) => _keeper?.Epochs = epochs;
 
-    internal void EndLead(bool holdsTurn)
+    internal void EndLead(bool holdsLock)
     {
         _isLed = false;
-        if (holdsTurn)
-            ReleaseTurn();
+        if (holdsLock)
+            ReleaseLock();
     }
 
-    internal void ReleaseTurn() => _turn.Release();
+    internal void ReleaseLock() => _lock.Release();
 
     /// <summary>Starts following the journal. Further calls have no effect.</summary>
     public override Task StartAsync(CancellationToken cancellationToken)
@@ -284,7 +284,7 @@ public sealed partial class LedgerReplica : BackgroundService
         await base.StopAsync(cancellationToken);
         await _ending.CancelAsync();
         // Limit the wait for the orderer to release the replica, because a hung journal may keep it from finishing its block.
-        if (_keeper is null || !await _turn.WaitAsync(_options.StopWait, CancellationToken.None))
+        if (_keeper is null || !await _lock.WaitAsync(_options.StopWait, CancellationToken.None))
             return;
         try
         {
@@ -294,7 +294,7 @@ public sealed partial class LedgerReplica : BackgroundService
         finally
         {
             await _keeper.AbandonAsync();
-            _turn.Release();
+            _lock.Release();
         }
     }
 
@@ -303,7 +303,7 @@ public sealed partial class LedgerReplica : BackgroundService
     {
         base.Dispose();
         _ending.Dispose();
-        _turn.Dispose();
+        _lock.Dispose();
     }
 
     /// <inheritdoc/>
@@ -342,7 +342,7 @@ public sealed partial class LedgerReplica : BackgroundService
         {
             // The process stays up and serves its current state.
             Following.Fail(upgrade);
-            NoteUpgrade(upgrade);
+            RecordUpgrade(upgrade);
         }
         catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
         {
@@ -353,14 +353,14 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>Takes the writer lock and applies all journal entries that are currently durable.</summary>
     internal async Task TakeTurnAsync(CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellationToken);
+        await _lock.WaitAsync(cancellationToken);
         try
         {
             await FollowAsync(cancellationToken);
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 
@@ -380,7 +380,7 @@ public sealed partial class LedgerReplica : BackgroundService
                 isBlock = _follower.Apply(record);
             Announce();
             if (isBlock)
-                NoteOrderer();
+                RecordOrderer();
             await KeepAsync(isBlock ? record.Bytes.Length : 0);
             _progress.Replayed(record.Position + 1);
         }
@@ -392,7 +392,7 @@ public sealed partial class LedgerReplica : BackgroundService
     }
 
     /// <summary>Clears ordering failures, because a block from another process shows that an orderer is running.</summary>
-    private void NoteOrderer()
+    private void RecordOrderer()
     {
         Ordering.Clear();
         Answering.Clear();

@@ -47,7 +47,7 @@ public sealed class RemoteLedgerJournal(LedgerClient ledger, Genesis genesis, Ti
             while (coming.Count < FetchedAhead && next < head)
                 coming.Enqueue((next, ledger.GetBlockAsync((ulong)next++, cancellationToken)));
             (long height, Task<Block> block) = coming.Dequeue();
-            yield return Record(height, new JournalEntry.Appended(await AskAsync(block)));
+            yield return Record(height, new JournalEntry.Appended(await QueryAsync(block)));
         }
     }
 
@@ -58,13 +58,13 @@ public sealed class RemoteLedgerJournal(LedgerClient ledger, Genesis genesis, Ti
         if (position == 0)
             return Record(0, new JournalEntry.Founding(genesis));
         return position < await GetHeadAsync(cancellationToken)
-            ? Record(position, new JournalEntry.Appended(await AskAsync(ledger.GetBlockAsync((ulong)position, cancellationToken))))
+            ? Record(position, new JournalEntry.Appended(await QueryAsync(ledger.GetBlockAsync((ulong)position, cancellationToken))))
             : null;
     }
 
     /// <inheritdoc/>
     public async ValueTask<long> GetHeadAsync(CancellationToken cancellationToken = default) =>
-        PositionAfter((await AskAsync(ledger.GetInfoAsync(cancellationToken))).HeadHeight);
+        PositionAfter((await QueryAsync(ledger.GetInfoAsync(cancellationToken))).HeadHeight);
 
     /// <inheritdoc/>
     public async ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default)
@@ -82,7 +82,7 @@ public sealed class RemoteLedgerJournal(LedgerClient ledger, Genesis genesis, Ti
     private static JournalRecord Record(long position, JournalEntry entry) => new(position, BcsFormat.ToBytes(entry));
 
     /// <summary>Reports gateway failures as I/O errors, because they may be transient like those of a disk or a database.</summary>
-    private static async Task<T> AskAsync<T>(Task<T> asked)
+    private static async Task<T> QueryAsync<T>(Task<T> asked)
     {
         try
         {

@@ -14,7 +14,7 @@ namespace Walrus.Grains.Ledger;
 /// </summary>
 internal sealed class StoredState(
     IStateFolder folder, ILedgerJournal journal, LedgerFounding founding, NetworkClock clock, ExecutedHeaders headers,
-    EventKeeper? events, Action<StateStoreException> failed)
+    EventLogWriter? events, Action<StateStoreException> failed)
 {
     // These limit the replay after a crash to this many blocks, or to a few seconds of traffic on a busy ledger.
     public const int MaxUnsavedBlocks = 500;

@@ -56,7 +56,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         await PayAsync(request, question);
         IEnumerable<AccessRequest> implied = kind switch
         {
-            RequestKind.Store or RequestKind.Copy => AskAboutNewObject(request, question),
+            RequestKind.Store or RequestKind.Copy => DescribeNewObjectAccess(request, question),
             RequestKind.Attributes => [question.For(S3Action.GetObjectAttributes) with { Purpose = Purpose.GrantsNothing }],
             _ => [],
         };
@@ -115,7 +115,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     /// <summary>
     /// Builds the access checks for an upload's headers. Each header requires the same action as setting that value separately.
     /// </summary>
-    private static IEnumerable<AccessRequest> AskAboutNewObject(S3Request request, AccessRequest store)
+    private static IEnumerable<AccessRequest> DescribeNewObjectAccess(S3Request request, AccessRequest store)
     {
         AccessRequest setUp = store with { Object = null, Purpose = Purpose.SetsUpObject };
         string owner = request.Bucket.Owner, writer = request.Caller.UserIn(request.Bucket) ?? owner;

@@ -27,7 +27,7 @@ internal sealed class WebsiteEndpoint(CatalogDatabase catalog, RequestAccess acc
             ?? throw S3Exception.OfBucket(404, "NoSuchWebsiteConfiguration", request.BucketName, "The bucket has no website.");
 
         Website<Readable> website = new(RulesOf(settings, request), new Objects(request, catalog, access));
-        WebsiteAnswer<Readable> answer = await website.ResolveAsync(path, spellings: [path], acceptsHtml: false);
+        WebsiteResponse<Readable> answer = await website.ResolveAsync(path, spellings: [path], acceptsHtml: false);
         request.Response.StatusCode = answer.Status;
         if (answer.Location is { } location)
         {

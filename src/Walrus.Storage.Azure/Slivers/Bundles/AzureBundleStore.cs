@@ -65,7 +65,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
         AzureBundleStore store = new(new BundleContainer(container, prefix), folder);
         try
         {
-            return await store.AskAsync(StartAsync(), cancellationToken);
+            return await store.QueryAsync(StartAsync(), cancellationToken);
         }
         catch
         {
@@ -84,7 +84,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
     /// <exception cref="IOException">Azure has failed.</exception>
     public static Task<bool> IsVisibleAsync(BlobContainerClient container, string prefix, CancellationToken cancellationToken)
     {
-        return AzureErrors.AskAsync(container.Uri, LookAsync, cancellationToken);
+        return AzureErrors.QueryAsync(container.Uri, LookAsync, cancellationToken);
 
         async Task<bool> LookAsync()
         {
@@ -128,7 +128,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
     /// <summary>
     /// Lists expired blobs. It includes blobs without an end epoch, so that lost end epochs can be restored from the ledger.
     /// </summary>
-    public IReadOnlyList<NotedEnd> ListEnded(Epoch now, NotedEnd? after, int limit) =>
+    public IReadOnlyList<RecordedEnd> ListEnded(Epoch now, RecordedEnd? after, int limit) =>
         RequireIndex().ListEnds(after, limit).FindAll(noted => noted.End <= now);
 
     public IReadOnlyList<BlobId> ListBlobs(BlobId? after, int limit) => RequireIndex().ListBlobs(after, limit);
@@ -180,7 +180,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
     public async ValueTask<StoredSlivers> ReadSliversAsync(IReadOnlyList<SliverKey> keys, CancellationToken cancellationToken = default)
     {
         RequireIndex();
-        EntryRead[] reads = await AskAsync(_reader.ReadAsync(keys.Select(EntryKey.Sliver), cancellationToken), cancellationToken);
+        EntryRead[] reads = await QueryAsync(_reader.ReadAsync(keys.Select(EntryKey.Sliver), cancellationToken), cancellationToken);
         StoredSlivers slivers = new(keys.Count);
         foreach ((int position, EntryRead read) in reads.Index())
         {
@@ -199,7 +199,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
         IReadOnlyList<SliverKey> keys, int offset, IReadOnlyList<Memory<byte>> targets, CancellationToken cancellationToken)
     {
         RequireIndex();
-        return await AskAsync(_reader.ReadPartsAsync(keys, offset, targets, cancellationToken), cancellationToken);
+        return await QueryAsync(_reader.ReadPartsAsync(keys, offset, targets, cancellationToken), cancellationToken);
     }
 
     public ValueTask SetEndAsync(BlobId blob, Epoch end, CancellationToken cancellationToken = default)
@@ -237,9 +237,9 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
     public async ValueTask<int> DeleteExpiredAsync(Epoch now, CancellationToken cancellationToken = default)
     {
         int deleted = 0;
-        for (NotedEnd? after = null; ListEnded(now, after, PageSize) is { Count: > 0 } page; after = page[^1])
+        for (RecordedEnd? after = null; ListEnded(now, after, PageSize) is { Count: > 0 } page; after = page[^1])
         {
-            foreach (NotedEnd noted in page.Where(static noted => noted.End != default))
+            foreach (RecordedEnd noted in page.Where(static noted => noted.End != default))
             {
                 await DeleteBlobAsync(noted.Blob, cancellationToken);
                 deleted++;
@@ -335,7 +335,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
     private async ValueTask<IMemoryOwner<byte>?> ReadAsync(EntryKey key, CancellationToken cancellationToken)
     {
         RequireIndex();
-        EntryRead[] reads = await AskAsync(_reader.ReadAsync([key], cancellationToken), cancellationToken);
+        EntryRead[] reads = await QueryAsync(_reader.ReadAsync([key], cancellationToken), cancellationToken);
         return reads[0].IsDamaged ? throw key.Corrupted(inner: null) : reads[0].Bytes;
     }
 
@@ -364,7 +364,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
         await _maintenance.WaitAsync(cancellationToken);
         try
         {
-            return await AskAsync(work(), cancellationToken);
+            return await QueryAsync(work(), cancellationToken);
         }
         finally
         {
@@ -373,7 +373,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
     }
 
     /// <summary>Translates the errors of Azure's client.</summary>
-    private async Task<T> AskAsync<T>(Task<T> requests, CancellationToken cancellationToken)
+    private async Task<T> QueryAsync<T>(Task<T> requests, CancellationToken cancellationToken)
     {
         try
         {

@@ -65,7 +65,7 @@ internal sealed class BundleCleaner(GarbageCheck check, BundleIndex index, Index
             try
             {
                 if (Array.Exists(reads, static read => read.IsDamaged))
-                    index.NoteUnreportedLoss();
+                    index.RecordUnreportedLoss();
                 List<NewPart> parts =
                     [.. from read in reads where read.Bytes is not null select new NewPart(read.Key.Slot, read.Bytes!.Memory)];
                 if (parts.Count > 0)

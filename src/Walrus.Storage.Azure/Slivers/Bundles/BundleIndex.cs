@@ -112,9 +112,9 @@ internal sealed class BundleIndex(string? folder) : IDisposable
     public List<BlobId> ListBlobsWithHoles(BlobId? after, int limit) => ListBlobs(Holes, after, limit);
 
     /// <summary>Lists blobs ordered by end epoch. Blobs without an end epoch come first, with epoch 0.</summary>
-    public List<NotedEnd> ListEnds(NotedEnd? after, int limit) => List(
+    public List<RecordedEnd> ListEnds(RecordedEnd? after, int limit) => List(
         Ends, after is { } last ? EndKey(last.End, last.Blob) : null, limit,
-        static key => new NotedEnd(new Epoch(BinaryPrimitives.ReadUInt32BigEndian(key)), new BlobId(key[sizeof(uint)..])));
+        static key => new RecordedEnd(new Epoch(BinaryPrimitives.ReadUInt32BigEndian(key)), new BlobId(key[sizeof(uint)..])));
 
     /// <summary>Lists the paths that are pending deletion in Azure.</summary>
     public List<string> ListGarbage(string? after, int limit) =>
@@ -135,7 +135,7 @@ internal sealed class BundleIndex(string? folder) : IDisposable
     public void Update(Func<IndexHeader, IndexHeader> change) => Use(() => Commit(change(_header)));
 
     /// <summary>Changes the index's id to signal that entries may be lost, which makes the node check all its blobs.</summary>
-    public void NoteUnreportedLoss() => Update(static header => header with { Id = NewId() });
+    public void RecordUnreportedLoss() => Update(static header => header with { Id = NewId() });
 
     /// <summary>Adds bundles of one blob.</summary>
     public void Add(IReadOnlyList<Bundle> bundles) => Use(() =>

@@ -40,7 +40,7 @@ internal sealed class BundleReader(BundleContainer container, BundleIndex index)
             Array.ForEach(reads, static read => read.Bytes?.Dispose());
             // The exception keeps the caller from learning which entries were dropped, so record the loss in the index.
             if (Array.Exists(reads, static read => read.IsDamaged))
-                index.NoteUnreportedLoss();
+                index.RecordUnreportedLoss();
             throw;
         }
     }

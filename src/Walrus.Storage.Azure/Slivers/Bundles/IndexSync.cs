@@ -195,7 +195,7 @@ internal sealed class IndexSync(BundleContainer container, BundleIndex index)
         if (tables.Count(static table => table is null) is > 0 and int unreadable)
         {
             Unreadable += unreadable;
-            index.NoteUnreportedLoss();
+            index.RecordUnreportedLoss();
         }
     }
 }

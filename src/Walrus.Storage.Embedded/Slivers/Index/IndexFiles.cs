@@ -20,25 +20,25 @@ internal sealed class IndexFiles(string? folder)
 
     /// <summary>Opens the newest index, or creates the first.</summary>
     /// <exception cref="IndexFailedException">It cannot be opened, or belongs to another store.</exception>
-    public SliverBooks OpenNewest(Guid storeId) => Newest() is > 0 and int number ? Open(number, storeId) : Create(storeId);
+    public IndexContents OpenNewest(Guid storeId) => Newest() is > 0 and int number ? Open(number, storeId) : Create(storeId);
 
     /// <summary>Creates an empty index.</summary>
     /// <exception cref="IndexFailedException">The index cannot be written to the disk.</exception>
-    public SliverBooks Create(Guid storeId) => folder is null ? CreateInMemory(storeId, cause: null) : Open(Newest() + 1, storeId);
+    public IndexContents Create(Guid storeId) => folder is null ? CreateInMemory(storeId, cause: null) : Open(Newest() + 1, storeId);
 
     /// <summary>Copies the newest index into memory because its disk is not writable. Its files are kept for the next start.</summary>
     /// <exception cref="IndexFailedException">There is no such index, or it is damaged.</exception>
-    public SliverBooks CopyToMemory(Guid storeId, IndexFailedException cause)
+    public IndexContents CopyToMemory(Guid storeId, IndexFailedException cause)
     {
         (_candidate, WriteError) = (0, cause.Message);
-        return Newest() is > 0 and int number ? SliverBooks.Open(IndexDatabase.CopyToMemory(PathOf(number)), storeId) : throw cause;
+        return Newest() is > 0 and int number ? IndexContents.Open(IndexDatabase.CopyToMemory(PathOf(number)), storeId) : throw cause;
     }
 
     /// <summary>Creates an empty in-memory index.</summary>
-    public SliverBooks CreateInMemory(Guid storeId, IndexFailedException? cause)
+    public IndexContents CreateInMemory(Guid storeId, IndexFailedException? cause)
     {
         (_candidate, WriteError) = (0, cause?.Message);
-        return SliverBooks.Open(IndexDatabase.CreateInMemory(), storeId);
+        return IndexContents.Open(IndexDatabase.CreateInMemory(), storeId);
     }
 
     /// <summary>Makes the most recently opened index the current one, and removes all older ones.</summary>
@@ -56,12 +56,12 @@ internal sealed class IndexFiles(string? folder)
             Remove(_candidate);
     }
 
-    private SliverBooks Open(int number, Guid storeId)
+    private IndexContents Open(int number, Guid storeId)
     {
         _candidate = number;
-        SliverBooks books = SliverBooks.Open(IndexDatabase.Open(PathOf(number)), storeId);
+        IndexContents contents = IndexContents.Open(IndexDatabase.Open(PathOf(number)), storeId);
         WriteError = null;
-        return books;
+        return contents;
     }
 
     private void Remove(int number)

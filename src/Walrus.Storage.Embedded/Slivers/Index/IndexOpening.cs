@@ -25,47 +25,47 @@ internal sealed class IndexOpening(
     public bool LacksSegments { get; private set; }
 
     /// <summary>Opens the newest index if it matches the log, and otherwise rebuilds it.</summary>
-    public async ValueTask<SliverBooks> OpenAsync(CancellationToken cancellationToken) =>
+    public async ValueTask<IndexContents> OpenAsync(CancellationToken cancellationToken) =>
         await TryAsync(() => files.OpenNewest(storeId), cancellationToken) ?? await ReplaceAsync(_failure, cancellationToken);
 
     /// <summary>
     /// Replaces an index that has failed or does not match the log. If the disk is full or read-only, the index is copied to memory instead
     /// of being rebuilt.
     /// </summary>
-    public async ValueTask<SliverBooks> ReplaceAsync(IndexFailedException? failure, CancellationToken cancellationToken)
+    public async ValueTask<IndexContents> ReplaceAsync(IndexFailedException? failure, CancellationToken cancellationToken)
     {
         if (failure is { IsUnwritable: true } && await TryAsync(() => files.CopyToMemory(storeId, failure), cancellationToken) is { } copy)
             return copy;
 
         WasRebuilt = true;
-        SliverBooks? books = null;
+        IndexContents? contents = null;
         try
         {
-            books = await TryAsync(() => files.Create(storeId), cancellationToken);
+            contents = await TryAsync(() => files.Create(storeId), cancellationToken);
         }
         finally
         {
-            if (books is null && !cancellationToken.IsCancellationRequested)
+            if (contents is null && !cancellationToken.IsCancellationRequested)
                 files.Discard();
         }
 
-        return books
+        return contents
             ?? await TryAsync(() => files.CreateInMemory(storeId, _failure), cancellationToken)
             ?? throw new InvalidOperationException("An empty index in memory matches every log.");
     }
 
-    private async ValueTask<SliverBooks?> TryAsync(Func<SliverBooks> open, CancellationToken cancellationToken)
+    private async ValueTask<IndexContents?> TryAsync(Func<IndexContents> open, CancellationToken cancellationToken)
     {
-        SliverBooks? books = null;
+        IndexContents? contents = null;
         try
         {
-            books = open();
-            await BeforeWalk(books.State.Durable.Segment);
-            Recovery = new LogRecovery(books, _seed, headless) { IsRunning = IsRunning };
+            contents = open();
+            await BeforeWalk(contents.State.Durable.Segment);
+            Recovery = new LogRecovery(contents, _seed, headless) { IsRunning = IsRunning };
             if (await Recovery.RunAsync(segments, cancellationToken))
             {
                 files.Accept();
-                return books;
+                return contents;
             }
 
             LacksSegments |= Recovery.LacksSegments;
@@ -76,10 +76,10 @@ internal sealed class IndexOpening(
         }
         catch
         {
-            books?.Dispose();
+            contents?.Dispose();
             throw;
         }
-        books?.Dispose();
+        contents?.Dispose();
         return null;
     }
 }

@@ -131,9 +131,9 @@ internal sealed class SliverCatalog(IndexDatabase database)
     };
 
     /// <inheritdoc cref="IEndIndex.ListEnded"/>
-    public List<NotedEnd> ListEnded(Epoch now, NotedEnd? after, int limit)
+    public List<RecordedEnd> ListEnded(Epoch now, RecordedEnd? after, int limit)
     {
-        List<NotedEnd> found = [];
+        List<RecordedEnd> found = [];
         Span<byte> space = stackalloc byte[IndexLayout.KeyLengthMax];
         ReadOnlySpan<byte> start = after is { } last ? IndexLayout.Expiry(last.End, last.Blob, space) : IndexLayout.Expiries;
         database.Walk(IndexLayout.Expiries, start, (key, _) =>
@@ -141,8 +141,8 @@ internal sealed class SliverCatalog(IndexDatabase database)
             (Epoch end, BlobId blob) = IndexLayout.ReadExpiry(key);
             if (end > now)
                 return false;
-            if (new NotedEnd(end, blob) != after)
-                found.Add(new NotedEnd(end, blob));
+            if (new RecordedEnd(end, blob) != after)
+                found.Add(new RecordedEnd(end, blob));
             return found.Count < limit;
         });
         return found;

@@ -10,7 +10,7 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
 {
     private readonly ReaderWriterLockSlim _lock = new(LockRecursionPolicy.NoRecursion);
     private readonly IndexFiles _files = opened.Files;
-    private volatile SliverBooks _books = opened.Books;
+    private volatile IndexContents _contents = opened.Contents;
     private long _rebuilds = opened.WasRebuilt ? 1 : 0;
     private long _damaged = opened.Damaged;
     private bool _disposed;
@@ -25,35 +25,35 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
     public string? WriteError => _files.WriteError;
 
     /// <summary>Returns the location of an entry, or null if it is not stored. Do not call this on the write queue.</summary>
-    public LogLocation? Find(EntryKey key) => Ask(key, static (books, key) => books.Catalog.Find(key));
+    public LogLocation? Find(EntryKey key) => Query(key, static (contents, key) => contents.Catalog.Find(key));
 
     /// <summary>Queries the index from outside the write queue. If the index is damaged, blocks until it has been rebuilt.</summary>
     /// <exception cref="ObjectDisposedException">The store is closed.</exception>
-    public TResult Ask<TArgument, TResult>(TArgument argument, Func<SliverBooks, TArgument, TResult> question)
+    public TResult Query<TArgument, TResult>(TArgument argument, Func<IndexContents, TArgument, TResult> question)
     {
-        SliverBooks asked = _books;
+        IndexContents asked = _contents;
         try
         {
-            return AskUnderLock(argument, question);
+            return QueryUnderLock(argument, question);
         }
         catch (IndexFailedException failure)
         {
             WaitForRebuild(asked, failure);
-            return AskUnderLock(argument, question);
+            return QueryUnderLock(argument, question);
         }
     }
 
     /// <summary>Queries the index on the write queue. If the index is damaged, rebuilds it first.</summary>
-    public async ValueTask<T> AskInTurnAsync<T>(Func<SliverBooks, T> question)
+    public async ValueTask<T> QueryInOrderAsync<T>(Func<IndexContents, T> question)
     {
         try
         {
-            return question(_books);
+            return question(_contents);
         }
         catch (IndexFailedException failure)
         {
-            await RebuildAsync(_books, failure);
-            return question(_books);
+            await RebuildAsync(_contents, failure);
+            return question(_contents);
         }
     }
 
@@ -61,16 +61,16 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
     /// Applies a change that is already in the log. If that fails, rebuilds the index from the log. Must run on the write queue.
     /// </summary>
     /// <returns>False when the index was rebuilt.</returns>
-    public async ValueTask<bool> ChangeAsync(Action<SliverBooks> change)
+    public async ValueTask<bool> ChangeAsync(Action<IndexContents> change)
     {
         try
         {
-            change(_books);
+            change(_contents);
             return true;
         }
         catch (IndexFailedException failure)
         {
-            await RebuildAsync(_books, failure);
+            await RebuildAsync(_contents, failure);
             return false;
         }
     }
@@ -80,17 +80,17 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
     {
         try
         {
-            await reclaim(new LogReclaim(currentLog(), _books));
+            await reclaim(new LogReclaim(currentLog(), _contents));
         }
         catch (IndexFailedException failure)
         {
-            await RebuildAsync(_books, failure);
-            await reclaim(new LogReclaim(currentLog(), _books));
+            await RebuildAsync(_contents, failure);
+            await reclaim(new LogReclaim(currentLog(), _contents));
         }
     }
 
     /// <summary>Rebuilds the index from the log, while readers continue to use the old index. Must run on the write queue.</summary>
-    public ValueTask RebuildAsync(CancellationToken cancellationToken) => RebuildAsync(_books, failure: null, cancellationToken);
+    public ValueTask RebuildAsync(CancellationToken cancellationToken) => RebuildAsync(_contents, failure: null, cancellationToken);
 
     /// <summary>Starts an empty index for a new store id. Must run on the write queue.</summary>
     public void Reset(Guid storeId)
@@ -109,13 +109,13 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
 
     public void Dispose() => Replace(next: null);
 
-    private TResult AskUnderLock<TArgument, TResult>(TArgument argument, Func<SliverBooks, TArgument, TResult> question)
+    private TResult QueryUnderLock<TArgument, TResult>(TArgument argument, Func<IndexContents, TArgument, TResult> question)
     {
         _lock.EnterReadLock();
         try
         {
             ObjectDisposedException.ThrowIf(_disposed, typeof(EmbeddedSliverStore));
-            return question(_books, argument);
+            return question(_contents, argument);
         }
         finally
         {
@@ -123,12 +123,12 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         }
     }
 
-    private void WaitForRebuild(SliverBooks failed, IndexFailedException failure) =>
+    private void WaitForRebuild(IndexContents failed, IndexFailedException failure) =>
         queue.RunAsync(() => RebuildAsync(failed, failure)).AsTask().GetAwaiter().GetResult();
 
-    private async ValueTask RebuildAsync(SliverBooks failed, IndexFailedException? failure, CancellationToken cancellationToken = default)
+    private async ValueTask RebuildAsync(IndexContents failed, IndexFailedException? failure, CancellationToken cancellationToken = default)
     {
-        if (!ReferenceEquals(_books, failed))
+        if (!ReferenceEquals(_contents, failed))
             return;
         SliverLog log = currentLog();
         var opening = new IndexOpening(_files, log.Snapshot(), [], log.StoreId) { IsRunning = true };
@@ -137,13 +137,13 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         Interlocked.Add(ref _damaged, opening.Recovery.Damaged);
     }
 
-    private void Replace(SliverBooks? next)
+    private void Replace(IndexContents? next)
     {
         _lock.EnterWriteLock();
         try
         {
-            _books.Dispose();
-            _books = next ?? _books;
+            _contents.Dispose();
+            _contents = next ?? _contents;
             _disposed = next is null;
         }
         finally

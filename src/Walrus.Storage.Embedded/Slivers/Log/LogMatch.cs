@@ -6,29 +6,29 @@ namespace Walrus.Storage.Slivers.Log;
 /// Checks that an index was built from this log, and not from a longer, shorter or diverged copy of it. It reads only one record header, so
 /// startup does not scan the disk.
 /// </summary>
-internal sealed class LogMatch(SliverBooks books, IReadOnlyList<LogSegment> segments, uint seed)
+internal sealed class LogMatch(IndexContents contents, IReadOnlyList<LogSegment> segments, uint seed)
 {
     private readonly Dictionary<uint, LogSegment> _present = segments.ToDictionary(static segment => segment.Number);
 
     /// <summary>Whether a segment with live records is missing.</summary>
-    public bool LacksSegments => books.KnownSegments.Any(number => books.UseOf(number).Live > 0 && !_present.ContainsKey(number));
+    public bool LacksSegments => contents.KnownSegments.Any(number => contents.UseOf(number).Live > 0 && !_present.ContainsKey(number));
 
     public async ValueTask<bool> IsMatchAsync(CancellationToken cancellationToken)
     {
         if (LacksSegments)
             return false;
-        if (books.State.Applied == default)
+        if (contents.State.Applied == default)
             return true;
-        if (!HasRecentSegments() || !Reaches(books.State.Durable) || !Reaches(books.State.Applied) || segments.Any(IsTruncated))
+        if (!HasRecentSegments() || !Reaches(contents.State.Durable) || !Reaches(contents.State.Applied) || segments.Any(IsTruncated))
             return false;
-        return books.Mark is { } mark ? await HasMarkAsync(mark, cancellationToken) : !MayBeWrongSinceEarlierRelease();
+        return contents.Mark is { } mark ? await HasMarkAsync(mark, cancellationToken) : !MayBeWrongSinceEarlierRelease();
     }
 
     /// <summary>Checks that all segments from the index's durable point onward exist, since those are never removed.</summary>
     private bool HasRecentSegments()
     {
-        uint last = Math.Max(segments.Count > 0 ? segments[^1].Number : 0, books.State.Applied.Segment);
-        for (uint number = Math.Max(books.State.Durable.Segment, 1); number <= last; number++)
+        uint last = Math.Max(segments.Count > 0 ? segments[^1].Number : 0, contents.State.Applied.Segment);
+        for (uint number = Math.Max(contents.State.Durable.Segment, 1); number <= last; number++)
         {
             if (!_present.ContainsKey(number))
                 return false;
@@ -38,7 +38,7 @@ internal sealed class LogMatch(SliverBooks books, IReadOnlyList<LogSegment> segm
 
     private bool Reaches(LogPoint point) => point == default || _present[point.Segment].End >= point.Offset;
 
-    private bool IsTruncated(LogSegment segment) => segment.IsInspected && segment.End < books.UseOf(segment.Number).LiveBytes;
+    private bool IsTruncated(LogSegment segment) => segment.IsInspected && segment.End < contents.UseOf(segment.Number).LiveBytes;
 
     private async ValueTask<bool> HasMarkAsync(LogMark mark, CancellationToken cancellationToken)
     {
@@ -54,7 +54,7 @@ internal sealed class LogMatch(SliverBooks books, IReadOnlyList<LogSegment> segm
     /// recorded pending garbage without the hints that are needed to confirm the garbage against the log.
     /// </summary>
     private bool MayBeWrongSinceEarlierRelease() =>
-        books.History.LastLoss != default
-        || books.KnownSegments.Any(segment => books.UseOf(segment).PendingGarbage > 0)
-        || segments.Any(segment => books.UseOf(segment.Number).LiveBytes is > 0 and long live && segment.File.AllocatedBytes < live);
+        contents.History.LastLoss != default
+        || contents.KnownSegments.Any(segment => contents.UseOf(segment).PendingGarbage > 0)
+        || segments.Any(segment => contents.UseOf(segment.Number).LiveBytes is > 0 and long live && segment.File.AllocatedBytes < live);
 }

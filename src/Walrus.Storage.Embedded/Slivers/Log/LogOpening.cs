@@ -21,7 +21,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
     public async ValueTask<OpenedLog> RunAsync(CancellationToken cancellationToken)
     {
         List<LogSegment> segments = [];
-        SliverBooks? books = null;
+        IndexContents? contents = null;
         try
         {
             TakeLock();
@@ -35,18 +35,18 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
             {
                 BeforeWalk = first => InspectAsync(segments, first, storeId, cancellationToken),
             };
-            books = await opening.OpenAsync(cancellationToken);
+            contents = await opening.OpenAsync(cancellationToken);
             foreach (LogSegment segment in segments)
-                log.Sizes.Add(segment, saved: segment.IsInspected ? 0 : books.UseOf(segment.Number).AllocatedBytes);
+                log.Sizes.Add(segment, saved: segment.IsInspected ? 0 : contents.UseOf(segment.Number).AllocatedBytes);
             log.Adopt(segments, opening.Recovery.Durable);
-            await SettleAsync(log, books, opening.Recovery.Torn);
+            await SettleAsync(log, contents, opening.Recovery.Torn);
             return new OpenedLog(
-                _lock, log, files, books, _damaged + opening.Recovery.Damaged, opening.Recovery.CutBytes, opening.WasRebuilt,
+                _lock, log, files, contents, _damaged + opening.Recovery.Damaged, opening.Recovery.CutBytes, opening.WasRebuilt,
                 opening.LacksSegments);
         }
         catch
         {
-            books?.Dispose();
+            contents?.Dispose();
             segments.ForEach(segment => segment.File.Dispose());
             _lock?.Dispose();
             throw;
@@ -118,7 +118,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
     }
 
     /// <summary>Truncates the torn tail, erases incompletely written records, and makes the rest durable.</summary>
-    private async ValueTask SettleAsync(SliverLog log, SliverBooks books, List<LogRange> torn)
+    private async ValueTask SettleAsync(SliverLog log, IndexContents contents, List<LogRange> torn)
     {
         if (log.Snapshot() is [.., LogSegment last] && last.File.Length > last.End)
             TryWrite(() => last.File.Truncate(last.End));
@@ -131,9 +131,9 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
                 await log.MendHeaderAsync(segment);
             await log.EraseAsync(torn);
             LogPoint durable = await log.SyncAsync();
-            await new LogReclaim(log, books).RunAsync(durable);
+            await new LogReclaim(log, contents).RunAsync(durable);
             log.SetDurable(durable);
-            books.PersistIfNew();
+            contents.PersistIfNew();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or StoreUnwritableException)
         {
@@ -142,7 +142,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
         catch (IndexFailedException)
         {
             // The first query of the index will also fail, which triggers a rebuild.
-            log.SetDurable(books.State.Durable);
+            log.SetDurable(contents.State.Durable);
         }
     }
 
@@ -163,11 +163,11 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
 /// <param name="Lock">The lock, or null if the disk is not writable.</param>
 /// <param name="Log">The segments.</param>
 /// <param name="Files">The folders of the index.</param>
-/// <param name="Books">The index.</param>
+/// <param name="Contents">The index.</param>
 /// <param name="Damaged">The number of damaged ranges that were found.</param>
 /// <param name="CutBytes">The number of bytes that were discarded because they were incompletely written.</param>
 /// <param name="WasRebuilt">Whether an existing index was rebuilt because it was damaged or did not match the log.</param>
 /// <param name="LacksSegments">Whether segments with live records are known to be gone.</param>
 internal sealed record OpenedLog(
-    IDisposable? Lock, SliverLog Log, IndexFiles Files, SliverBooks Books, long Damaged, long CutBytes, bool WasRebuilt,
+    IDisposable? Lock, SliverLog Log, IndexFiles Files, IndexContents Contents, long Damaged, long CutBytes, bool WasRebuilt,
     bool LacksSegments);

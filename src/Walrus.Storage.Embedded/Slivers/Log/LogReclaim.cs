@@ -7,7 +7,7 @@ namespace Walrus.Storage.Slivers.Log;
 /// Frees the space of deleted records once their deletion is durable. The index only proposes ranges and segments. Nothing is freed until
 /// the log has confirmed that it is dead. Must run on the write queue.
 /// </summary>
-internal sealed class LogReclaim(SliverLog log, SliverBooks books)
+internal sealed class LogReclaim(SliverLog log, IndexContents contents)
 {
     private const int PageSize = 16384;
 
@@ -21,11 +21,11 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     public async ValueTask<bool> RunAsync(LogPoint durable)
     {
         bool hasErased = false;
-        while (books.NextGarbage(durable, PageSize) is { Count: > 0 } page)
+        while (contents.NextGarbage(durable, PageSize) is { Count: > 0 } page)
         {
             await FreeAsync(await ConfirmAsync(page), durable);
             SaveSizes(durable);
-            books.Commit(books.State.Applied, durable);
+            contents.Commit(contents.State.Applied, durable);
             hasErased = true;
         }
         if (hasErased || durable.Segment > log.DurablePoint.Segment)
@@ -37,7 +37,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     /// <summary>Reclaims space, and also retries the work that was postponed because of errors.</summary>
     public async ValueTask RunAgainAsync(LogPoint durable)
     {
-        books.RewindGarbage();
+        contents.RewindGarbage();
         Array.ForEach(log.Snapshot(), static segment => segment.IsPostponed = false);
         if (!await RunAsync(durable))
             await RemoveDeadAsync(NoGarbage, durable);
@@ -53,16 +53,16 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     /// <returns>The number of entries.</returns>
     public async ValueTask<int> EraseBlobAsync(BlobId blob)
     {
-        List<IndexRow> rows = books.Catalog.EntriesOf(blob);
+        List<IndexRow> rows = contents.Catalog.EntriesOf(blob);
         LogRecordHeader deletion = new(LogRecordKind.DeleteBlob, new EntryKey(blob, 0), 0, 0, log.End, default);
         List<LogRange> dead = [];
         foreach (Garbage garbage in IndexRow.ToGarbage(blob, rows, log.End))
             dead.AddRange((await _dead.ConfirmAsync(garbage, deletion)).Dead);
 
         // Update the index first, so that after a crash it does not list entries that have been erased.
-        rows.ForEach(row => books.RemoveErased(new EntryKey(blob, row.Slot), row.Location));
-        books.Commit(books.State.Applied, books.State.Durable);
-        books.Persist();
+        rows.ForEach(row => contents.RemoveErased(new EntryKey(blob, row.Slot), row.Location));
+        contents.Commit(contents.State.Applied, contents.State.Durable);
+        contents.Persist();
         await log.EraseAsync(dead);
         return rows.Count;
     }
@@ -84,7 +84,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
             confirmed.Add(found);
             if (!found.ContradictsIndex)
                 continue;
-            books.NoteUnerased(garbage.Range.Segment);
+            contents.RecordUnerased(garbage.Range.Segment);
             log.Find(garbage.Range.Segment)!.ContradictsIndex = true;
         }
         return confirmed.ToLookup(SegmentOf);
@@ -93,7 +93,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     /// <summary>Erases confirmed garbage. If a segment becomes empty and can be removed right away, its file is deleted instead.</summary>
     private async ValueTask FreeAsync(ILookup<uint, Confirmation> confirmed, LogPoint durable)
     {
-        HashSet<uint> emptied = [.. from segment in confirmed where books.UseOf(segment.Key).Live == 0 select segment.Key];
+        HashSet<uint> emptied = [.. from segment in confirmed where contents.UseOf(segment.Key).Live == 0 select segment.Key];
         await EraseAsync(confirmed.Where(segment => !emptied.Contains(segment.Key)), durable);
         if (emptied.Count == 0)
             return;
@@ -159,18 +159,18 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         if (dead.Count == 0)
             return removed;
         // Persist the index first. If a crash lost these deletions from it, they could no longer be replayed from the log.
-        books.Commit(books.State.Applied, durable);
-        books.Persist();
+        contents.Commit(contents.State.Applied, durable);
+        contents.Persist();
         // If a segment cannot be removed, the deletion records in later segments must also be kept.
         foreach (LogSegment segment in dead)
         {
             if (!await TryRemoveAsync(segment, confirmed[segment.Number]))
                 break;
             Settle(confirmed[segment.Number]);
-            books.RemoveSegment(segment.Number);
+            contents.RemoveSegment(segment.Number);
             removed.Add(segment.Number);
         }
-        books.Commit(books.State.Applied, durable);
+        contents.Commit(contents.State.Applied, durable);
         return removed;
     }
 
@@ -198,7 +198,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     private void Settle(IEnumerable<Confirmation> confirmed)
     {
         foreach (Confirmation found in confirmed)
-            books.SettleGarbage(found.Garbage.Deletion, found.Garbage.Range);
+            contents.SettleGarbage(found.Garbage.Deletion, found.Garbage.Range);
     }
 
     private static uint SegmentOf(Confirmation found) => found.Garbage.Range.Segment;
@@ -207,7 +207,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     private void SaveSizes(LogPoint durable)
     {
         foreach (uint segment in log.Sizes.TakeUnsaved(open: durable.Segment))
-            books.NoteSize(segment, log.Sizes.Of(segment));
+            contents.RecordSize(segment, log.Sizes.Of(segment));
     }
 
     /// <summary>
@@ -220,7 +220,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         int blocking = 0;
         foreach (LogSegment segment in log.Snapshot())
         {
-            SegmentUse use = books.UseOf(segment.Number);
+            SegmentUse use = contents.UseOf(segment.Number);
             bool isInDoubt = segment.ContradictsIndex || segment.IsPostponed;
             bool hasGarbage = use.PendingGarbage > confirmed[segment.Number].Count();
             bool isEmpty = use.Live == 0 && !hasGarbage && segment.Number < durable.Segment && !isInDoubt;

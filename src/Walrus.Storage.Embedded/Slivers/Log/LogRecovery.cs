@@ -6,13 +6,13 @@ namespace Walrus.Storage.Slivers.Log;
 /// Brings the index up to date by scanning the record headers after its durable point, or all headers if the index is new. Payloads are
 /// verified only after the last durable point. Damage before that point is counted, and incomplete records after it are discarded.
 /// </summary>
-/// <param name="books">The index.</param>
+/// <param name="contents">The index.</param>
 /// <param name="seed">The checksum seed, which binds records to their store.</param>
 /// <param name="headless">The segments whose header is damaged.</param>
-internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<LogSegment> headless)
+internal sealed class LogRecovery(IndexContents contents, uint seed, IReadOnlyList<LogSegment> headless)
 {
-    private readonly LogPoint _start = books.State.Durable;
-    private readonly LogPoint _applied = books.State.Applied;
+    private readonly LogPoint _start = contents.State.Durable;
+    private readonly LogPoint _applied = contents.State.Applied;
     private readonly List<(EntryKey Key, LogLocation Location, LogLocation? Former)> _unproven = [];
     private readonly List<(LogPoint Start, long Length, bool IsErased)> _holes = [];
     private readonly List<LogRange> _badBlocks = [];
@@ -23,7 +23,7 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
     public bool IsRunning { get; init; }
 
     /// <summary>The point up to which the log records that it was durable.</summary>
-    public LogPoint Durable { get; private set; } = books.State.Durable;
+    public LogPoint Durable { get; private set; } = contents.State.Durable;
 
     /// <summary>Whether a segment with live records is missing.</summary>
     public bool LacksSegments { get; private set; }
@@ -41,13 +41,13 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
     /// <returns>False if the index does not match the log and must be rebuilt.</returns>
     public async ValueTask<bool> RunAsync(IReadOnlyList<LogSegment> segments, CancellationToken cancellationToken)
     {
-        LogMatch match = new(books, segments, seed);
+        LogMatch match = new(contents, segments, seed);
         LacksSegments = match.LacksSegments;
         if (!await match.IsMatchAsync(cancellationToken))
             return false;
-        IEnumerable<uint> removed = books.KnownSegments.Except(segments.Select(static segment => segment.Number));
-        foreach (uint segment in removed.Where(segment => books.UseOf(segment).PendingGarbage == 0).ToList())
-            books.RemoveSegment(segment);
+        IEnumerable<uint> removed = contents.KnownSegments.Except(segments.Select(static segment => segment.Number));
+        foreach (uint segment in removed.Where(segment => contents.UseOf(segment).PendingGarbage == 0).ToList())
+            contents.RemoveSegment(segment);
         foreach (LogSegment segment in segments)
             await WalkAsync(segment, isLast: segment == segments[^1], cancellationToken);
         // An unreadable tail must not be truncated like a torn one, because its writes may have been acknowledged.
@@ -62,8 +62,8 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
             return false;
         end = segments.Count == 0 ? default : new LogPoint(segments[^1].Number, (uint)segments[^1].End);
         if (Damaged > 0)
-            books.NoteLoss(end);
-        books.Commit(end, Durable < end ? Durable : end);
+            contents.RecordLoss(end);
+        contents.Commit(end, Durable < end ? Durable : end);
         return true;
     }
 
@@ -75,17 +75,17 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
         using LogWalk walk = new(segment, seed, segment.Number == _start.Segment ? _start.Offset : 0, window: window);
         while (await walk.NextAsync(cancellationToken))
         {
-            NoteHole(segment, walk.Hole, walk.IsHoleBlank);
+            RecordHole(segment, walk.Hole, walk.IsHoleBlank);
             Apply(walk.Header, walk.Location);
-            books.CommitWhenLarge(walk.Next < _applied ? _applied : walk.Next, Durable);
+            contents.CommitWhenLarge(walk.Next < _applied ? _applied : walk.Next, Durable);
         }
-        NoteHole(segment, walk.Hole, walk.IsHoleBlank && !isLast);
+        RecordHole(segment, walk.Hole, walk.IsHoleBlank && !isLast);
         _badBlocks.AddRange(window.BadBlocks);
         if (isLast && !IsRunning)
             segment.End = walk.Hole.From;
     }
 
-    private void NoteHole(LogSegment segment, (long From, long To) hole, bool isErased)
+    private void RecordHole(LogSegment segment, (long From, long To) hole, bool isErased)
     {
         if (hole.To > hole.From)
             _holes.Add((new LogPoint(segment.Number, (uint)hole.From), hole.To - hole.From, isErased));
@@ -111,10 +111,10 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
         LogLocation? former = null;
         if (header.Place >= _applied)
         {
-            former = header.Kind == LogRecordKind.Put ? books.Find(header.Key) : null;
-            books.Apply(header.Kind, header.Key, location, former);
+            former = header.Kind == LogRecordKind.Put ? contents.Find(header.Key) : null;
+            contents.Apply(header.Kind, header.Key, location, former);
             if (header.Kind == LogRecordKind.Durable)
-                books.Mark = LogMark.Of(header);
+                contents.Mark = LogMark.Of(header);
         }
         if (header.Kind == LogRecordKind.Put)
             _unproven.Add((header.Key, location, former));
@@ -133,14 +133,14 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
         {
             (EntryKey key, LogLocation location, LogLocation? former) = _unproven[i];
             LogSegment segment = byNumber[location.Segment];
-            if (books.Find(key) != location)
+            if (contents.Find(key) != location)
                 continue;
             using PooledPayload? payload = await LogRecords.ReadAsync(segment, key, location, seed, cancellationToken);
             if (payload is not null)
                 continue;
             if (location.Record < _applied)
                 return false;
-            books.Undo(key, location, former);
+            contents.Undo(key, location, former);
             CutBytes += location.Range.Length;
             if (segment == segments[^1] && segment.End == location.Offset + (long)location.Length)
                 segment.End = location.Record.Offset;

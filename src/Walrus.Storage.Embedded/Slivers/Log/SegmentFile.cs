@@ -60,21 +60,21 @@ internal sealed class SegmentFile(IStorageDevice device, uint number, SegmentSiz
     {
         using Lease lease = _handle.Acquire();
         await lease.File.WriteAsync(offset, buffers);
-        NoteWritten();
+        RecordWritten();
     }
 
     public async ValueTask AppendUncachedAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers)
     {
         using Lease lease = _handle.Acquire();
         await lease.File.AppendUncachedAsync(offset, buffers);
-        NoteWritten();
+        RecordWritten();
     }
 
     public void Truncate(long length)
     {
         using Lease lease = _handle.Acquire();
         lease.File.Truncate(length);
-        NoteWritten();
+        RecordWritten();
     }
 
     public async ValueTask SyncAsync()
@@ -123,7 +123,7 @@ internal sealed class SegmentFile(IStorageDevice device, uint number, SegmentSiz
 
     public void Dispose() => _handle.Dispose();
 
-    private void NoteWritten()
+    private void RecordWritten()
     {
         _handle.IsPinned = true;
         sizes.Invalidate(number, this);

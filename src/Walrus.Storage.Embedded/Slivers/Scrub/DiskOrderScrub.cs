@@ -67,7 +67,7 @@ internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, 
         long damaged = 0;
         foreach (BlobId blob in page)
         {
-            List<IndexRow> rows = writer.Index.Ask(blob, static (books, blob) => books.Catalog.EntriesOf(blob));
+            List<IndexRow> rows = writer.Index.Query(blob, static (contents, blob) => contents.Catalog.EntriesOf(blob));
             rows.RemoveAll(row => !pass.Suspects.Contains(row.Location.Segment));
             try
             {

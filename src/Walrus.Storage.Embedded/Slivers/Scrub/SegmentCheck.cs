@@ -39,7 +39,7 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
     }
 
     private async ValueTask ReadBooksAsync() =>
-        (_use, _end) = await writer.Index.AskInTurnAsync(books => (books.UseOf(segment.Number), segment.End));
+        (_use, _end) = await writer.Index.QueryInOrderAsync(contents => (contents.UseOf(segment.Number), segment.End));
 
     private async Task WalkAsync(CancellationToken cancellationToken)
     {
@@ -72,7 +72,7 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
     /// </summary>
     private bool IsLive(LogWalk walk) => IsErased
         ? walk.Header.Kind is LogRecordKind.Put or LogRecordKind.End
-        : writer.Index.Ask(walk, static (books, walk) => books.Catalog.IsLive(walk.Header, walk.Location));
+        : writer.Index.Query(walk, static (contents, walk) => contents.Catalog.IsLive(walk.Header, walk.Location));
 
     private void Count(LogLocation location)
     {

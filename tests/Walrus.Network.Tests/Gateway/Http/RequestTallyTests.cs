@@ -65,7 +65,7 @@ public sealed class RequestTallyTests : IDisposable
     {
         await AnswerAsync(static http =>
         {
-            RequestTally.NoteBrokenOff(http);
+            RequestTally.RecordAborted(http);
             http.RequestAborted = new CancellationToken(canceled: true);
         });
         RequireOnly("failed");

@@ -85,7 +85,7 @@ public sealed class NetlifyRedirectorTests
     private static async Task<string> ResolveAsync(WebsiteRules rules, string path)
     {
         Website<string> website = new(rules, new Files());
-        WebsiteAnswer<string> shadowed = await website.ResolveAsync("present", UrlPath.SpellingsOf(path), acceptsHtml: false);
+        WebsiteResponse<string> shadowed = await website.ResolveAsync("present", UrlPath.SpellingsOf(path), acceptsHtml: false);
         return $"{shadowed} or {await website.ResolveAsync("missing", UrlPath.SpellingsOf(path), acceptsHtml: false)}";
     }
 

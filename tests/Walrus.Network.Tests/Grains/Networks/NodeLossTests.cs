@@ -59,5 +59,5 @@ public sealed class NodeLossTests
     internal static Task EventuallyHoldsAsync(WalrusNetwork network, BlobId blob, int[] nodes) => Until(
         "the nodes rebuilt what they missed",
         () => nodes.All(index => network.Nodes[index].Store.ListSlivers(blob).Count == 2),
-        () => string.Join(' ', nodes.Select(index => NodeWatch.Describe(network.Nodes[index], blob))));
+        () => string.Join(' ', nodes.Select(index => NodeMonitor.Describe(network.Nodes[index], blob))));
 }

@@ -70,7 +70,7 @@ public sealed class StoreAndReadTests(NetworkFixture fixture) : IClassFixture<Ne
     public async Task Every_node_holds_its_sliver_pairs_of_a_stored_blob()
     {
         StoredBlob stored = await _network.Client.StoreAsync(Content.Of(103, 40_000));
-        await NodeWatch.EventuallyAllHoldAsync(_network, stored.BlobId);
+        await NodeMonitor.EventuallyAllHoldAsync(_network, stored.BlobId);
         foreach (WalrusTestNode node in _network.Nodes)
         {
             NodeReport report = await node.ReportAsync();

@@ -64,9 +64,9 @@ public sealed class DeadSilosTests
     private static JobRunner Watch(Membership membership, MembersInMemory table)
     {
         IMeterFactory meters = new ServiceCollection().AddMetrics().BuildServiceProvider().GetRequiredService<IMeterFactory>();
-        HealthBoard health = new(TimeProvider.System, meters, NullLogger<HealthBoard>.Instance);
+        HealthRegistry health = new(TimeProvider.System, meters, NullLogger<HealthRegistry>.Instance);
         DeadSilos job = new(membership, table, new LocalSilo(Silo(1)), health, TimeProvider.System, NullLogger<DeadSilos>.Instance);
-        return new JobRunner(job, new JobBoard(health), health, TimeProvider.System, NullLogger.Instance);
+        return new JobRunner(job, new JobRegistry(health), health, TimeProvider.System, NullLogger.Instance);
     }
 
     private static int Port(TcpListener listener) => ((IPEndPoint)listener.LocalEndpoint).Port;

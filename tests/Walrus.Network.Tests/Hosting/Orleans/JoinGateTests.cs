@@ -11,14 +11,15 @@ public sealed class JoinGateTests : IDisposable
 {
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly TaskCompletionSource _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly HealthBoard _health;
+    private readonly HealthRegistry _health;
 
     // This socket refuses connections until the test calls Listen.
     private readonly Socket _peer = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
     public JoinGateTests()
     {
-        _health = new HealthBoard(TimeProvider.System, _services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
+        _health = new HealthRegistry(
+            TimeProvider.System, _services.GetRequiredService<IMeterFactory>(), NullLogger<HealthRegistry>.Instance);
         _peer.Bind(new IPEndPoint(IPAddress.Loopback, 0));
     }
 

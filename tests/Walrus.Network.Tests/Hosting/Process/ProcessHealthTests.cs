@@ -17,28 +17,28 @@ public sealed class ProcessHealthTests : IDisposable
     private readonly FakeTimeProvider _time = new();
     private readonly Lines _log = [];
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
-    private readonly HealthBoard _board;
+    private readonly HealthRegistry _registry;
 
-    public ProcessHealthTests() => _board = new HealthBoard(_time, _services.GetRequiredService<IMeterFactory>(), _log);
+    public ProcessHealthTests() => _registry = new HealthRegistry(_time, _services.GetRequiredService<IMeterFactory>(), _log);
 
     public void Dispose()
     {
-        _board.Dispose();
+        _registry.Dispose();
         _services.Dispose();
     }
 
     [Fact]
     public async Task A_problem_appears_in_health_and_metrics_until_it_is_resolved_and_is_logged_once()
     {
-        _board.Report(Full, "9 bytes are left.");
-        _board.Report(Full, "No bytes\nare left.");
-        Assert.Equal((200, "Degraded\ndisk_full: No bytes are left."), await AskAsync(ListenerRoles.Node));
+        _registry.Report(Full, "9 bytes are left.");
+        _registry.Report(Full, "No bytes\nare left.");
+        Assert.Equal((200, "Degraded\ndisk_full: No bytes are left."), await QueryAsync(ListenerRoles.Node));
         Assert.Equal(["problem=disk_full status=degraded node=node-1 1"], Measure());
 
         _time.Advance(TimeSpan.FromSeconds(7));
-        _board.Report(Full, null);
-        _board.Report(Full, null);
-        Assert.Equal((200, "Healthy"), await AskAsync(ListenerRoles.Node));
+        _registry.Report(Full, null);
+        _registry.Report(Full, null);
+        Assert.Equal((200, "Healthy"), await QueryAsync(ListenerRoles.Node));
         Assert.Equal(["problem=disk_full status=degraded node=node-1 0"], Measure());
         Assert.Equal(["Degraded (disk_full): 9 bytes are left.", "Resolved (disk_full, node node-1) after 7 s."], _log);
     }
@@ -46,7 +46,7 @@ public sealed class ProcessHealthTests : IDisposable
     [Fact]
     public async Task Stack_traces_are_removed_from_the_reason_of_a_problem()
     {
-        _board.Report(Full, """
+        _registry.Report(Full, """
             Cannot write:
             no space left
                at Store.Write(Byte[] bytes) in /src/Store.cs:line 12
@@ -55,55 +55,55 @@ public sealed class ProcessHealthTests : IDisposable
                at Store.<Open>g__OpenCore|209_0(). It keeps trying (every second).
             """);
         const string Reason = "Cannot write: no space left. It keeps trying (every second).";
-        Assert.Equal((200, $"Degraded\ndisk_full: {Reason}"), await AskAsync(ListenerRoles.Node));
+        Assert.Equal((200, $"Degraded\ndisk_full: {Reason}"), await QueryAsync(ListenerRoles.Node));
         Assert.Equal([$"Degraded (disk_full): {Reason}"], _log);
     }
 
     [Fact]
     public async Task Only_the_listeners_of_the_affected_role_report_unhealthy()
     {
-        _board.Report(new Problem("database", Stops: ListenerRoles.S3), "It is away.");
-        Assert.Equal((503, "Unhealthy\ndatabase: It is away."), await AskAsync(ListenerRoles.S3));
-        Assert.Equal((200, "Degraded\ndatabase: It is away."), await AskAsync(ListenerRoles.Node));
+        _registry.Report(new Problem("database", Stops: ListenerRoles.S3), "It is away.");
+        Assert.Equal((503, "Unhealthy\ndatabase: It is away."), await QueryAsync(ListenerRoles.S3));
+        Assert.Equal((200, "Degraded\ndatabase: It is away."), await QueryAsync(ListenerRoles.Node));
         Assert.Equal(["problem=database status=unhealthy 1"], Measure());
     }
 
     [Fact]
     public async Task Non_local_callers_see_the_problem_name_but_not_the_reason()
     {
-        _board.Report(Full, "/mnt/private is full.");
-        Assert.Equal((200, "Degraded\ndisk_full"), await AskAsync(ListenerRoles.Gateway, host: "walrus.example"));
+        _registry.Report(Full, "/mnt/private is full.");
+        Assert.Equal((200, "Degraded\ndisk_full"), await QueryAsync(ListenerRoles.Gateway, host: "walrus.example"));
     }
 
     [Fact]
     public void A_problem_that_is_resolved_within_its_grace_period_is_not_reported()
     {
         string? reason = "Slow.";
-        _board.Watch(new Problem("slow") { Grace = TimeSpan.FromSeconds(10) }, () => reason);
+        _registry.Watch(new Problem("slow") { Grace = TimeSpan.FromSeconds(10) }, () => reason);
         foreach (string? next in (string?[])["Slow.", null, "Slow."])
         {
             reason = next;
-            Assert.Empty(_board.Check());
+            Assert.Empty(_registry.Check());
             _time.Advance(TimeSpan.FromSeconds(9));
         }
 
         Assert.Empty(_log);
         _time.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal("Slow.", Assert.Single(_board.Check()).Reason);
+        Assert.Equal("Slow.", Assert.Single(_registry.Check()).Reason);
     }
 
     [Fact]
     public void An_exception_in_a_health_check_is_reported_as_a_problem()
     {
-        _board.Watch(Full, static () => throw new IOException("The disk is gone."));
-        Assert.Equal("The health check failed: The disk is gone.", Assert.Single(_board.Check()).Reason);
+        _registry.Watch(Full, static () => throw new IOException("The disk is gone."));
+        Assert.Equal("The health check failed: The disk is gone.", Assert.Single(_registry.Check()).Reason);
     }
 
-    private async Task<(int Status, string Text)> AskAsync(ListenerRoles role, string host = "localhost")
+    private async Task<(int Status, string Text)> QueryAsync(ListenerRoles role, string host = "localhost")
     {
         using MemoryStream body = new();
         DefaultHttpContext http = new() { Request = { Host = new HostString(host) }, Response = { Body = body } };
-        await new ProcessHealth(_board, role).AnswerAsync(http);
+        await new ProcessHealth(_registry, role).AnswerAsync(http);
         return (http.Response.StatusCode, Encoding.UTF8.GetString(body.ToArray()));
     }
 
@@ -123,7 +123,7 @@ public sealed class ProcessHealthTests : IDisposable
         return series;
     }
 
-    private sealed class Lines : List<string>, ILogger<HealthBoard>
+    private sealed class Lines : List<string>, ILogger<HealthRegistry>
     {
         public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
 

@@ -57,8 +57,8 @@ public sealed class ListenerTlsTests : IDisposable
     {
         IssuedCertificate first = _authority.Issue(), second = _authority.Issue(isRsa: true, daysLeft: 90);
         ListenerTls tls = Open(first);
-        using HealthBoard board = new(_time, _services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
-        CertificateWatch watch = new(tls, board, _time);
+        using HealthRegistry registry = new(_time, _services.GetRequiredService<IMeterFactory>(), NullLogger<HealthRegistry>.Instance);
+        CertificateMonitor watch = new(tls, registry, _time);
 
         (second with { Key = first.Key }).Install(_folder.Path);
         Assert.Equal((first.Thumbprint, ""), CheckAfter(TimeSpan.Zero));
@@ -72,7 +72,7 @@ public sealed class ListenerTlsTests : IDisposable
         {
             _time.Advance(time);
             watch.Check();
-            return (tls.Certificate.Thumbprint, string.Join(' ', board.Check().Select(static active => active.Problem.Name)));
+            return (tls.Certificate.Thumbprint, string.Join(' ', registry.Check().Select(static active => active.Problem.Name)));
         }
     }
 
@@ -107,10 +107,10 @@ public sealed class ListenerTlsTests : IDisposable
         application.Run(static http => http.Response.WriteAsync(http.Request.Scheme));
         await application.StartAsync();
 
-        Assert.Equal("https", await AskAsync(tls.Internal.Fingerprint));
-        await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(new InternalTls().Fingerprint));
+        Assert.Equal("https", await QueryAsync(tls.Internal.Fingerprint));
+        await Assert.ThrowsAsync<HttpRequestException>(() => QueryAsync(new InternalTls().Fingerprint));
 
-        async Task<string> AskAsync(string fingerprint)
+        async Task<string> QueryAsync(string fingerprint)
         {
             SocketsHttpHandler handler = new() { UseProxy = false };
             InternalTls.Pin(fingerprint.Equals)(handler);

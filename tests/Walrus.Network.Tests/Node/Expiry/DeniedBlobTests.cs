@@ -22,15 +22,15 @@ public sealed class DeniedBlobTests
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 1, Seed = 46 });
         await ActivateAsync(network);
-        IReadOnlyList<StoredBlob> blobs = await NodeWatch.StoreAsync(network, 5_000, 5_001);
+        IReadOnlyList<StoredBlob> blobs = await NodeMonitor.StoreAsync(network, 5_000, 5_001);
         BlobId denied = blobs[0].BlobId;
         await network.Holder.SubmitAsync(new DeleteDeniedBlob(Certify(network, denied)));
         await network.Ledger.CatchUpAsync(Test);
 
         for (int index = 0; index < 10; index++)
         {
-            StorageNodeClient node = NodeWatch.Client(network, index);
-            SliverPairIndex pair = NodeWatch.Committee(network).PairsOf(NodeWatch.Member(network, index), denied).First();
+            StorageNodeClient node = NodeMonitor.Client(network, index);
+            SliverPairIndex pair = NodeMonitor.Committee(network).PairsOf(NodeMonitor.Member(network, index), denied).First();
             await AssertForbiddenAsync(() => node.GetMetadataAsync(denied, Test));
             await AssertForbiddenAsync(() => node.GetSliverAsync(denied, pair, Axis.Primary, Test));
             await AssertForbiddenAsync(
@@ -59,7 +59,7 @@ public sealed class DeniedBlobTests
 
     private static Certificate Certify(WalrusNetwork network, BlobId blob)
     {
-        CommitteeSnapshot committee = NodeWatch.Committee(network);
+        CommitteeSnapshot committee = NodeMonitor.Committee(network);
         DenyListedBlobDeletedMessage message = new(blob);
         ConfirmationAggregator collected = new(committee.Certifying, new ProtocolMessage(committee.Epoch, message));
         LocalNodes nodes = network.Services(0).GetRequiredService<LocalNodes>();

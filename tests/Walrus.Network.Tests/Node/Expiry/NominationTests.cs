@@ -117,13 +117,13 @@ public sealed class NominationTests
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Operators = 2, StartsWithOneOrderer = true });
         LocalNode node = network.Services(1).GetRequiredService<LocalNodes>().All[0];
-        NodeUpkeep upkeep = network.Services(1).GetRequiredService<NodeUpkeeps>().For(node);
-        await Until("the node follows the ledger", () => upkeep.Cursor is not null);
+        NodeMaintenance maintenance = network.Services(1).GetRequiredService<NodeMaintenanceRegistry>().For(node);
+        await Until("the node follows the ledger", () => maintenance.Cursor is not null);
         network.Operators[1].IsCutOff = true;
         await node.Store.PutMetadataAsync(Unknown, Bytes, Test);
         node.Ended[Unknown] = (Height: 0, Epoch: default);
 
-        await upkeep.ExpireAsync(Test);
+        await maintenance.ExpireAsync(Test);
         Assert.True(node.Store.ContainsMetadata(Unknown));
 
         network.Operators[1].IsCutOff = false;

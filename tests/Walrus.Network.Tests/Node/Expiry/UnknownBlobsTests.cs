@@ -16,7 +16,7 @@ public sealed class UnknownBlobsTests
     public async Task A_blob_that_the_ledger_does_not_know_is_kept_for_two_epochs()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Silos = 1, Seed = 51 });
-        await NodeWatch.EventuallyAllAttestAsync(network);
+        await NodeMonitor.EventuallyAllAttestAsync(network);
         ISliverStore store = network.Nodes[0].Store;
         BlobId expiring = (await network.Client.StoreAsync(Content.Of(2, 500), epochs: 1)).BlobId;
         await store.PutMetadataAsync(Unknown, Content.Of(3, 100), Test);

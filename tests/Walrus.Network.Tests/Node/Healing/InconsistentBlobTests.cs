@@ -42,11 +42,11 @@ public sealed class InconsistentBlobTests
         await Until(
             "the blob is invalid",
             () => network.Ledger.Read(machine => machine.FindBlob(blob)?.Invalid is not null),
-            () => NodeWatch.Describe(victim, blob));
+            () => NodeMonitor.Describe(victim, blob));
         await Until(
             "every node dropped it",
             () => network.Nodes.All(node => !node.Store.ContainsMetadata(blob) && node.Store.ListSlivers(blob).Count == 0),
-            () => string.Join(' ', network.Nodes.Select(node => NodeWatch.Describe(node, blob))));
+            () => string.Join(' ', network.Nodes.Select(node => NodeMonitor.Describe(node, blob))));
 
         Assert.False(network.Ledger.Read(machine => machine.IsCertified(blob)));
         WalrusRequestException gone = await Assert.ThrowsAsync<WalrusRequestException>(() => network.Client.ReadAsync(blob));

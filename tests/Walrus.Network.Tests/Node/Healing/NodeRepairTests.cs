@@ -57,7 +57,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
         while (lookups.Count < 3)
         {
             int before = Disk.Calls.Count;
-            NodeHealth health = await NodeWatch.Client(_network, Node.Index).GetHealthAsync(detailed: true, Test);
+            NodeHealth health = await NodeMonitor.Client(_network, Node.Index).GetHealthAsync(detailed: true, Test);
             lookups.Add(Disk.Calls.Count - before);
             Assert.Equal(((ulong)count, 3), (health.EventProgress.Pending, health.ShardSummary.InRecovery));
         }
@@ -104,7 +104,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
         Disk.Gate = static _ => Task.CompletedTask;
 
         await Until("the node has attested", () => Record.LastSyncDone.Value == 2);
-        await NodeWatch.AssertServesAsync(_network, Node.Index, blobs[1]);
+        await NodeMonitor.AssertServesAsync(_network, Node.Index, blobs[1]);
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
         await _network.Clock.AdvanceEpochsAsync(1, Test);
 
         await Until("the node has attested", () => Record.LastSyncDone.Value == 2);
-        await NodeWatch.AssertServesAsync(_network, Node.Index, blobs[2]);
+        await NodeMonitor.AssertServesAsync(_network, Node.Index, blobs[2]);
         string expected = $"The restored ledger lists 1 blob that most nodes lack, such as {blobs[1]}.";
         await Until("the outlook names it", async () => (await ReadOutlookAsync()).Any(entry => entry.State == expected));
     }
@@ -172,7 +172,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
 
         await Node.Services.GetRequiredService<ChallengeMembers>().For(Local).Answers.RehearseAsync(Test);
 
-        await NodeWatch.EventuallyHoldsAsync(_network, Node.Index, blob);
+        await NodeMonitor.EventuallyHoldsAsync(_network, Node.Index, blob);
     }
 
     [Fact]
@@ -195,7 +195,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
         Assert.Equal(blobs.ToHashSet(), saved.ToHashSet());
 
         await Node.StartAsync();
-        await NodeWatch.EventuallyHoldsAsync(_network, Node.Index, blobs[1]);
+        await NodeMonitor.EventuallyHoldsAsync(_network, Node.Index, blobs[1]);
     }
 
     [Theory]
@@ -255,13 +255,13 @@ public sealed class NodeRepairTests : IAsyncDisposable
         BlobId[] blobs = await StartAsync(FourNodes with { Newcomers = 1, Shards = 20, OpenNetwork = isOpen }, 3);
         Disk.Gate = _ => _open.Task;
         await JoinAsync(Node);
-        ShardIndex[] gained = [.. NodeWatch.Member(_network, Node.Index).Shards];
+        ShardIndex[] gained = [.. NodeMonitor.Member(_network, Node.Index).Shards];
         Assert.InRange(gained.Length, 2, 6);
 
         for (int epoch = 0; epoch < 10; epoch++)
         {
             await _network.Clock.AdvanceEpochsAsync(1, Test);
-            Assert.Equal(gained, NodeWatch.Member(_network, Node.Index).Shards);
+            Assert.Equal(gained, NodeMonitor.Member(_network, Node.Index).Shards);
             Assert.Equal(gained.Length, CountOldCopies());
         }
 
@@ -286,12 +286,12 @@ public sealed class NodeRepairTests : IAsyncDisposable
     private async Task<BlobId[]> StartAsync(WalrusNetworkOptions options, int count)
     {
         _network = await WalrusNetwork.StartAsync(options);
-        await NodeWatch.EventuallyAllAttestAsync(_network);
+        await NodeMonitor.EventuallyAllAttestAsync(_network);
         ParallelOptions eight = new() { MaxDegreeOfParallelism = 8, CancellationToken = Test };
         await Parallel.ForAsync(0, count, eight, async (i, _) => await _network.Client.StoreAsync(Content.Of(i, 100), epochs: 20));
         var blobs = _network.Ledger.ListCertified(0, ulong.MaxValue).ToArray();
         foreach (CertifiedBlob blob in blobs)
-            await NodeWatch.EventuallyAllHoldAsync(_network, blob.BlobId);
+            await NodeMonitor.EventuallyAllHoldAsync(_network, blob.BlobId);
         await Until("the node has every blob", () => Healer.Repair.Cursor.Followed > blobs[^1].Position && Healer.Backlog == 0);
         return [.. blobs.Select(static blob => blob.BlobId)];
     }

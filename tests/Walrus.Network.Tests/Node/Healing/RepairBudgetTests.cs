@@ -25,7 +25,7 @@ public sealed class RepairBudgetTests : IDisposable
     {
         await RunStepsAsync(RepairBudget.MaxBlobs, TimeSpan.Zero);
         if (hasUsers)
-            _budget.NoteUser();
+            _budget.RecordUser();
 
         Task all = StartMany(bytes);
 

@@ -54,7 +54,7 @@ public sealed class ScrubTests
     private static async Task AssertHealsAsync(WalrusNetwork network, Func<Task> askForScrub)
     {
         StoredBlob blob = await network.Client.StoreAsync(Content.Of(51, 100_000), epochs: 3);
-        await NodeWatch.EventuallyHoldsAsync(network, Node, blob.BlobId);
+        await NodeMonitor.EventuallyHoldsAsync(network, Node, blob.BlobId);
         ISliverStore store = network.Nodes[Node].Store;
         IReadOnlyList<SliverKey> held = store.ListSlivers(blob.BlobId);
         Assert.NotEmpty(held);
@@ -63,7 +63,7 @@ public sealed class ScrubTests
         await Until(
             "all that was damaged is healed",
             () => store.GetStatistics().DamagedRecords >= held.Count && held.SequenceEqual(store.ListSlivers(blob.BlobId)),
-            () => NodeWatch.Describe(network.Nodes[Node], blob.BlobId));
+            () => NodeMonitor.Describe(network.Nodes[Node], blob.BlobId));
         foreach (SliverKey key in held)
         {
             using var bytes = await store.ReadSliverAsync(key, TestContext.Current.CancellationToken);

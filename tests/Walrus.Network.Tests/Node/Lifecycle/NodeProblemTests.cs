@@ -35,18 +35,18 @@ public sealed class NodeProblemTests : IAsyncLifetime
     [Fact]
     public async Task A_node_reports_missing_registration_stake_or_funds()
     {
-        (WalrusTestNode newcomer, HealthBoard board) = (_network.Nodes[4], CreateBoard());
-        using NodeProblems problems = await WatchAsync(board, Local(4));
-        Assert.StartsWith("Node node-4 is not registered", await ReportedAsync(board, "node_idle"), StringComparison.Ordinal);
+        (WalrusTestNode newcomer, HealthRegistry registry) = (_network.Nodes[4], CreateBoard());
+        using NodeProblems problems = await WatchAsync(registry, Local(4));
+        Assert.StartsWith("Node node-4 is not registered", await ReportedAsync(registry, "node_idle"), StringComparison.Ordinal);
         await newcomer.RegisterAsync(new NodeVotes(100, 2000, 0, 1L << 38));
         await _network.Holder.StakeAsync(newcomer, 1_000_000_000);
-        Assert.StartsWith("Node node-4 has too little stake", await ReportedAsync(board, "node_idle"), StringComparison.Ordinal);
+        Assert.StartsWith("Node node-4 has too little stake", await ReportedAsync(registry, "node_idle"), StringComparison.Ordinal);
         await _network.Holder.StakeAsync(newcomer, 400_000_000_000_000_000);
-        Assert.Empty(board.Check());
+        Assert.Empty(registry.Check());
 
         ulong balance = _network.Ledger.Read(machine => machine.FindAccount(Local(4).Account.Address)!.Balance);
         await newcomer.SubmitAsync(new TransferWal(_network.Holder.Address, balance));
-        Assert.Contains("its account is empty", await ReportedAsync(board, "node_funds"), StringComparison.Ordinal);
+        Assert.Contains("its account is empty", await ReportedAsync(registry, "node_funds"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -64,12 +64,12 @@ public sealed class NodeProblemTests : IAsyncLifetime
             HasForeignSlivers = true,
             FollowingFailure = "The silo is away.",
         };
-        HealthBoard board = CreateBoard();
-        using NodeProblems problems = await WatchAsync(board, broken);
-        Assert.Contains("refuses uploads: No space left on device.", await ReportedAsync(board, "node_disk"), StringComparison.Ordinal);
+        HealthRegistry registry = CreateBoard();
+        using NodeProblems problems = await WatchAsync(registry, broken);
+        Assert.Contains("refuses uploads: No space left on device.", await ReportedAsync(registry, "node_disk"), StringComparison.Ordinal);
         foreach (string name in (string[])["node_stopped", "node_stalled", "node_foreign_data"])
-            await ReportedAsync(board, name);
-        Assert.All(board.Check(), static active =>
+            await ReportedAsync(registry, name);
+        Assert.All(registry.Check(), static active =>
             Assert.Equal((ListenerRoles.None, "node-0"), (active.Problem.Stops, active.Problem.Node)));
     }
 
@@ -88,8 +88,8 @@ public sealed class NodeProblemTests : IAsyncLifetime
     [Fact]
     public async Task A_stopped_node_is_unpaid_even_in_short_epochs_and_reports_why()
     {
-        HealthBoard board = CreateBoard();
-        using NodeProblems problems = await WatchAsync(board, Local(3));
+        HealthRegistry registry = CreateBoard();
+        using NodeProblems problems = await WatchAsync(registry, Local(3));
         await _network.Client.StoreAsync(new byte[1000], epochs: 50);
         await _network.Nodes[3].StopAsync();
         // The nodes' vote for short challenges takes two epochs, and a busy machine may miss a challenge.
@@ -98,49 +98,50 @@ public sealed class NodeProblemTests : IAsyncLifetime
         Assert.Matches("^Node node-3 was not paid for 3 of its shards in epoch .* it sent no answers in time", _log.FirstOrDefault() ?? "");
 
         // The problem is reported between the end of a round and the end of its epoch.
-        for (int steps = 0; steps < 240 && !Has(board, "node_unproven"); steps++)
+        for (int steps = 0; steps < 240 && !Has(registry, "node_unproven"); steps++)
             await _network.Clock.AdvanceAsync(TimeSpan.FromSeconds(3), Cancel);
-        string reason = await ReportedAsync(board, "node_unproven");
+        string reason = await ReportedAsync(registry, "node_unproven");
         Assert.StartsWith("Node node-3 has not proven 3 of its shards", reason, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_node_reports_its_repairs_until_they_are_done()
     {
-        HealthBoard board = CreateBoard();
-        using NodeProblems problems = await WatchAsync(board, Local(3));
+        HealthRegistry registry = CreateBoard();
+        using NodeProblems problems = await WatchAsync(registry, Local(3));
         await _network.Nodes[3].StopAsync();
-        await ReportedAsync(board, "node_stopped");
-        Assert.False(Has(board, "node_repairs"));
+        await ReportedAsync(registry, "node_stopped");
+        Assert.False(Has(registry, "node_repairs"));
         Services.GetRequiredService<NodeHealers>().For(Local(3)).Add(new BlobId(new byte[32]));
-        Assert.Contains("lacked parts of blobs for an hour (1 now)", await ReportedAsync(board, "node_repairs"), StringComparison.Ordinal);
+        Assert.Contains(
+            "lacked parts of blobs for an hour (1 now)", await ReportedAsync(registry, "node_repairs"), StringComparison.Ordinal);
 
         await _network.Nodes[3].StartAsync();
-        await Until("node_repairs has ended", () => !Has(board, "node_repairs"));
+        await Until("node_repairs has ended", () => !Has(registry, "node_repairs"));
     }
 
-    private static bool Has(HealthBoard board, string name) => board.Check().Any(active => active.Problem.Name == name);
+    private static bool Has(HealthRegistry registry, string name) => registry.Check().Any(active => active.Problem.Name == name);
 
     private static Task<Walrus.Ledger.Transactions.TransactionEffects> MoveAsync(WalrusTestNode node, string url) =>
         node.SubmitAsync(new ChangeNodeProfile(node.Id, new NodeProfile(node.Name, url, default, NodeMetadata.Empty)));
 
-    private static async Task<string> ReportedAsync(HealthBoard board, string name)
+    private static async Task<string> ReportedAsync(HealthRegistry registry, string name)
     {
         string? reason = null;
         await Until($"{name} is reported", () => (reason = ReasonOf(name)) is not null);
         return reason!;
 
-        string? ReasonOf(string problem) => board.Check().FirstOrDefault(active => active.Problem.Name == problem)?.Reason;
+        string? ReasonOf(string problem) => registry.Check().FirstOrDefault(active => active.Problem.Name == problem)?.Reason;
     }
 
     private LocalNode Local(int index) => Services.GetRequiredService<LocalNodes>().All[index];
 
-    private HealthBoard CreateBoard() =>
-        new(new HurriedTime(), Services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
+    private HealthRegistry CreateBoard() =>
+        new(new HurriedTime(), Services.GetRequiredService<IMeterFactory>(), NullLogger<HealthRegistry>.Instance);
 
-    private async Task<NodeProblems> WatchAsync(HealthBoard board, LocalNode node)
+    private async Task<NodeProblems> WatchAsync(HealthRegistry registry, LocalNode node)
     {
-        NodeProblems problems = ActivatorUtilities.CreateInstance<NodeProblems>(Services, board, new LocalNodes([node]), _log);
+        NodeProblems problems = ActivatorUtilities.CreateInstance<NodeProblems>(Services, registry, new LocalNodes([node]), _log);
         await problems.StartAsync(Cancel);
         return problems;
     }

@@ -77,7 +77,7 @@ public sealed class RestingCostTests
         await resting.SettleAsync();
         Cost start = Read("a start");
 
-        JobRunner clock = resting.Get<JobBoard>().RunnerOf<AuditJob>();
+        JobRunner clock = resting.Get<JobRegistry>().RunnerOf<AuditJob>();
         long until = clock.Status.Steps + idleSeconds;
         await Until("the node has idled", () => clock.Status.Steps >= until, limit: TimeSpan.FromMinutes(3));
         await resting.Grain.ReportAsync();

@@ -45,7 +45,7 @@ public sealed class SavedCursorTests
                 await store.DeleteSliverAsync(store.ListSlivers(blob)[0], Test);
         });
 
-        await NodeWatch.EventuallyHoldsAsync(resting.Network, 0, blob);
+        await NodeMonitor.EventuallyHoldsAsync(resting.Network, 0, blob);
         await Until("the metadata is back", () => resting.Store.ContainsMetadata(blob));
     }
 
@@ -107,6 +107,6 @@ public sealed class SavedCursorTests
 
         await resting.Upkeep.ResumeAsync(resting.Upkeep.Cursor! with { Owed = new AuditCursor(Due: new Epoch(1)) }, restored: default);
 
-        await NodeWatch.EventuallyHoldsAsync(resting.Network, 0, blob);
+        await NodeMonitor.EventuallyHoldsAsync(resting.Network, 0, blob);
     }
 }

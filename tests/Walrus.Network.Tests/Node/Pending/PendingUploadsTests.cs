@@ -50,7 +50,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
         TaskCompletionSource answered = new();
         INodeGrain real = fixture.NodeOf(fixture.Member).Services.GetRequiredService<IGrainFactory>()
             .GetGrain<INodeGrain>(fixture.Member.Name);
-        IGrainFactory grains = FixedAnswer.Create<IGrainFactory>(() => FixedAnswer.Create<INodeGrain>(RegisterAndConfirmAsync));
+        IGrainFactory grains = FixedResponse.Create<IGrainFactory>(() => FixedResponse.Create<INodeGrain>(RegisterAndConfirmAsync));
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member), pending: Keeping, grains: grains);
         Assert.Equal(202, (await PutMetadataAsync(node, blob)).Code);
         foreach ((string path, byte[] sliver) in SliversOf(blob))
@@ -183,14 +183,14 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
         select (NodeApi.Sliver(blob.Id, pair, axis), blob.SliverBytes(pair, axis));
 
     /// <summary>A stub for an interface that handles every call with the same callback.</summary>
-    public class FixedAnswer : DispatchProxy
+    public class FixedResponse : DispatchProxy
     {
         private Func<object> _answer = null!;
 
         internal static T Create<T>(Func<object> answer) where T : class
         {
-            T proxy = Create<T, FixedAnswer>();
-            ((FixedAnswer)(object)proxy)._answer = answer;
+            T proxy = Create<T, FixedResponse>();
+            ((FixedResponse)(object)proxy)._answer = answer;
             return proxy;
         }
 

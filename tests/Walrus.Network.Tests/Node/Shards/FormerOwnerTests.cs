@@ -18,7 +18,7 @@ public sealed class FormerOwnerTests
         FormerOwner owner = new(member, new RedStuffParameters(10), time);
 
         for (int response = 0; response < 100; response++)
-            owner.NoteSpeed(bytes, TimeSpan.FromSeconds(seconds));
+            owner.RecordSpeed(bytes, TimeSpan.FromSeconds(seconds));
 
         Assert.Equal(isAvoided, owner.IsAvoided);
         time.Advance(TimeSpan.FromMinutes(11));

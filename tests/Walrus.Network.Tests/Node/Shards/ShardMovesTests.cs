@@ -27,12 +27,12 @@ public sealed class ShardMovesTests
     public async Task A_new_node_receives_all_its_slivers_by_transfer()
     {
         await using WalrusNetwork network = await StartAsync(seed: 91);
-        IReadOnlyList<StoredBlob> blobs = await NodeWatch.StoreAsync(network, 1, 900, 60_000, 300_000);
+        IReadOnlyList<StoredBlob> blobs = await NodeMonitor.StoreAsync(network, 1, 900, 60_000, 300_000);
         Assert.Equal("Standby", (await network.Nodes[Newcomer].ReportAsync()).Status);
         RecoveryTally tally = network.Services(0).GetRequiredService<RecoveryTally>();
         long recoveredBefore = tally.Slivers;
         await JoinAsync(network);
-        await NodeWatch.EventuallyAllAttestAsync(network);
+        await NodeMonitor.EventuallyAllAttestAsync(network);
 
         int owed = 2 * network.Nodes[Newcomer].Weight * blobs.Count;
         Tell(tally);
@@ -41,7 +41,7 @@ public sealed class ShardMovesTests
         // Each transfer consists of the sliver's data and a few bytes that identify it.
         Assert.InRange(tally.TransferBytesRead, tally.TransferSliverBytes, tally.TransferSliverBytes + 48 * tally.TransferSlivers);
         foreach (StoredBlob blob in blobs)
-            await NodeWatch.AssertServesAsync(network, Newcomer, blob.BlobId);
+            await NodeMonitor.AssertServesAsync(network, Newcomer, blob.BlobId);
         NodeReport report = await network.Nodes[Newcomer].ReportAsync();
         Assert.Equal(("Active", 0), (report.Status, report.Backlog));
         Assert.All(report.Shards, static shard => Assert.Equal(Grains.Contracts.Slivers.ShardStatus.Ready, shard.Status));
@@ -51,9 +51,9 @@ public sealed class ShardMovesTests
     public async Task A_former_owner_serves_a_shard_until_the_epoch_after_its_transfer()
     {
         await using WalrusNetwork network = await StartAsync(seed: 92);
-        StoredBlob blob = Assert.Single(await NodeWatch.StoreAsync(network, 40_000));
+        StoredBlob blob = Assert.Single(await NodeMonitor.StoreAsync(network, 40_000));
         await JoinAsync(network);
-        await NodeWatch.EventuallyAllAttestAsync(network);
+        await NodeMonitor.EventuallyAllAttestAsync(network);
         ShardIndex[][] locked =
             [.. (await Task.WhenAll(network.Nodes.Select(static node => node.ReportAsync()))).Select(static report => report.ReadOnly)];
         Assert.NotEmpty(locked.SelectMany(static shards => shards));
@@ -64,7 +64,7 @@ public sealed class ShardMovesTests
 
         // A node deletes its old shards before it attests.
         await network.Clock.AdvanceEpochsAsync(1, Test);
-        await NodeWatch.EventuallyAllAttestAsync(network);
+        await NodeMonitor.EventuallyAllAttestAsync(network);
         for (int node = 0; node < locked.Length; node++)
             Assert.All(locked[node], shard => Assert.False(network.Nodes[node].Store.HoldsPair(blob.BlobId, shard)));
         Assert.All(
@@ -76,7 +76,7 @@ public sealed class ShardMovesTests
     {
         await using WalrusNetwork network =
             await WalrusNetwork.StartAsync(new() { Nodes = 4, Newcomers = 1, Shards = 20, CreateStore = GatedStore.CreateStore });
-        await NodeWatch.StoreAsync(network, 100);
+        await NodeMonitor.StoreAsync(network, 100);
         WalrusTestNode newcomer = network.Nodes[^1];
         TaskCompletionSource disk = new(TaskCreationOptions.RunContinuationsAsynchronously);
         ((GatedStore)newcomer.Store).Gate = _ => disk.Task;
@@ -92,7 +92,7 @@ public sealed class ShardMovesTests
             disk.SetResult();
         }
 
-        await NodeWatch.EventuallyAllAttestAsync(network);
+        await NodeMonitor.EventuallyAllAttestAsync(network);
         Assert.Equal("Active", (await newcomer.ReportAsync()).Status);
     }
 
@@ -100,20 +100,20 @@ public sealed class ShardMovesTests
     public async Task Wrong_slivers_from_previous_owners_are_discarded_and_recovered_from_other_nodes()
     {
         await using WalrusNetwork network = await StartAsync(seed: 93);
-        IReadOnlyList<StoredBlob> blobs = await NodeWatch.StoreAsync(network, 80_000, 80_001, 80_002);
+        IReadOnlyList<StoredBlob> blobs = await NodeMonitor.StoreAsync(network, 80_000, 80_001, 80_002);
         foreach (int liar in (int[])[1, 4, 8])
             await network.Nodes[liar].InjectAsync(new NodeFault(NodeFaultKind.Lie, Rate: 1, Seed: liar));
         await JoinAsync(network);
         foreach (StoredBlob blob in blobs)
         {
-            await NodeWatch.EventuallyHoldsAsync(network, Newcomer, blob.BlobId);
-            await NodeWatch.AssertServesAsync(network, Newcomer, blob.BlobId);
+            await NodeMonitor.EventuallyHoldsAsync(network, Newcomer, blob.BlobId);
+            await NodeMonitor.AssertServesAsync(network, Newcomer, blob.BlobId);
         }
 
         RecoveryTally tally = network.Services(0).GetRequiredService<RecoveryTally>();
         Tell(tally);
         PeerObservations observed = network.Services(0).GetRequiredService<PeerObservations>();
-        int[] sources = [.. NodeWatch.SourcesOf(network, Newcomer)];
+        int[] sources = [.. NodeMonitor.SourcesOf(network, Newcomer)];
         Assert.True(tally.TransferSlivers > 0 && tally.Slivers > 0);
         Assert.All(sources.Intersect([1, 4, 8]), liar => Assert.True(observed.Count($"node-{liar}", NodeObservationKind.Wrong) > 0));
         Assert.NotEmpty(sources.Intersect([1, 4, 8]));
@@ -125,28 +125,28 @@ public sealed class ShardMovesTests
     public async Task Shards_of_offline_previous_owners_are_recovered_from_other_nodes()
     {
         await using WalrusNetwork network = await StartAsync(seed: 94);
-        IReadOnlyList<StoredBlob> blobs = await NodeWatch.StoreAsync(network, 80_000, 20);
+        IReadOnlyList<StoredBlob> blobs = await NodeMonitor.StoreAsync(network, 80_000, 20);
         foreach (int away in (int[])[1, 4, 8])
             await network.Nodes[away].StopAsync();
         await JoinAsync(network);
         foreach (StoredBlob blob in blobs)
-            await NodeWatch.EventuallyHoldsAsync(network, Newcomer, blob.BlobId);
+            await NodeMonitor.EventuallyHoldsAsync(network, Newcomer, blob.BlobId);
         Tell(network.Services(0).GetRequiredService<RecoveryTally>());
         foreach (StoredBlob blob in blobs)
-            await NodeWatch.AssertServesAsync(network, Newcomer, blob.BlobId);
+            await NodeMonitor.AssertServesAsync(network, Newcomer, blob.BlobId);
     }
 
     [Fact]
     public async Task A_node_that_was_down_for_several_epochs_recovers_without_a_shard_transfer()
     {
         await using WalrusNetwork network = await StartAsync(seed: 95);
-        await NodeWatch.EventuallyAllAttestAsync(network);
+        await NodeMonitor.EventuallyAllAttestAsync(network);
         await network.Nodes[2].StopAsync();
-        IReadOnlyList<StoredBlob> blobs = await NodeWatch.StoreAtQuorumAsync(network, 30_000, 30_001);
+        IReadOnlyList<StoredBlob> blobs = await NodeMonitor.StoreAtQuorumAsync(network, 30_000, 30_001);
         await network.Clock.AdvanceEpochsAsync(2, Test);
         await network.Nodes[2].StartAsync();
         foreach (StoredBlob blob in blobs)
-            await NodeWatch.EventuallyHoldsAsync(network, 2, blob.BlobId);
+            await NodeMonitor.EventuallyHoldsAsync(network, 2, blob.BlobId);
         Assert.Equal(0, network.Services(0).GetRequiredService<RecoveryTally>().TransferSlivers);
         await Until(
             "it is active",
@@ -155,7 +155,7 @@ public sealed class ShardMovesTests
 
     private static async Task AssertSaysReadOnlyAsync(WalrusNetwork network, int index, ShardIndex[] locked)
     {
-        NodeHealth health = await NodeWatch.Client(network, index).GetHealthAsync(detailed: true, Test);
+        NodeHealth health = await NodeMonitor.Client(network, index).GetHealthAsync(detailed: true, Test);
         Assert.Equal(("Active", locked.Length), (health.NodeStatus, health.ShardSummary.ReadOnly));
         Assert.Equal(locked.Select(static shard => new ShardHealth(shard, ShardHealthStatus.ReadOnly)), health.ShardDetail!.Other);
     }

@@ -40,21 +40,22 @@ public sealed class ShardSourceTests(NodeFixture fixture)
 
     [Fact]
     public async Task A_request_for_an_out_of_range_shard_is_unauthorized() =>
-        (await AskAsync(fixture.Member, Good with { Shard = new ShardIndex(10) }, Good.Epoch)).AssertRefused(403, "REQUEST_UNAUTHORIZED");
+        (await QueryAsync(fixture.Member, Good with { Shard = new ShardIndex(10) }, Good.Epoch)).AssertRefused(403, "REQUEST_UNAUTHORIZED");
 
     [Fact]
     public async Task A_node_that_never_had_the_shard_returns_shard_not_assigned() =>
-        (await AskAsync(fixture.Stranger, Good, Good.Epoch)).AssertRefused(
+        (await QueryAsync(fixture.Stranger, Good, Good.Epoch)).AssertRefused(
             400, "FAILED_PRECONDITION", "SHARD_NOT_ASSIGNED",
             $"shard {Good.Shard} is not assigned to this node, and was not in the previous epoch");
 
     [Fact]
     public async Task A_message_whose_epoch_differs_from_its_request_is_rejected() =>
-        (await AskAsync(fixture.Member, Good, Good.Epoch.Plus(1))).AssertRefused(400, "MESSAGE_VERIFICATION_FAILED");
+        (await QueryAsync(fixture.Member, Good, Good.Epoch.Plus(1))).AssertRefused(400, "MESSAGE_VERIFICATION_FAILED");
 
     [Fact]
     public async Task A_request_for_a_future_epoch_is_rejected() =>
-        (await AskAsync(fixture.Member, Good with { Epoch = Good.Epoch.Plus(1) }, Good.Epoch.Plus(1))).AssertRefused(400, "INVALID_EPOCH");
+        (await QueryAsync(fixture.Member, Good with { Epoch = Good.Epoch.Plus(1) }, Good.Epoch.Plus(1)))
+            .AssertRefused(400, "INVALID_EPOCH");
 
     [Fact]
     public async Task A_signed_message_of_another_type_is_rejected()
@@ -77,7 +78,7 @@ public sealed class ShardSourceTests(NodeFixture fixture)
 
     private string Header => Convert.ToBase64String(Key.PublicKey.Bytes.Span);
 
-    private Task<NodeAnswer> AskAsync(CommitteeMember asked, SyncShardRequest request, Epoch epoch) =>
+    private Task<NodeAnswer> QueryAsync(CommitteeMember asked, SyncShardRequest request, Epoch epoch) =>
         PostAsync(asked, BcsFormat.ToBytes(SignedMessage.Sign(Key, epoch, request)), Header);
 
     private async Task<NodeAnswer> PostAsync(CommitteeMember asked, byte[] body, string? authorization)

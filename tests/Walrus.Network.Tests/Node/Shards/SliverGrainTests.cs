@@ -28,10 +28,10 @@ public sealed class SliverGrainTests : IAsyncLifetime
     {
         _network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12, Seed = 62 });
         _node = _network.Services(0).GetRequiredService<LocalNodes>().Get("node-0");
-        await NodeWatch.EventuallyAllAttestAsync(_network);
+        await NodeMonitor.EventuallyAllAttestAsync(_network);
         BlobId blob = (await _network.Client.StoreAsync(new byte[3000], epochs: 5, permanent: true)).BlobId;
-        await NodeWatch.EventuallyAllHoldAsync(_network, blob);
-        _sliver = new SliverKey(blob, NodeWatch.Member(_network, 0).Shards[0], Axis.Primary);
+        await NodeMonitor.EventuallyAllHoldAsync(_network, blob);
+        _sliver = new SliverKey(blob, NodeMonitor.Member(_network, 0).Shards[0], Axis.Primary);
     }
 
     public ValueTask DisposeAsync() => _network.DisposeAsync();
@@ -39,8 +39,8 @@ public sealed class SliverGrainTests : IAsyncLifetime
     [Fact]
     public async Task Healthy_shard_grains_are_activated_only_by_a_challenge()
     {
-        await NodeWatch.AssertServesAsync(_network, 0, _sliver.Blob);
-        Assert.Equal(3, (await NodeWatch.Client(_network, 0).GetHealthAsync(detailed: true, Test)).ShardSummary.Ready);
+        await NodeMonitor.AssertServesAsync(_network, 0, _sliver.Blob);
+        Assert.Equal(3, (await NodeMonitor.Client(_network, 0).GetHealthAsync(detailed: true, Test)).ShardSummary.Ready);
         Assert.Equal(0, await CountActivationsAsync());
 
         await _network.Clock.AdvanceEpochsAsync(1, Test);
@@ -64,21 +64,21 @@ public sealed class SliverGrainTests : IAsyncLifetime
         await _network.Nodes[0].StartAsync();
 
         await Until("the shard has recovered", () => _node.Shards.Lacking(_sliver.Blob).Length == 0);
-        await NodeWatch.AssertServesAsync(_network, 0, _sliver.Blob);
+        await NodeMonitor.AssertServesAsync(_network, 0, _sliver.Blob);
     }
 
     [Fact]
     public async Task A_shard_that_is_being_deleted_rejects_writes_and_confirmations()
     {
-        using PooledBytes bytes = await NodeWatch.GetAsync(_network, _sliver);
-        SliverPairIndex pair = NodeWatch.Committee(_network).Parameters.PairOf(_sliver.Shard, _sliver.Blob);
+        using PooledBytes bytes = await NodeMonitor.GetAsync(_network, _sliver);
+        SliverPairIndex pair = NodeMonitor.Committee(_network).Parameters.PairOf(_sliver.Shard, _sliver.Blob);
         INodeGrain node = Factory.GetGrain<INodeGrain>(_node.Name);
         Assert.Equal(ConfirmationRefusal.None, (await node.ConfirmAsync(_sliver.Blob, deletableObject: null)).Refusal);
 
         _node.Shards.Open(_sliver.Shard).Phase = ShardPhase.Deleting;
 
         StorageNodeRefusedException refused = await Assert.ThrowsAsync<StorageNodeRefusedException>(
-            async () => await NodeWatch.Client(_network, 0).PutSliverAsync(_sliver.Blob, pair, _sliver.Axis, bytes.Memory, Test));
+            async () => await NodeMonitor.Client(_network, 0).PutSliverAsync(_sliver.Blob, pair, _sliver.Axis, bytes.Memory, Test));
         Assert.Equal(StorageNodeReason.ShardNotAssigned, refused.Reason);
         Assert.Equal(ConfirmationRefusal.MissingSlivers, (await node.ConfirmAsync(_sliver.Blob, deletableObject: null)).Refusal);
     }

@@ -53,8 +53,8 @@ public sealed class NodeFixture : IAsyncLifetime
         Ended = await CertifyAsync(83, epochs: 1);
         await LetDeniedBlobsEndAsync();
         await Network.Holder.SubmitAsync(new DeleteDeniedBlob(Certify(new DenyListedBlobDeletedMessage(Denied.Id))));
-        await NodeWatch.EventuallyAllHoldAsync(Network, Old.Id);
-        await NodeWatch.EventuallyAllAttestAsync(Network);
+        await NodeMonitor.EventuallyAllHoldAsync(Network, Old.Id);
+        await NodeMonitor.EventuallyAllAttestAsync(Network);
     }
 
     public async ValueTask DisposeAsync()

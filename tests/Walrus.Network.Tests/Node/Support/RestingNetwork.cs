@@ -41,7 +41,7 @@ internal sealed class RestingNetwork : IAsyncDisposable, IAggregateVerifier
 
     public LocalNode Node => Get<LocalNodes>().All[0];
 
-    public NodeUpkeep Upkeep => Get<NodeUpkeeps>().For(Node);
+    public NodeMaintenance Upkeep => Get<NodeMaintenanceRegistry>().For(Node);
 
     public INodeGrain Grain => Get<IGrainFactory>().GetGrain<INodeGrain>(Node.Name);
 
@@ -129,11 +129,11 @@ internal sealed class RestingNetwork : IAsyncDisposable, IAggregateVerifier
             File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
     }
 
-    public TestBlob BlobOf(int seed) => TestBlob.Of(NodeWatch.Committee(Network).Parameters, seed, BlobLength);
+    public TestBlob BlobOf(int seed) => TestBlob.Of(NodeMonitor.Committee(Network).Parameters, seed, BlobLength);
 
     public async Task<ObjectId[]> RegisterAsync(TestBlob[] batch, uint epochs)
     {
-        ulong size = (ulong)NodeWatch.Committee(Network).Parameters.EncodedLength(BlobLength);
+        ulong size = (ulong)NodeMonitor.Committee(Network).Parameters.EncodedLength(BlobLength);
         TransactionBuilder registrations = new();
         foreach (TestBlob blob in batch)
         {
@@ -160,7 +160,7 @@ internal sealed class RestingNetwork : IAsyncDisposable, IAggregateVerifier
     private async Task PutAsync(TestBlob blob, Epoch end)
     {
         IEnumerable<SliverPayload> slivers =
-            from pair in NodeWatch.Committee(Network).PairsOf(NodeWatch.Member(Network, 0), blob.Id)
+            from pair in NodeMonitor.Committee(Network).PairsOf(NodeMonitor.Member(Network, 0), blob.Id)
             from axis in Enum.GetValues<Axis>()
             select new SliverPayload(blob.Metadata.Parameters.ShardOf(pair, blob.Id), axis, blob.SliverBytes(pair, axis));
         await Store.PutSliversAsync(blob.Id, blob.MetadataBytes, [.. slivers], Test);

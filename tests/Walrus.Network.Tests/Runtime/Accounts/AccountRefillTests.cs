@@ -10,7 +10,7 @@ namespace Walrus.Grains.Tests.Accounts;
 
 public sealed class AccountRefillTests : IAsyncDisposable
 {
-    private const ulong Wal = SpendingParts.Wal;
+    private const ulong Wal = SpendingDependencies.Wal;
 
     private static readonly Address Account = new KeyRing(folder: null, seed: 5).Account("buckets").Address;
 
@@ -77,7 +77,7 @@ public sealed class AccountRefillTests : IAsyncDisposable
     /// <summary>Creates a refill with no cached state, as after a restart.</summary>
     private AccountRefill Start(int silo = 0, int? cap = null)
     {
-        SpendingParts parts = new() { Treasury = _network.Keys.Account(NetworkFounder.TreasuryAccount), RefillWalPerYear = cap };
+        SpendingDependencies parts = new() { Treasury = _network.Keys.Account(NetworkFounder.TreasuryAccount), RefillWalPerYear = cap };
         return ActivatorUtilities.CreateInstance<AccountRefill>(_network.Services(silo), parts);
     }
 }

@@ -6,14 +6,14 @@ namespace Walrus.Grains.Tests.Accounts;
 
 public sealed class FeeBudgetTests
 {
-    private const ulong Wal = SpendingParts.Wal, Ceiling = 10 * Wal, FloorFee = 80;
+    private const ulong Wal = SpendingDependencies.Wal, Ceiling = 10 * Wal, FloorFee = 80;
 
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(10);
 
     private readonly FakeTimeProvider _time = new();
     private readonly FeeBudget _budget;
 
-    public FeeBudgetTests() => _budget = new FeeBudget(SpendingParts.DefaultFeeWalPerDay * Wal, _time);
+    public FeeBudgetTests() => _budget = new FeeBudget(SpendingDependencies.DefaultFeeWalPerDay * Wal, _time);
 
     [Fact]
     public void Daily_budget_is_spread_over_every_hour_of_a_day_with_high_fees()

@@ -16,7 +16,7 @@ namespace Walrus.Grains.Tests.Accounts;
 /// <summary>Tests fee limits on a network that charges fees, with the default targets and the default budget.</summary>
 public sealed class FeeLimitTests : IAsyncLifetime
 {
-    private const ulong Wal = SpendingParts.Wal, Bucket = 25 * Wal;
+    private const ulong Wal = SpendingDependencies.Wal, Bucket = 25 * Wal;
 
     private WalrusNetwork _network = null!;
 
@@ -59,7 +59,7 @@ public sealed class FeeLimitTests : IAsyncLifetime
         TransactionBuilder expensive = new TransactionBuilder().Add(new SetAttribute(due, "name", new string('n', 50_000)));
         await Assert.ThrowsAsync<LedgerRefusedException>(() => Gateway.SubmitAsync(expensive, Cancel));
         Assert.True(Limit.OfferAsync(Gateway.Address, expensive, isStore: true, Cancel).AsTask().IsFaulted);
-        ActiveProblem problem = Services.GetRequiredService<HealthBoard>().Check().Single(static it => it.Problem.Name == "fees_high");
+        ActiveProblem problem = Services.GetRequiredService<HealthRegistry>().Check().Single(static it => it.Problem.Name == "fees_high");
         Assert.Contains("walrus node set-parameter TargetStateBytesPerDay 512000000", problem.Reason, StringComparison.Ordinal);
 
         TransactionEffects renewal = await Gateway.SubmitAsync(new TransactionBuilder().Add(new ExtendBlob(due, 1)), Cancel);

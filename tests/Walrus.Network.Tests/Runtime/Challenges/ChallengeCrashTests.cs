@@ -22,7 +22,7 @@ public sealed class ChallengeCrashTests
     {
         const int victim = 1;
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 3, Seed = 76 });
-        await NodeWatch.StoreAsync(network, 300, 70_000);
+        await NodeMonitor.StoreAsync(network, 300, 70_000);
         foreach ((string when, Func<EpochChallenge, bool> isReached) in Moments)
         {
             ChallengeSchedule schedule = network.Ledger.Read(static machine => machine.ChallengeSchedule)!;
@@ -41,7 +41,7 @@ public sealed class ChallengeCrashTests
     public async Task Gateway_that_restarts_in_time_opens_the_round()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 3, Seed = 78 });
-        await NodeWatch.StoreAsync(network, 300, 70_000);
+        await NodeMonitor.StoreAsync(network, 300, 70_000);
         await MoveToAsync(network, network.Ledger.Read(static machine => machine.ChallengeSchedule)!.PauseMs(0));
         await network.KillSiloAsync(0);
         await network.RestartSiloAsync(0);

@@ -27,7 +27,7 @@ public sealed class ChallengeMemberTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(730) });
-        await NodeWatch.StoreAsync(_network, 300);
+        await NodeMonitor.StoreAsync(_network, 300);
         await _network.Clock.AdvanceAsync(ToDate(Schedule.PauseMs(0)) - _network.Clock.Read().Now, Test);
         await Until("the round has begun", () => _network.Ledger.Read(static machine => machine.RunningRound is not null));
     }

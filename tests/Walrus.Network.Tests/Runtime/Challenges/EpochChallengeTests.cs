@@ -22,7 +22,7 @@ public sealed class EpochChallengeTests
     public async Task Nodes_that_hold_their_data_are_paid_and_a_wiped_node_is_not()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 2, Seed = 71 });
-        IReadOnlyList<StoredBlob> blobs = await NodeWatch.StoreAsync(network, 1, 5_000, 60_000, 200_000);
+        IReadOnlyList<StoredBlob> blobs = await NodeMonitor.StoreAsync(network, 1, 5_000, 60_000, 200_000);
 
         await network.Clock.AdvanceEpochsAsync(1, Test);
         ChallengeSettled first = Settlements.Of(network).Single();
@@ -49,14 +49,14 @@ public sealed class EpochChallengeTests
             failed.Unproven.Select(static unproven => unproven.Shard),
             report.Shards.Where(static finding => !finding.IsPaid).Select(static finding => finding.Shard));
         foreach (StoredBlob blob in blobs)
-            await NodeWatch.EventuallyHoldsAsync(network, 3, blob.BlobId);
+            await NodeMonitor.EventuallyHoldsAsync(network, 3, blob.BlobId);
     }
 
     [Fact]
     public async Task The_clock_waits_for_a_process_that_is_slow_to_open_the_round()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Seed = 73 });
-        await NodeWatch.StoreAsync(network, 300);
+        await NodeMonitor.StoreAsync(network, 300);
         ChallengeOpener opener = network.Services(0).GetServices<IHostedService>().OfType<ChallengeOpener>().Single();
         ChallengePace pace = network.Services(0).GetRequiredService<ChallengePace>();
         Assert.True(pace.OpensHere);
@@ -80,7 +80,7 @@ public sealed class EpochChallengeTests
     public async Task Dishonest_nodes_are_detected_and_honest_nodes_are_paid()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 1, Seed = 72 });
-        await NodeWatch.StoreAsync(network, 300, 70_000);
+        await NodeMonitor.StoreAsync(network, 300, 70_000);
         await network.Nodes[1].InjectAsync(new NodeFault(NodeFaultKind.AnswerWrongly));
         await network.Nodes[4].InjectAsync(new NodeFault(NodeFaultKind.StaySilent));
         await network.Nodes[7].InjectAsync(new NodeFault(NodeFaultKind.DisputeAll));
@@ -105,7 +105,7 @@ public sealed class EpochChallengeTests
         await using WalrusNetwork network =
             await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Silos = 1, Seed = 73, AdminToken = token });
         network.Gateway.DefaultRequestHeaders.Authorization = new("Bearer", "a-token-of-this-test");
-        StoredBlob blob = (await NodeWatch.StoreAsync(network, 40_000))[0];
+        StoredBlob blob = (await NodeMonitor.StoreAsync(network, 40_000))[0];
         Assert.Equal((1, 0, 0), await RehearseAsync(network, 2));
         // Stop the peers, so that the node cannot recover from them.
         await Task.WhenAll(new[] { 0, 1, 3 }.Select(index => network.Nodes[index].StopAsync()));

@@ -138,7 +138,7 @@ public sealed class FloodTests : IDisposable
         PayUntil(height: 2);
         List<Decision> real = DecisionsIn(Process.Serve(1));
         (DecisionFetcher fetcher, NodeId faulty) = (Process.Fetcher, _world.IdOf(Cast.Members - 1));
-        fetcher.Ask(faulty, height: 1);
+        fetcher.Request(faulty, height: 1);
         fetcher.Arrive(faulty, [real[0], .. Enumerable.Repeat(real[1], DecisionArchive.BatchSize - 1)]);
 
         foreach (ulong height in new ulong[] { 1, 2, 3 })

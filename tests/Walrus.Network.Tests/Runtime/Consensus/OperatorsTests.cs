@@ -55,17 +55,17 @@ public sealed class OperatorsTests
 
         // Two operators together can rule out that a block was decided without them, but a single operator cannot.
         BlobId unknown = new(new byte[32]);
-        await Until("the blob is not found", async () => await AskAsync(second, $"/v1/blobs/{unknown}") == HttpStatusCode.NotFound);
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(third, $"/v1/blobs/{unknown}"));
+        await Until("the blob is not found", async () => await QueryAsync(second, $"/v1/blobs/{unknown}") == HttpStatusCode.NotFound);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await QueryAsync(third, $"/v1/blobs/{unknown}"));
 
         await founder.StartAsync();
         await Until("the ledger runs again", () => second.Ledger.Contact!.Halt is null);
         string resumed = await StoreAsync(second, "resumed");
 
         foreach (string path in new[] { $"/v1/blobs/{resumed}", "/v1/blobs/by-object-id/0x5", "/v1/ledger/objects/0x5" })
-            Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(third, path));
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, await QueryAsync(third, path));
         third.IsCutOff = false;
-        Assert.NotEqual(HttpStatusCode.NotFound, await AskAsync(third, $"/v1/blobs/{resumed}"));
+        Assert.NotEqual(HttpStatusCode.NotFound, await QueryAsync(third, $"/v1/blobs/{resumed}"));
         await AssertOneLedgerAsync(network);
         Assert.Equal("resumed", await ReadAsync(third, resumed));
         Assert.Equal("after", await ReadAsync(founder, after));
@@ -105,7 +105,7 @@ public sealed class OperatorsTests
         ObjectId[] accused = [.. honest.SelectMany(each => Status(network, each).DoubleVotes).Select(static vote => vote.Id).Distinct()];
         Assert.Equal(faults.HasFlag(OperatorFaults.VotesTwice) ? [culprit] : [], accused);
         Assert.Equal(accused.Length > 0, honest.Any(each =>
-            network.Services(each.Index).GetRequiredService<HealthBoard>().Check().Any(
+            network.Services(each.Index).GetRequiredService<HealthRegistry>().Check().Any(
                 static active => active.Problem.Name == "double_vote")));
     }
 
@@ -167,7 +167,7 @@ public sealed class OperatorsTests
         await network.Clock.AdvanceEpochsAsync(1, Cancellation);
 
         await network.AssertAvailableAsync(blob.BlobId);
-        Assert.NotEmpty(network.Services(1).GetRequiredService<ConsensusWatch>().Describe()!.RecentBlocks);
+        Assert.NotEmpty(network.Services(1).GetRequiredService<ConsensusMonitor>().Describe()!.RecentBlocks);
     }
 
     [Fact]
@@ -223,7 +223,7 @@ public sealed class OperatorsTests
     }
 
     private static ConsensusBody Status(WalrusNetwork network, WalrusTestOperator at) =>
-        network.Services(at.Index).GetRequiredService<ConsensusWatch>().Describe()!;
+        network.Services(at.Index).GetRequiredService<ConsensusMonitor>().Describe()!;
 
     private static async Task<string> StoreAsync(WalrusTestOperator at, string text)
     {
@@ -244,7 +244,7 @@ public sealed class OperatorsTests
         return refusal.Body;
     }
 
-    private static async Task<HttpStatusCode> AskAsync(WalrusTestOperator at, string path)
+    private static async Task<HttpStatusCode> QueryAsync(WalrusTestOperator at, string path)
     {
         using HttpClient http = at.CreateHttpClient();
         using HttpResponseMessage response = await http.GetAsync(path, Cancellation);

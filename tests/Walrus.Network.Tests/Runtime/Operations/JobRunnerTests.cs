@@ -14,13 +14,13 @@ public sealed class JobRunnerTests : IDisposable
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly WatchedTime _time = new();
     private readonly Lines _log = [];
-    private readonly HealthBoard _health;
-    private readonly JobBoard _board;
+    private readonly HealthRegistry _health;
+    private readonly JobRegistry _registry;
 
     public JobRunnerTests()
     {
-        _health = new HealthBoard(_time, _services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
-        _board = new JobBoard(_health);
+        _health = new HealthRegistry(_time, _services.GetRequiredService<IMeterFactory>(), NullLogger<HealthRegistry>.Instance);
+        _registry = new JobRegistry(_health);
     }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -47,13 +47,13 @@ public sealed class JobRunnerTests : IDisposable
         Assert.Equal(40, await _time.NextPauseAsync());
         ActiveProblem problem = Assert.Single(_health.Check());
         Assert.Equal(("job_failing", "The job sweep failed: Out of order."), (problem.Problem.Name, problem.Reason));
-        Assert.True(_board.List() is [{ State: JobState.Failing, FailuresInARow: 4, Progress: "halfway" }]);
+        Assert.True(_registry.List() is [{ State: JobState.Failing, FailuresInARow: 4, Progress: "halfway" }]);
         Assert.Equal((LogLevel.Warning, bug), Assert.Single(_log));
 
         _time.Advance(TimeSpan.FromSeconds(40));
         Assert.Equal(10, await _time.NextPauseAsync());
         Assert.Empty(_health.Check());
-        Assert.True(_board.List() is [{ State: JobState.Idle, Steps: 5, Failure: null }]);
+        Assert.True(_registry.List() is [{ State: JobState.Idle, Steps: 5, Failure: null }]);
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class JobRunnerTests : IDisposable
 
     private async Task<JobRunner> StartAsync(Func<CancellationToken, Task<StepResult>> step, Problem? problem = null)
     {
-        JobRunner runner = new(new Sweep(step, problem), _board, _health, _time, _log);
+        JobRunner runner = new(new Sweep(step, problem), _registry, _health, _time, _log);
         await runner.StartAsync(Cancel);
         return runner;
     }

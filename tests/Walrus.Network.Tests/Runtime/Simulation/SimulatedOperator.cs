@@ -77,7 +77,7 @@ internal sealed class SimulatedOperator
         Process = null;
     }
 
-    public void NoteStalled(long forMs)
+    public void RecordStalled(long forMs)
     {
         Stalled = (Stalled.Running + 1, Stalled.Ended);
         _world.Time.After(forMs, () => Stalled = (Stalled.Running - 1, Stalled.Ended + 1));

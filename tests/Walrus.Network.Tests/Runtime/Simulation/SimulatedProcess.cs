@@ -32,7 +32,7 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
     private readonly LocalVoters _voters;
     private readonly ConsensusInbox _inbox;
     private readonly CommitteeBlocks _blocks;
-    private readonly HealthBoard _board;
+    private readonly HealthRegistry _registry;
     private long _turnBeganAt, _loopFreeAtMs, _nextTurnAtMs = long.MaxValue;
     private bool _isComputing, _isOver;
 
@@ -41,18 +41,18 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
         (_owner, _world) = (owner, world);
         NetworkClock clock = new(world.Time);
         LedgerFounding founding = new(world.Genesis, new RememberingAggregateVerifier(_bls)) { Options = new() { Possession = _bls } };
-        ConsensusParts parts = new() { Device = new(() => owner.Records), Signer = _bls };
+        ConsensusDependencies parts = new() { Device = new(() => owner.Records), Signer = _bls };
         Replica = new LedgerReplica(owner.Journal, founding, clock);
         _writer = Done(Replica.LeadAsync(founding, default));
         _writer.StopLeading();
         Pool = new TransactionPool(Replica, clock, Simulator.Options);
         _blocks = new CommitteeBlocks(_writer, Replica, Pool, clock);
-        _board = new HealthBoard(world.Time, _meters, NullLogger<HealthBoard>.Instance);
+        _registry = new HealthRegistry(world.Time, _meters, NullLogger<HealthRegistry>.Instance);
         EvidenceLog evidence = new(parts, NullLogger<EvidenceLog>.Instance);
-        Watch = new(Replica, Pool, evidence, _board, clock, _meters, NullLogger<ConsensusWatch>.Instance);
+        Watch = new(Replica, Pool, evidence, _registry, clock, _meters, NullLogger<ConsensusMonitor>.Instance);
         _voters = new(parts, new LocalNodes([owner.Node]), founding, Replica, clock, NullLogger<LocalVoters>.Instance);
         DecisionArchive archive = new(owner.Journal, Replica, clock);
-        HeightKeeper heights = new(Replica, Pool, archive, Watch, this, clock, Simulator.Options);
+        HeightWriter heights = new(Replica, Pool, archive, Watch, this, clock, Simulator.Options);
         Fetcher = new DecisionFetcher(this, _voters, clock);
         _loop = new(_events, this, _voters, heights, Pool, new(Pool, _voters, this, clock), Fetcher, Watch, Replica, clock);
         _inbox = CreateInbox(world.Time);
@@ -64,7 +64,7 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
 
     public TransactionPool Pool { get; }
 
-    public ConsensusWatch Watch { get; }
+    public ConsensusMonitor Watch { get; }
 
     public DecisionFetcher Fetcher { get; }
 
@@ -119,7 +119,7 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
 
     public bool IsUnreachable(NodeId peer) => _world.IsRefusing(peer);
 
-    public void NoteHeard(NodeId peer)
+    public void RecordContact(NodeId peer)
     {
         // The simulator already knows which peers are down.
     }
@@ -145,7 +145,7 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
     {
         long head = Done(_blocks.AppendAsync(height, entry));
         Done(Replica.TakeTurnAsync(default));
-        _world.NoteBlock(Read(static machine => machine.Head));
+        _world.RecordBlock(Read(static machine => machine.Head));
         return Task.FromResult(head);
     }
 
@@ -154,7 +154,7 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
         _isOver = true;
         Done(_writer.DisposeAsync().AsTask());
         Replica.Dispose();
-        _board.Dispose();
+        _registry.Dispose();
         _meters.Dispose();
     }
 

@@ -87,12 +87,12 @@ internal sealed class Simulator : IDisposable
         else
         {
             if (SmallMembersStall && Find(peer) is null)
-                asker.NoteStalled(FetchTimeoutMs);
+                asker.RecordStalled(FetchTimeoutMs);
             Time.After(IsRefusing(peer) ? Delay() : FetchTimeoutMs, () => answer([]));
         }
     });
 
-    public void NoteBlock(LedgerHead head)
+    public void RecordBlock(LedgerHead head)
     {
         if ((ulong)Chain.Count < head.Height)
             Chain.Add(head.Hash);

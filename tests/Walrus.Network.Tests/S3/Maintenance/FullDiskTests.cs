@@ -66,7 +66,7 @@ public sealed class FullDiskTests
         (await bucket.SendAsync("POST /_walrus/snapshot")).Is("200");
 
         SetError(network, new IOException("The disk takes no writes.", error));
-        bucket.Service<HealthBoard>().Check();
+        bucket.Service<HealthRegistry>().Check();
         await bucket.DeleteAsync("deleted");
 
         // The first attempt may delete only superseded snapshots.

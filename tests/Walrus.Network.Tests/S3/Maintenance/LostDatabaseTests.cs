@@ -46,7 +46,7 @@ public sealed class LostDatabaseTests
         await using WalrusNetwork network = await StartAsync();
         TestBucket bucket = await TestBucket.CreateAsync(network);
         await bucket.PutAsync("key", Content);
-        BlobExpiryOutlook outlook = new(network.Ledger, bucket.Service<HealthBoard>());
+        BlobExpiryOutlook outlook = new(network.Ledger, bucket.Service<HealthRegistry>());
         RescueRenewals other = ActivatorUtilities.CreateInstance<RescueRenewals>(network.Services(0), outlook);
 
         // Each gift is overdue until the sweep of the working database removes it.
@@ -107,7 +107,7 @@ public sealed class LostDatabaseTests
 
     private static async Task<OutlookEntry> ReadOutlookAsync(TestBucket bucket)
     {
-        await bucket.Service<JobBoard>().RunnerOf<RenewalDriver>().SettleAsync(CancellationToken.None);
+        await bucket.Service<JobRegistry>().RunnerOf<RenewalDriver>().SettleAsync(CancellationToken.None);
         return Assert.Single(await bucket.Service<BlobExpiryOutlook>().ReadOutlookAsync(CancellationToken.None));
     }
 }

@@ -81,7 +81,7 @@ public sealed class RenewalTests
         await using WalrusNetwork network = await StartAsync();
         TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
         await bucket.PutAsync("key", Content, Locks.Header(days: 1));
-        JobBoard jobs = bucket.Service<JobBoard>();
+        JobRegistry jobs = bucket.Service<JobRegistry>();
         BlobObject blob = bucket.OwnedBlobs()[0];
         await bucket.Service<CatalogDatabase>().WriteAsync(db => db.RaiseLockedEpoch(blob.Id, 50, blob.End), CancellationToken.None);
 

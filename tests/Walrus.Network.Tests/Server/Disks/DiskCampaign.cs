@@ -196,14 +196,14 @@ public sealed class DiskCampaign : IAsyncDisposable
         IEnumerable<string> arguments =
             ServerProcessHandle.Arguments(_ports, Data, ["--dev", "false", "--nodes", "4", "--shards", $"{Shards}", .. disks]);
         _server = await ServerProcessHandle.StartAsync(arguments, environment: null, _ports.Gateway, program);
-        _load.NoteStartOrStop();
+        _load.RecordStartOrStop();
     }
 
     private async Task StopAsync(bool kills = false)
     {
         await using ServerProcessHandle server = _server!;
         _server = null;
-        _load.NoteStartOrStop();
+        _load.RecordStartOrStop();
         if (!kills)
             Assert.Equal(0, await server.TerminateAsync());
     }

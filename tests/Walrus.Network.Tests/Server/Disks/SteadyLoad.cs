@@ -27,7 +27,7 @@ internal sealed class SteadyLoad : IAsyncDisposable
 
     public BlobId[] Acknowledged => [.. _acknowledged.Select(static blob => blob.Id)];
 
-    public void NoteStartOrStop() => Interlocked.Increment(ref _phase);
+    public void RecordStartOrStop() => Interlocked.Increment(ref _phase);
 
     public async Task WaitForStoresAsync(int count)
     {

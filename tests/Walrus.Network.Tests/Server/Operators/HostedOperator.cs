@@ -99,7 +99,7 @@ internal sealed class HostedOperator(HostedOperators network, string name)
 
     private void AddFaults(IServiceCollection services)
     {
-        ConsensusParts consensus = Registered<ConsensusParts>(services);
+        ConsensusDependencies consensus = Registered<ConsensusDependencies>(services);
         services.AddSingleton(consensus with { Connector = new Links(this, consensus.Connector!) });
         services.AddSingleton<IStorageNodeConnector>(new Links(this, Registered<IStorageNodeConnector>(services)));
         services.AddSingleton<ILedgerJournal>(new HinderedJournal(Registered<ILedgerJournal>(services))

@@ -200,8 +200,8 @@ public sealed class OutlookTests
     public async Task The_outlook_includes_the_entries_and_jobs_of_other_processes()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Silos = 2 });
-        await network.Services(1).GetRequiredService<JobBoard>().RunnerOf<OutlookJob>().StopAsync(CancellationToken.None);
-        network.Services(1).GetRequiredService<OutlookBoard>().Publish([new(OutlookKind.Disk, "far", "A disk", "") { IsAtRisk = true }]);
+        await network.Services(1).GetRequiredService<JobRegistry>().RunnerOf<OutlookJob>().StopAsync(CancellationToken.None);
+        network.Services(1).GetRequiredService<OutlookRegistry>().Publish([new(OutlookKind.Disk, "far", "A disk", "") { IsAtRisk = true }]);
 
         NetworkStatusBody status = null!;
         await Until("both processes answer", async () =>
@@ -260,8 +260,8 @@ public sealed class OutlookTests
 
     private static Task RefreshAsync(IServiceProvider process) => Until("the outlook has been read", async () =>
     {
-        await process.GetRequiredService<JobBoard>().RunnerOf<OutlookJob>().SettleAsync(CancellationToken.None);
-        return process.GetRequiredService<OutlookBoard>().Describe().Length > 0;
+        await process.GetRequiredService<JobRegistry>().RunnerOf<OutlookJob>().SettleAsync(CancellationToken.None);
+        return process.GetRequiredService<OutlookRegistry>().Describe().Length > 0;
     });
 
     private sealed class BrokenSource : IOutlookSource

@@ -22,9 +22,9 @@ public sealed class DiskProblemTests
         long free = 0;
         SpoolSpace spool = new(Path.Combine(data.Path, "spool"), freeBytes: _ => Volatile.Read(ref free));
         await using HostedServer server = await StartAsync(data, spool);
-        Assert.Contains($"\nspool_full: The disk of {spool.Folder} is full", await AskAsync(server.Gateway), StringComparison.Ordinal);
+        Assert.Contains($"\nspool_full: The disk of {spool.Folder} is full", await QueryAsync(server.Gateway), StringComparison.Ordinal);
         Volatile.Write(ref free, 1 << 30);
-        Assert.DoesNotContain("spool_full", await AskAsync(server.Gateway), StringComparison.Ordinal);
+        Assert.DoesNotContain("spool_full", await QueryAsync(server.Gateway), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class DiskProblemTests
         async Task<string> AskLaterAsync()
         {
             await DevelopmentControls.AdvanceAsync(server.Gateway, epochs: 1);
-            return await AskAsync(server.Gateway);
+            return await QueryAsync(server.Gateway);
         }
     }
 
@@ -73,11 +73,11 @@ public sealed class DiskProblemTests
         Directory.Delete(Path.Combine(network.Data, "s3"), recursive: true);
 
         await network.StartAsync();
-        Assert.Contains("\ns3_database_outdated: ", await AskAsync(network.Gateway), StringComparison.Ordinal);
+        Assert.Contains("\ns3_database_outdated: ", await QueryAsync(network.Gateway), StringComparison.Ordinal);
     }
 
     private static Task<HostedServer> StartAsync<T>(DataFolder data, T replacement) where T : class => HostedServer.StartAsync(
         ServerProcessHandle.Arguments(ServerPorts.Find(), data.Path, SmallNetwork), null, services => services.AddSingleton(replacement));
 
-    private static Task<string> AskAsync(HttpClient gateway) => gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel);
+    private static Task<string> QueryAsync(HttpClient gateway) => gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel);
 }

@@ -39,7 +39,7 @@ public sealed class ProblemTests : IAsyncLifetime
     [Fact]
     public async Task Unreachable_nodes_make_a_process_unhealthy_only_if_it_is_a_gateway_that_cannot_read()
     {
-        (HealthBoard Board, NetworkProblems Problems) gateway = Observe("gateway"), node = Observe("node");
+        (HealthRegistry Board, NetworkProblems Problems) gateway = Observe("gateway"), node = Observe("node");
         string[] expected = [" | ", "nodes_down | ", "no_quorum nodes_down | no_quorum", "cut_off nodes_down | no_quorum"];
         foreach ((int stopped, string problems) in expected.Index())
         {
@@ -62,27 +62,27 @@ public sealed class ProblemTests : IAsyncLifetime
     [Fact]
     public async Task A_node_counts_as_down_if_another_node_responds_at_its_url()
     {
-        (HealthBoard board, NetworkProblems problems) = Observe("gateway");
+        (HealthRegistry registry, NetworkProblems problems) = Observe("gateway");
         WalrusTestNode node = _network.Nodes[0];
         NodeProfile wrong = new(node.Name, "http://node-1.test", default, NodeMetadata.Empty);
         await node.SubmitAsync(new ChangeNodeProfile(node.Id, wrong));
         await problems.ProbeAsync(Cancel);
-        Assert.Contains("another node responds at its URL", Assert.Single(board.Check()).Reason, StringComparison.Ordinal);
+        Assert.Contains("another node responds at its URL", Assert.Single(registry.Check()).Reason, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_ledger_that_lags_the_clock_is_reported_with_its_overdue_epoch_and_shards()
     {
         NetworkClock later = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow().AddDays(1));
-        (HealthBoard board, NetworkProblems problems) = Observe("node", later);
+        (HealthRegistry registry, NetworkProblems problems) = Observe("node", later);
         await problems.StartAsync(Cancel);
-        await Until("the epoch is overdue", () => NamesOn(board) == "epoch_overdue ledger_behind", () => NamesOn(board));
+        await Until("the epoch is overdue", () => NamesOn(registry) == "epoch_overdue ledger_behind", () => NamesOn(registry));
 
         await Task.WhenAll(_network.Nodes.Skip(1).Select(static node => node.StopAsync()));
         using CancellationTokenSource seen = new();
         Task advancing = _network.Clock.AdvanceEpochsAsync(1, seen.Token);
-        await Until("the shards are overdue", () => NamesOn(board) == "ledger_behind shards_overdue", () => NamesOn(board));
-        string late = Assert.Single(board.Check(), static active => active.Problem.Name == "shards_overdue").Reason;
+        await Until("the shards are overdue", () => NamesOn(registry) == "ledger_behind shards_overdue", () => NamesOn(registry));
+        string late = Assert.Single(registry.Check(), static active => active.Problem.Name == "shards_overdue").Reason;
         Assert.Contains("node-3", late, StringComparison.Ordinal);
         await seen.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => advancing);
@@ -96,34 +96,34 @@ public sealed class ProblemTests : IAsyncLifetime
         LocalNode[] silent = [.. Services.GetRequiredService<LocalNodes>().All.Take(2)];
         Array.ForEach(silent, static node => node.Conduct = ChallengeConduct.StaysSilent);
         await _network.Clock.AdvanceAsync(TimeSpan.FromMinutes(59), Cancel);
-        Assert.Matches("^Degraded\nchallenge_missed: The storage challenge of epoch 1 was not held[^\n]*$", await AskAsync());
+        Assert.Matches("^Degraded\nchallenge_missed: The storage challenge of epoch 1 was not held[^\n]*$", await QueryAsync());
 
         Array.ForEach(silent, static node => node.Conduct = default);
         await _network.Clock.AdvanceEpochsAsync(1, Cancel);
-        Assert.Contains("challenge of epoch 1 was not held", await AskAsync(), StringComparison.Ordinal);
+        Assert.Contains("challenge of epoch 1 was not held", await QueryAsync(), StringComparison.Ordinal);
         await _network.Clock.AdvanceAsync(TimeSpan.FromMinutes(59), Cancel);
-        Assert.Equal("Healthy", await AskAsync());
+        Assert.Equal("Healthy", await QueryAsync());
     }
 
     [Fact]
     public async Task A_gateway_warns_before_capacity_and_money_run_out()
     {
-        Assert.Equal("Healthy", await AskAsync());
+        Assert.Equal("Healthy", await QueryAsync());
         await _network.Client.StoreAsync(new byte[1000], epochs: 9);
         ulong each = _network.Ledger.Read(static machine => machine.UsedCapacity) / 4;
         await Task.WhenAll(_network.Nodes.Select(node => node.VoteAsync(new NodeVotes(100, 2000, 0, each + each / 20))));
         await _network.Clock.AdvanceEpochsAsync(1, Cancel);
-        Assert.Contains("\ncapacity_low: ", await AskAsync(), StringComparison.Ordinal);
+        Assert.Contains("\ncapacity_low: ", await QueryAsync(), StringComparison.Ordinal);
 
         var address = Services.GetRequiredService<ProcessAccount>().Account.Address;
         ulong balance = _network.Ledger.Read(machine => machine.FindAccount(address)!.Balance);
         await Services.GetRequiredService<AccountSubmitters>().Operator
             .SubmitAsync(new TransactionBuilder().Add(new TransferWal(_network.Holder.Address, balance - 1_000_000)), Cancel);
-        Assert.Matches($"^Degraded\ngateway_funds: .* only 1,000,000 FROST .* --to {address}", await AskAsync());
+        Assert.Matches($"^Degraded\ngateway_funds: .* only 1,000,000 FROST .* --to {address}", await QueryAsync());
         Assert.Equal("capacity_low gateway_funds", await FindProblemsAsync(behind: TimeSpan.Zero));
         Assert.Equal("", await FindProblemsAsync(behind: TimeSpan.FromMinutes(5)));
         await _network.Holder.PayAsync(address, 1_000_000_000);
-        Assert.DoesNotContain("gateway_funds", await AskAsync(), StringComparison.Ordinal);
+        Assert.DoesNotContain("gateway_funds", await QueryAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -136,12 +136,12 @@ public sealed class ProblemTests : IAsyncLifetime
         using (var file = File.OpenHandle(segment, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
             RandomAccess.Write(file, [1], fileOffset: 2500);
 
-        HealthBoard board = CreateBoard();
+        HealthRegistry registry = CreateBoard();
         LedgerScrub scrub = new(
-            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, board, NullLogger<LedgerScrub>.Instance);
+            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLogger<LedgerScrub>.Instance);
         await scrub.StepAsync(Cancel);
-        Assert.Equal("journal_damaged", NamesOn(board));
-        Assert.Contains(segment, Assert.Single(board.Check()).Reason, StringComparison.Ordinal);
+        Assert.Equal("journal_damaged", NamesOn(registry));
+        Assert.Contains(segment, Assert.Single(registry.Check()).Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -151,16 +151,16 @@ public sealed class ProblemTests : IAsyncLifetime
         await using LocalLedgerJournal journal = new(folder.Path);
         await journal.AppendAsync(await journal.AcquireWriterAsync(Cancel), [new byte[5000]], Cancel);
         MemoryLedgerBookmark note = new();
-        HealthBoard board = CreateBoard();
+        HealthRegistry registry = CreateBoard();
         await StartScrubAsync(hours: 0);
         File.Delete(Assert.Single(Directory.GetFiles(folder.Path, "*.journal")));
         await StartScrubAsync(hours: 23);
-        Assert.Empty(board.Check());
+        Assert.Empty(registry.Check());
         await StartScrubAsync(hours: 25);
-        Assert.Equal("journal_damaged", NamesOn(board));
+        Assert.Equal("journal_damaged", NamesOn(registry));
 
         Task StartScrubAsync(int hours) => new LedgerScrub(
-            journal, _network.Ledger, new ScrubPlan(1 << 30), new ShiftedClock(TimeSpan.FromHours(hours)), board,
+            journal, _network.Ledger, new ScrubPlan(1 << 30), new ShiftedClock(TimeSpan.FromHours(hours)), registry,
             NullLogger<LedgerScrub>.Instance, note).StepAsync(Cancel);
     }
 
@@ -170,26 +170,26 @@ public sealed class ProblemTests : IAsyncLifetime
         NetworkClock clock = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow());
         LedgerFounding founding = new(_network.Genesis, new BlsAggregateVerifier());
         using LedgerReplica replica = new(_network.Journal, founding, clock, events: DispatchProxy.Create<ILedgerEventLog, FullDisk>());
-        HealthBoard board = CreateBoard();
-        NetworkProblems problems = ActivatorUtilities.CreateInstance<NetworkProblems>(Services, board, replica);
+        HealthRegistry registry = CreateBoard();
+        NetworkProblems problems = ActivatorUtilities.CreateInstance<NetworkProblems>(Services, registry, replica);
         await Task.WhenAll(replica.StartAsync(Cancel), problems.StartAsync(Cancel));
-        await Until("the history is reported as failing", () => NamesOn(board) == "ledger_history", () => NamesOn(board));
-        Assert.Contains(board.Check(), static active => active.Reason.Contains("written: No space left.", StringComparison.Ordinal));
+        await Until("the history is reported as failing", () => NamesOn(registry) == "ledger_history", () => NamesOn(registry));
+        Assert.Contains(registry.Check(), static active => active.Reason.Contains("written: No space left.", StringComparison.Ordinal));
 
         await _network.Holder.PayAsync(_network.Holder.Address, 1);
         await replica.WaitForPositionAsync(_network.Ledger.Position, Cancel).WaitAsync(TimeSpan.FromMinutes(1), Cancel);
         await Task.WhenAll(problems.StopAsync(Cancel), replica.StopAsync(Cancel));
     }
 
-    private static string NamesOn(HealthBoard board) =>
-        string.Join(' ', board.Check().Select(static active => active.Problem.Name).Order());
+    private static string NamesOn(HealthRegistry registry) =>
+        string.Join(' ', registry.Check().Select(static active => active.Problem.Name).Order());
 
-    private Task<string> AskAsync() => _network.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel);
+    private Task<string> QueryAsync() => _network.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel);
 
     /// <summary>Returns the problems that a gateway reports when its newest block lags the network's by the given time.</summary>
     private async Task<string> FindProblemsAsync(TimeSpan behind)
     {
-        using HealthBoard board = CreateBoard();
+        using HealthRegistry registry = CreateBoard();
         NetworkClock clock = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow() + behind);
         ActorParts own = Services.GetRequiredService<ActorParts>();
         ProcessParts parts = new()
@@ -203,20 +203,20 @@ public sealed class ProblemTests : IAsyncLifetime
             Account = own.Account,
             Gateway = new GatewayParts { SpoolFolder = own.SpoolFolder, Vouchers = new MemoryVoucherStore() },
         };
-        await ActivatorUtilities.CreateInstance<ProcessProblems>(Services, board, clock, parts).StartAsync(Cancel);
-        return NamesOn(board);
+        await ActivatorUtilities.CreateInstance<ProcessProblems>(Services, registry, clock, parts).StartAsync(Cancel);
+        return NamesOn(registry);
     }
 
-    private HealthBoard CreateBoard() =>
-        new(new HurriedTime(), Services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
+    private HealthRegistry CreateBoard() =>
+        new(new HurriedTime(), Services.GetRequiredService<IMeterFactory>(), NullLogger<HealthRegistry>.Instance);
 
     /// <summary>Monitors the network as a process that has this role and hosts no nodes.</summary>
-    private (HealthBoard, NetworkProblems) Observe(string role, NetworkClock? clock = null)
+    private (HealthRegistry, NetworkProblems) Observe(string role, NetworkClock? clock = null)
     {
-        HealthBoard board = CreateBoard();
+        HealthRegistry registry = CreateBoard();
         ProcessIdentity identity = Services.GetRequiredService<ProcessIdentity>() with { Roles = [role] };
-        return (board, ActivatorUtilities.CreateInstance<NetworkProblems>(
-            Services, board, identity, new LocalNodes([]), clock ?? Services.GetRequiredService<NetworkClock>()));
+        return (registry, ActivatorUtilities.CreateInstance<NetworkProblems>(
+            Services, registry, identity, new LocalNodes([]), clock ?? Services.GetRequiredService<NetworkClock>()));
     }
 
     /// <summary>A store whose every call fails.</summary>

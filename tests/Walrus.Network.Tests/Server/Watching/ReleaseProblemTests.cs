@@ -144,16 +144,16 @@ public sealed class ReleaseProblemTests
     private static async Task<string?> FindOutdatedAsync(WalrusNetwork network, bool isDevelopment = false)
     {
         IServiceProvider services = network.Services(0);
-        using HealthBoard board = CreateBoard(services);
+        using HealthRegistry registry = CreateBoard(services);
         NetworkProblems problems =
-            ActivatorUtilities.CreateInstance<NetworkProblems>(services, board, new LocalNodes([]), new DevelopmentMode(isDevelopment));
+            ActivatorUtilities.CreateInstance<NetworkProblems>(services, registry, new LocalNodes([]), new DevelopmentMode(isDevelopment));
         await problems.ProbeAsync(Cancel);
-        return board.Check().FirstOrDefault(static active => active.Problem.Name == "rules_outdated")?.Reason;
+        return registry.Check().FirstOrDefault(static active => active.Problem.Name == "rules_outdated")?.Reason;
     }
 
     private static async Task<IReadOnlyList<ActiveProblem>> FindProblemsAsync(IServiceProvider services, LedgerReplica replica)
     {
-        using HealthBoard board = CreateBoard(services);
+        using HealthRegistry registry = CreateBoard(services);
         ActorParts own = services.GetRequiredService<ActorParts>();
         ProcessParts parts = new()
         {
@@ -165,10 +165,10 @@ public sealed class ReleaseProblemTests
             Nodes = [],
             Account = own.Account,
         };
-        await ActivatorUtilities.CreateInstance<ProcessProblems>(services, board, replica, parts).StartAsync(Cancel);
-        return board.Check();
+        await ActivatorUtilities.CreateInstance<ProcessProblems>(services, registry, replica, parts).StartAsync(Cancel);
+        return registry.Check();
     }
 
-    private static HealthBoard CreateBoard(IServiceProvider services) =>
-        new(new ProblemTests.HurriedTime(), services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
+    private static HealthRegistry CreateBoard(IServiceProvider services) =>
+        new(new ProblemTests.HurriedTime(), services.GetRequiredService<IMeterFactory>(), NullLogger<HealthRegistry>.Instance);
 }

@@ -50,7 +50,7 @@ internal sealed class NftNetwork(JsonNode settings) : IDisposable
     }
 
     public async Task<long> ChainTimeAsync() =>
-        Convert.ToInt64($"{(await AskAsync("eth_getBlockByNumber", "latest", false))["result"]!["timestamp"]}", 16);
+        Convert.ToInt64($"{(await QueryAsync("eth_getBlockByNumber", "latest", false))["result"]!["timestamp"]}", 16);
 
     /// <summary>The commitment of the committee that the light client trusts.</summary>
     public async Task<string> TrustedCommitteeAsync() =>
@@ -64,10 +64,10 @@ internal sealed class NftNetwork(JsonNode settings) : IDisposable
         return (string?)(await CallAsync(settings["collection"], data))["error"]?["data"];
     }
 
-    private async Task<JsonNode> AskAsync(string method, params object[] arguments) => await ReadAsync(
+    private async Task<JsonNode> QueryAsync(string method, params object[] arguments) => await ReadAsync(
         await Gateway.PostAsJsonAsync($"{settings["chain"]}", new { jsonrpc = "2.0", id = 1, method, @params = arguments }));
 
-    private Task<JsonNode> CallAsync(JsonNode? contract, string data) => AskAsync("eth_call", new { to = $"{contract}", data }, "latest");
+    private Task<JsonNode> CallAsync(JsonNode? contract, string data) => QueryAsync("eth_call", new { to = $"{contract}", data }, "latest");
 
     private static async Task<JsonNode> ReadAsync(HttpResponseMessage response)
     {

@@ -146,7 +146,7 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
         await _network.UntilAsync($"epoch {epoch} is paid", async () => await FindAsync("EpochRewardsPaid") is not null);
         JsonElement paid = (await FindAsync("EpochRewardsPaid"))!.Value, settled = Assert.NotNull(await FindAsync("ChallengeSettled"));
         _network.Note($"{settled}\n{paid}");
-        await NoteChallengeStepsAsync();
+        await RecordChallengeStepsAsync();
         LedgerInfo info = await Witness.Ledger.GetInfoAsync();
         foreach (OperatorHost survivor in Survivors)
         {
@@ -164,7 +164,7 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
     }
 
     /// <summary>Logs the block timestamps, which show which step of a missed challenge was too late.</summary>
-    private async Task NoteChallengeStepsAsync()
+    private async Task RecordChallengeStepsAsync()
     {
         string[] kinds = ["EpochChangeDone", "ChallengeNonceRevealed", "ChallengeOpened", "ChallengeAnswersCommitted"];
         LedgerEventPage page = await Witness.Ledger.GetEventsAsync(from: 0, limit: 1000, kinds);

@@ -43,7 +43,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
         AzureBundleStore again = await _bench.OpenAsync("killed");
         Assert.Equal(StoreContinuity.Unbroken, again.CompareWith(_store.Mark));
         Assert.Equal(new Epoch(9), again.FindEnd(Bytes.Blob(1)));
-        Assert.Equal([new NotedEnd(default, Bytes.Blob(2))], again.ListEnded(new Epoch(5), null, 10));
+        Assert.Equal([new RecordedEnd(default, Bytes.Blob(2))], again.ListEnded(new Epoch(5), null, 10));
         await AssertHoldsOnlyAsync(again, [.. First, .. Second]);
     }
 

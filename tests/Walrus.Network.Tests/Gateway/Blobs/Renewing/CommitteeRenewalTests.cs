@@ -66,7 +66,7 @@ public sealed class CommitteeRenewalTests(ITestOutputHelper output)
     private static async Task<ObjectId[]> StoreDueAsync(WalrusNetwork network, int count)
     {
         foreach (WalrusTestOperator each in network.Operators)
-            await network.Services(each.Index).GetRequiredService<JobBoard>().RunnerOf<KeptBlobRenewer>().StopAsync(default);
+            await network.Services(each.Index).GetRequiredService<JobRegistry>().RunnerOf<KeptBlobRenewer>().StopAsync(default);
         GatewayOptions gateway = network.Services(0).GetRequiredService<GatewayOptions>();
         Publisher publisher = network.Services(0).GetRequiredService<BlobServices>().Publishers.For(gateway.Account);
         StoreRequest request = new()

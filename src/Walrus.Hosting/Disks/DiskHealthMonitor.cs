@@ -1,0 +1,62 @@
+using Walrus.Client.Json;
+using Walrus.Client.Text;
+using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
+
+namespace Walrus.Hosting.Disks;
+
+/// <summary>Checks the disks, and reports their problems. Health probes and uploads use its results, and never wait for a disk.</summary>
+internal sealed class DiskHealthMonitor : IJob
+{
+    private readonly ProcessDisks _disks;
+
+    public DiskHealthMonitor(ProcessDisks disks, HealthRegistry registry)
+    {
+        _disks = disks;
+        Watch(new("disk_missing"), DiskBody.Missing, static disk => disk.IsListed
+            ? $"is missing: {disk.Absence} Then restart. If it is gone for good, take it out of --disks."
+            : $"is missing: {disk.Absence} Mount it there and restart, or wait until the nodes have healed its blobs.");
+        Watch(new("disk_failed"), DiskBody.Failed, static disk =>
+            $"is out of service: {disk.Failure?.TrimEnd('.')}. Repair or replace it, and restart.");
+        Watch(new("disk_read_only"), DiskBody.ReadOnly, static disk =>
+            $"serves only reads: {disk.WriteError?.TrimEnd('.')}. Repair or replace it, and restart.");
+        Watch(new("disk_hung"), DiskBody.Hung, static disk =>
+            $"has not responded for {disk.Monitor.LongestWait.TotalSeconds:0} s, so its nodes take no uploads. Check {disk.Folder}. "
+            + "If it does not recover, stop the server, unplug the disk, and start again.");
+        registry.Watch(new Problem("disk_full"), ExplainFullDisks);
+
+        void Watch(Problem problem, string state, Func<Disk, string> explain) => registry.Watch(problem, () =>
+        {
+            string[] reasons = [.. from disk in disks.All where disk.State == state select $"{disk.Name} {explain(disk)}"];
+            return reasons is [] ? null : string.Join(' ', reasons);
+        });
+    }
+
+    public JobOptions Options { get; } = new("disk_check") { NeedsLedger = false, MaxBackoffPeriods = 1 };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(1);
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        // A disk that takes longer skips its next checks, and is reported as hung if it still does not respond.
+        Task checks = Task.WhenAll(_disks.All.Select(static disk => disk.StartCheck()));
+        await await Task.WhenAny(checks, Task.Delay(Period, cancellationToken));
+        _disks.Save();
+        return StepResult.Done;
+    }
+
+    /// <summary>
+    /// Describes the full disks and the remedy. An added disk serves only one node, so it may not help if nodes share disks.
+    /// </summary>
+    private string? ExplainFullDisks()
+    {
+        Disk[] full = [.. _disks.All.Where(static disk => disk is { State: DiskBody.Full, IsRelieved: false })];
+        if (full is [])
+            return null;
+        string cause = string.Join(' ', full.Select(static disk => $"{disk.Name} at {disk.Folder} is full."));
+        if (_disks.All.Any(static disk => disk.Known.Nodes.Length > 1))
+            return $"{cause} Free some space, or replace each full disk with a larger one.";
+        int nodes = full.SelectMany(static disk => disk.Known.Nodes).Distinct().Count();
+        return $"{cause} Free some space, or add {RoundText.Count(nodes, "disk")} to --disks: a new disk serves only one node.";
+    }
+}

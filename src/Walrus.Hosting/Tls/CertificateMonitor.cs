@@ -1,0 +1,55 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
+using Walrus.Hosting.Options;
+
+namespace Walrus.Hosting.Tls;
+
+/// <summary>Reloads the listeners' certificate when its files change, and reports a renewal that has failed or is overdue.</summary>
+internal sealed class CertificateMonitor(ListenerTls tls, HealthRegistry health, TimeProvider time) : IJob
+{
+    private static readonly TimeSpan MaxNotice = TimeSpan.FromDays(14);
+
+    // The two files are not replaced at the same instant.
+    private static readonly Problem ReloadFailed = new("certificate_reload_failed") { Grace = TimeSpan.FromSeconds(3) };
+    private static readonly Problem Expiring = new("certificate_expiring");
+    private static readonly Problem Expired = new("certificate_expired");
+
+    public JobOptions Options { get; } = new("tls_certificate") { NeedsLedger = false, StartsAtOnce = true };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(1);
+
+    public void Check()
+    {
+        health.Report(ReloadFailed, Reload());
+
+        X509Certificate2 certificate = tls.Certificate;
+        TimeSpan left = certificate.NotAfter.ToUniversalTime() - time.GetUtcNow().UtcDateTime;
+        // Tools renew when a third of the lifetime is left, so short-lived certificates need a shorter notice.
+        TimeSpan sixth = (certificate.NotAfter - certificate.NotBefore) / 6;
+        bool isExpired = left < TimeSpan.Zero, isDue = !isExpired && left < sixth && left < MaxNotice;
+        string when = $"on {PemCertificate.Show(certificate.NotAfter)}. Renew {tls.Files.Certificate}; the server reloads it by itself.";
+        health.Report(Expiring, isDue ? $"The TLS certificate expires {when}" : null);
+        health.Report(Expired, isExpired ? $"The TLS certificate expired {when}" : null);
+    }
+
+    public Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        Check();
+        return Task.FromResult(StepResult.Done);
+    }
+
+    private string? Reload()
+    {
+        try
+        {
+            tls.Reload();
+            return null;
+        }
+        catch (Exception unusable) when (unusable is OptionException or CryptographicException)
+        {
+            return $"{unusable.Message} The previous certificate stays in use.";
+        }
+    }
+}

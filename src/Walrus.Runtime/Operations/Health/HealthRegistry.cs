@@ -1,0 +1,203 @@
+using System.Diagnostics.Metrics;
+using System.Text.RegularExpressions;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Watching;
+
+namespace Walrus.Grains.Health;
+
+/// <summary>The roles of a process that have a listener.</summary>
+[Flags]
+internal enum ListenerRoles
+{
+    None = 0,
+    Node = 1,
+    Gateway = 2,
+    S3 = 4,
+    Dashboard = 8,
+}
+
+/// <summary>A kind of health problem that a process can have.</summary>
+/// <param name="Name">A stable name in snake case, which every client sees. It needs a row in docs/reference/health.md.</param>
+/// <param name="Stops">
+/// The roles that cannot serve requests while the problem lasts. Their listeners respond with Unhealthy (503), so load balancers stop
+/// sending requests. All other listeners respond with Degraded (200).
+/// </param>
+internal sealed record Problem(string Name, ListenerRoles Stops = ListenerRoles.None)
+{
+    /// <summary>The affected storage node, or null if the problem affects the whole process.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>How long the problem must last before it is reported.</summary>
+    public TimeSpan Grace { get; init; }
+
+    /// <summary>Whether the problem is logged. Set it to false if the affected component does its own logging.</summary>
+    public bool IsLogged { get; init; } = true;
+}
+
+/// <summary>A problem that the process currently has.</summary>
+/// <param name="Problem">The kind of problem.</param>
+/// <param name="Reason">
+/// The cause and the remedy, in one line. It may contain host and folder names, so it is shown only in the log and to the server's owner.
+/// </param>
+internal sealed record ActiveProblem(Problem Problem, string Reason);
+
+/// <summary>
+/// Tracks the problems of this process. Each problem appears in <c>/health</c> on every listener and in the metric
+/// <c>walrus_health_problem</c>, which raises an alert. It is logged once when it begins and once when it ends.
+/// </summary>
+internal sealed partial class HealthRegistry : BackgroundService
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly Lock _lock = new();
+    private readonly Lock _polling = new();
+    private readonly OrderedDictionary<Problem, State> _states = [];
+    private volatile (Problem Problem, Func<string?> Check)[] _watches = [];
+
+    public HealthRegistry(TimeProvider time, IMeterFactory meters, ILogger<HealthRegistry> logger)
+    {
+        (_time, _logger) = (time, logger);
+        meters.Create(WalrusTelemetry.Name).CreateObservableGauge(
+            "walrus.health.problem", Measure, unit: null, "1 while the process has this problem, otherwise 0.");
+    }
+
+    /// <summary>Selects the problems that cannot currently be evaluated. They are treated as absent.</summary>
+    public Func<Problem, bool> IsUnknown { get; set; } = static _ => false;
+
+    /// <summary>Returns the reason for a problem as of the last check, or null if the problem is not active.</summary>
+    public string? FindReason(string name)
+    {
+        lock (_lock)
+            return _states.FirstOrDefault(entry => entry.Key.Name == name && entry.Value.IsActive).Value?.Reason;
+    }
+
+    /// <summary>Reports a problem, or clears it if the reason is null. Reporting it again only updates the reason.</summary>
+    public void Report(Problem problem, string? reason)
+    {
+        if (reason is not null && IsUnknown(problem))
+            reason = null;
+        lock (_lock)
+        {
+            if (!_states.TryGetValue(problem, out State? state))
+                _states.Add(problem, state = new State());
+            if (reason is null)
+            {
+                End(problem, state);
+                return;
+            }
+
+            state.Since ??= _time.GetTimestamp();
+            state.Reason = StackFrame().Replace(reason, "").ReplaceLineEndings(" ");
+            BeginIfDue(problem, state);
+        }
+    }
+
+    /// <summary>
+    /// Calls <paramref name="check"/> every second and for every request to <c>/health</c>, and reports its result. The callback must not
+    /// block.
+    /// </summary>
+    public void Watch(Problem problem, Func<string?> check)
+    {
+        lock (_lock)
+        {
+            _states.TryAdd(problem, new State());
+            _watches = [.. _watches, (problem, check)];
+        }
+    }
+
+    /// <summary>Runs the checks, and returns the problems that exist now.</summary>
+    public IReadOnlyList<ActiveProblem> Check()
+    {
+        // Use a separate lock, because checks take their own locks, and their owners may call Report while holding those.
+        lock (_polling)
+        {
+            foreach ((Problem problem, Func<string?> check) in _watches)
+                Report(problem, Run(check));
+        }
+
+        lock (_lock)
+        {
+            foreach ((Problem problem, State state) in _states)
+                BeginIfDue(problem, state);
+            return [.. from entry in _states where entry.Value.IsActive select new ActiveProblem(entry.Key, entry.Value.Reason!)];
+        }
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using PeriodicTimer tick = new(Period, _time);
+        while (await tick.WaitForNextTickAsync(stoppingToken))
+            Check();
+    }
+
+    private static string? Run(Func<string?> check)
+    {
+        try
+        {
+            return check();
+        }
+        catch (Exception failure)
+        {
+            return $"The health check failed: {failure.Message}";
+        }
+    }
+
+    private void BeginIfDue(Problem problem, State state)
+    {
+        if (state is not { IsActive: false, Since: { } since } || _time.GetElapsedTime(since) < problem.Grace)
+            return;
+        state.IsActive = true;
+        if (problem.IsLogged)
+            Log.Begins(_logger, problem.Stops == ListenerRoles.None ? "Degraded" : "Unhealthy", problem.Name, state.Reason!);
+    }
+
+    private void End(Problem problem, State state)
+    {
+        if (state is { IsActive: true, Since: { } since } && problem.IsLogged)
+        {
+            string name = problem.Node is { } node ? $"{problem.Name}, node {node}" : problem.Name;
+            Log.Ends(_logger, name, (long)_time.GetElapsedTime(since).TotalSeconds);
+        }
+
+        (state.IsActive, state.Since, state.Reason) = (false, null, null);
+    }
+
+    private Measurement<int>[] Measure()
+    {
+        lock (_lock)
+            return [.. _states.Select(static entry => new Measurement<int>(entry.Value.IsActive ? 1 : 0, Labels(entry.Key)))];
+    }
+
+    private static IEnumerable<KeyValuePair<string, object?>> Labels(Problem problem)
+    {
+        yield return new("problem", problem.Name);
+        yield return new("status", problem.Stops == ListenerRoles.None ? "degraded" : "unhealthy");
+        if (problem.Node is { } node)
+            yield return new("node", node);
+    }
+
+    // Orleans includes the stack trace of a storage failure in the exception message. Our own text may follow the last frame.
+    [GeneratedRegex(@"\r?\n( +at .*?\)(\+.*?\))?( in .*?:line \d+)?| *--- End of .*? ---)")]
+    private static partial Regex StackFrame();
+
+    private sealed class State
+    {
+        public long? Since { get; set; }
+
+        public string? Reason { get; set; }
+
+        public bool IsActive { get; set; }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(1, LogLevel.Warning, "{Status} ({Problem}): {Reason}")]
+        public static partial void Begins(ILogger logger, string status, string problem, string reason);
+
+        [LoggerMessage(2, LogLevel.Warning, "Resolved ({Problem}) after {Seconds} s.")]
+        public static partial void Ends(ILogger logger, string problem, long seconds);
+    }
+}
