@@ -48,7 +48,6 @@ public static partial class WalrusBuilderExtensions
     /// <summary>
     /// Allows cross-origin requests to the bucket from an origin. Call this once for each origin. All other origins are then rejected.
     /// </summary>
-    /// <param name="builder">The bucket.</param>
     /// <param name="origin">An origin such as <c>https://app.example</c> or <c>https://*.example</c>, or <c>*</c> for all.</param>
     public static IResourceBuilder<WalrusBucketResource> WithCors(this IResourceBuilder<WalrusBucketResource> builder, string origin)
     {

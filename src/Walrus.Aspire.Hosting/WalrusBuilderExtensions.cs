@@ -19,7 +19,6 @@ public static partial class WalrusBuilderExtensions
     /// Adds a network of ten storage nodes that keeps its data in memory. It runs as one process and needs no container engine. When
     /// published, it becomes a container with a volume.
     /// </summary>
-    /// <param name="builder">The application.</param>
     /// <param name="name">The name of the resource and of its connection string.</param>
     /// <param name="accessKey">The id of the S3 root key, or null to generate one.</param>
     /// <param name="secretKey">The root key's secret of at least 8 characters, or null to generate one.</param>

@@ -55,7 +55,7 @@ internal sealed record OrderReport(Bytes32 Id, Order Terms, OrderProgress Progre
 /// <summary>An endowment that is assigned to the keeper.</summary>
 /// <param name="Id">The endowment's number in the escrow.</param>
 /// <param name="Terms">The endowment's state in the newest final block.</param>
-/// <param name="StoredUntil">The epoch at whose start the first of the blobs expires, or null if a blob is not stored.</param>
+/// <param name="StoredUntil">The earliest end epoch of the endowment's blobs, or null if a blob is not stored.</param>
 /// <param name="Obstacle">The reason why the keeper does not renew the endowment, or null if it does.</param>
 internal sealed record EndowmentReport(BigInteger Id, Endowment Terms, Epoch? StoredUntil, string? Obstacle)
 {
@@ -69,7 +69,8 @@ internal sealed record EndowmentReport(BigInteger Id, Endowment Terms, Epoch? St
     public bool IsAtLoss { get; init; }
 
     /// <summary>
-    /// Whether no claim would cover its gas cost, and the keeper's credit runs out while the balance still exceeds that cost.
+    /// Whether gas costs will end the endowment early: no claim would cover its gas cost, and the keeper's credit runs out while the
+    /// balance still exceeds that cost.
     /// </summary>
     public bool IsStrandedByGas { get; init; }
 

@@ -11,7 +11,6 @@ namespace Walrus.Http;
 /// <param name="burst">The cost that an idle client may incur at once.</param>
 /// <param name="perSecond">The sustained cost that a client may incur per second.</param>
 /// <param name="maxWait">The maximum delay.</param>
-/// <param name="time">The clock.</param>
 internal sealed class ClientBudget(int burst, int perSecond, TimeSpan maxWait, TimeProvider time)
 {
     private const int RememberedClients = 10_000;

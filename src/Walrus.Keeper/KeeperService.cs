@@ -16,7 +16,7 @@ using Walrus.Ledger.Evm;
 
 namespace Walrus.Keeper;
 
-/// <summary>Serves the keeper's routes from the last reading of the chain, so that no request waits for the chain.</summary>
+/// <summary>Serves the keeper's routes from the cached chain state, so that no request waits for the chain.</summary>
 internal sealed class KeeperService(
     KeeperSettings settings, ChainMonitor monitor, EscrowIndex index, Planner planner, StagedBlobs staged, BoundedWork work,
     EscrowMonitor events, KeeperHealth health) : IKeeperService
@@ -58,7 +58,8 @@ internal sealed class KeeperService(
             throw Unavailable(obstacle);
 
         ulong size = sizes.Aggregate(0UL, (sum, length) => sum + market.SizeOf(length)), lifetime = seconds ?? market.Lifetime;
-        // The current epoch does not count, and another epoch may begin before the order is stored.
+        // Allow extra epochs, because the current epoch does not count toward the lifetime, and another may begin before the order is
+        // stored.
         BigInteger cost = market.CostOfStoring(size, sizes.Length, market.EpochsIn(lifetime) + 3);
         if (cost > market.Funds)
             throw Unavailable("the keeper has too little WAL");

@@ -4,7 +4,6 @@ using Walrus.Evm.Abi;
 namespace Walrus.Keeper;
 
 /// <summary>A keeper's prices in one token, in the token's smallest unit.</summary>
-/// <param name="Token">The token.</param>
 /// <param name="PerWal">The price of one WAL.</param>
 /// <param name="PerCoin">The price of 10^18 wei spent on gas.</param>
 internal sealed record TokenPrice(EvmAddress Token, BigInteger PerWal, BigInteger PerCoin)

@@ -3,7 +3,6 @@ using Microsoft.CodeAnalysis;
 namespace Walrus.Ledger.Generators;
 
 /// <summary>Builds the source code that is generated from a record's constructor.</summary>
-/// <param name="record">The record.</param>
 /// <param name="family">The family that the record belongs to, or null for a standalone record.</param>
 internal sealed class RecordSource(INamedTypeSymbol record, RecordFamily? family)
 {

@@ -11,7 +11,6 @@ namespace Walrus.Ledger;
 public sealed partial class LedgerMachine
 {
     /// <summary>Forecasts the effect of staking with a node, by the rules of staking and selection.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="amount">The amount in FROST.</param>
     /// <exception cref="LedgerException">The ledger would refuse the stake, or no committee could be chosen.</exception>
     public StakeForecast ForecastStake(ObjectId node, ulong amount)

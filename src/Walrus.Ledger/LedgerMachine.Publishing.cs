@@ -54,7 +54,6 @@ public sealed partial class LedgerMachine
 }
 
 /// <summary>The certified copies of a blob.</summary>
-/// <param name="Blob">The blob.</param>
 /// <param name="End">The latest end epoch of any copy, or null if there is no copy.</param>
 /// <param name="PermanentEnd">The latest end epoch of any permanent copy.</param>
 /// <param name="Owned">The copies that the requested account owns.</param>

@@ -13,7 +13,7 @@ public sealed partial class LedgerMachine
     /// <summary>The median storage price of the last epochs.</summary>
     internal ulong RecentStoragePrice => _state.Renewals.Prices.Value.Median;
 
-    /// <summary>Whether storage costs more than twice the recent price.</summary>
+    /// <summary>Whether the storage price is more than twice its recent median.</summary>
     internal bool IsPriceSpike => PriceSpikes.IsOn(_state);
 
     /// <summary>Returns the number of consecutive epochs, starting with the current one, for which the bytes can be bought.</summary>

@@ -59,9 +59,7 @@ public sealed partial class LedgerMachine
 
     /// <summary>Creates a ledger that resumes from a snapshot.</summary>
     /// <param name="genesis">The network's genesis.</param>
-    /// <param name="verifier">The certificate verifier.</param>
     /// <param name="frames">The frames that <see cref="LedgerSnapshot.Write"/> produced.</param>
-    /// <param name="header">The snapshot's header.</param>
     /// <param name="options">The runtime options.</param>
     /// <exception cref="InvalidSnapshotException">The snapshot belongs to another network or is corrupt.</exception>
     /// <exception cref="BcsException">The data is not a snapshot.</exception>

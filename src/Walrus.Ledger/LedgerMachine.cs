@@ -36,7 +36,6 @@ public sealed partial class LedgerMachine
 
     /// <summary>Creates a ledger from a genesis. Block 0 selects the first committee and begins epoch 1.</summary>
     /// <param name="genesis">The network's initial state.</param>
-    /// <param name="verifier">The certificate verifier.</param>
     /// <param name="options">The runtime options.</param>
     /// <exception cref="LedgerException">The genesis is invalid.</exception>
     public LedgerMachine(Genesis genesis, ICertificateVerifier verifier, LedgerOptions? options = null)

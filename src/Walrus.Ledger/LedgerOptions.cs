@@ -11,6 +11,6 @@ public sealed record LedgerOptions
     /// <summary>The maximum number of events that are kept in memory. The events of the latest block are always kept.</summary>
     public int RetainedEvents { get; init; } = 32_768;
 
-    /// <summary>Checks that nodes have the keys they register.</summary>
+    /// <summary>Verifies that nodes possess the keys that they register.</summary>
     public IPossessionVerifier Possession { get; init; } = new BlsPossessionVerifier();
 }

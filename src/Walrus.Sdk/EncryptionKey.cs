@@ -31,7 +31,7 @@ public sealed class EncryptionKey
     internal static long EncryptedLength(long length) => HeaderBytes + length + CountChunks(length) * TagBytes;
 
     /// <summary>
-    /// Encrypts content. The salt is derived from the idempotency key and the content, so a repeated store produces the same blob, and
+    /// Encrypts content. The salt is derived from the idempotency key and the content, so a retried upload produces the same blob, and
     /// different content gets a different cipher key.
     /// </summary>
     internal void Encrypt(IBlobSource content, string idempotencyKey, Stream destination, CancellationToken cancellationToken)

@@ -61,7 +61,7 @@ public sealed class WalrusAccountClient
         return await ExtendAsync(blob, before, missing, calendar, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes the account's copy of a blob. Copies that other stores paid for stay readable.</summary>
+    /// <summary>Deletes the account's copy of a blob. Copies that were stored separately remain readable.</summary>
     public async Task DeleteAsync(WalrusBlob blob, CancellationToken cancellationToken = default)
     {
         await SubmitAsync(new TransactionBuilder().Add(new DeleteBlob(ObjectOf(blob))), cancellationToken).ConfigureAwait(false);

@@ -11,8 +11,8 @@ namespace Walrus;
 /// <summary>A stored copy of a blob. Equality compares only the ids, the size and the end epoch.</summary>
 /// <param name="BlobId">The id for reading the blob. It is computed from the content, so equal content has the same id.</param>
 /// <param name="ObjectId">
-/// The id of this copy's record on the ledger, which holds its owner, name and expiry.
-/// Null if nothing had to be stored, because a permanent copy already lasts at least as long.
+/// The id of this copy's record on the ledger, which holds its owner, name and expiry. Null if nothing had to be stored, because an
+/// existing permanent copy covers the requested lifetime.
 /// </param>
 /// <param name="Size">The length in bytes, after encryption.</param>
 /// <param name="EndEpoch">The copy expires when this epoch begins.</param>
@@ -30,7 +30,7 @@ public sealed record WalrusBlob(BlobId BlobId, ObjectId? ObjectId, long Size, Ep
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? ExpiresOn { get; init; }
 
-    /// <summary>The cost of the store that returned this blob, in FROST, as reported by the gateway.</summary>
+    /// <summary>The cost of the upload that returned this blob, in FROST, as reported by the gateway.</summary>
     internal ulong? Cost { get; init; }
 
     /// <inheritdoc/>
@@ -65,7 +65,7 @@ public sealed record BlobLifetime(Epoch EndEpoch, Epoch CurrentEpoch, bool IsPer
     public override int GetHashCode() => HashCode.Combine(EndEpoch, CurrentEpoch, IsPermanent);
 }
 
-/// <summary>A small file to store with others as one blob, a quilt.</summary>
+/// <summary>A small file to store in a quilt, which is a single blob that holds many files.</summary>
 /// <param name="Name">The file name, which must be unique in the quilt.</param>
 /// <param name="Content">The content, read from the stream's current position. The caller disposes the stream.</param>
 /// <param name="Tags">Tags such as <c>content-type</c>.</param>

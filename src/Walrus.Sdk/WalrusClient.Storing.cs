@@ -26,7 +26,7 @@ public sealed partial class WalrusClient
     /// <exception cref="WalrusException">
     /// The store failed. The exception says why, whether WAL may have been spent, and whether to retry.
     /// </exception>
-    /// <exception cref="ArgumentException">A stream has content, but is at its end.</exception>
+    /// <exception cref="ArgumentException">A non-empty stream is positioned at its end.</exception>
     public Task<WalrusBlob> StoreAsync(Stream content, StoreOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(content);
@@ -54,7 +54,9 @@ public sealed partial class WalrusClient
             .ConfigureAwait(false);
     }
 
-    /// <summary>Stores small files together as one blob, a quilt, which costs much less than a blob for each.</summary>
+    /// <summary>
+    /// Stores small files together in one blob, called a quilt. This costs much less than storing each file as a separate blob.
+    /// </summary>
     /// <inheritdoc cref="StoreAsync(Stream, StoreOptions?, CancellationToken)"/>
     public async Task<WalrusQuilt> StoreQuiltAsync(
         IEnumerable<QuiltFile> files, StoreOptions? options = null, CancellationToken cancellationToken = default)
@@ -153,7 +155,7 @@ public sealed partial class WalrusClient
             blob = blob.With(registered is null ? order.File : FileHeaders.Of(registered.Attributes), calendar);
         }
 
-        // A repeated store keeps the end epoch that its first call paid for, possibly in an earlier epoch.
+        // A repeated call keeps the end epoch that the first call paid for, and that call may have run in an earlier epoch.
         Epoch minEnd = before.Epoch.Plus(store.MayBeRepeat ? 1 : order.Epochs);
         await network.ConfirmAsync(id, IsAsRequested, "stored as requested", cancellationToken).ConfigureAwait(false);
         return blob;
@@ -162,7 +164,7 @@ public sealed partial class WalrusClient
             blob.BlobId == id && blob.EndEpoch >= minEnd && VerifiedNetwork.Shows(proof, blob, order.Permanent || blob.ObjectId is null);
     }
 
-    /// <summary>Gets the name and content type of an earlier store, because a repeated store does not change them.</summary>
+    /// <summary>Gets the name and content type from the original upload, because repeating an upload does not change them.</summary>
     private async Task<FileHeaders> GetFirstHeadersAsync(ObjectId earlier, CancellationToken cancellationToken)
     {
         try
@@ -176,7 +178,9 @@ public sealed partial class WalrusClient
         }
     }
 
-    /// <summary>Returns the object that the first store created if this receipt is for a repeated store, and otherwise null.</summary>
+    /// <summary>
+    /// If this receipt is for a repeated upload, returns the blob object that the original upload created. Otherwise, returns null.
+    /// </summary>
     private static ObjectId? FindEarlierObject(StoreReceipt receipt) =>
         receipt.Answer.TryGetProperty("alreadyCertified", out JsonElement copy) && copy.ValueKind == JsonValueKind.Object
         && copy.TryGetProperty("object", out JsonElement name) && ObjectId.TryParse(name.ToString(), out ObjectId id) ? id : null;
@@ -218,7 +222,7 @@ public sealed partial class WalrusClient
             Permanent = options.Permanent,
             Owner = _account?.Address,
             File = _options.Encryption is null ? FileHeaders.Guess(options.Name ?? fileName, options.ContentType) : given,
-            // An owner or an explicit name needs a new object, even if a permanent copy exists.
+            // Setting an owner or an explicit name requires a new blob object, even if a permanent copy exists.
             Force = _account is not null || given != FileHeaders.None,
         };
     }

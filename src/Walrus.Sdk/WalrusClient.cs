@@ -65,10 +65,12 @@ public sealed partial class WalrusClient : IDisposable
         Sites = new WalrusSiteClient(parts);
     }
 
-    /// <summary>Publishes folders under one id, and reads, extends, keeps and deletes them.</summary>
+    /// <summary>
+    /// The client for collections, which are folders published under one id. It publishes, reads, extends, funds and deletes them.
+    /// </summary>
     public WalrusCollectionClient Collections { get; }
 
-    /// <summary>Gives collections stable addresses.</summary>
+    /// <summary>The client for sites, which are stable addresses for collections.</summary>
     public WalrusSiteClient Sites { get; }
 
     /// <summary>Lists, extends and deletes the blobs of <see cref="WalrusClientOptions.Account"/>.</summary>

@@ -5,7 +5,7 @@ public sealed record WalrusClientOptions
 {
     /// <summary>
     /// The account that owns stored blobs. If null, the gateway owns them. If <see cref="TrustedGenesis"/> is set, the account also pays
-    /// for stores.
+    /// for uploads.
     /// </summary>
     public WalrusAccount? Account { get; set; }
 
@@ -35,13 +35,16 @@ public sealed record WalrusClientOptions
     /// <summary>Receives the progress of uploads and reads.</summary>
     public IProgress<TransferProgress>? Progress { get; set; }
 
-    /// <summary>Receives warnings, for example when a move shortens a site's lifetime. By default they go to standard error.</summary>
+    /// <summary>
+    /// Receives warnings, for example when pointing a site to another collection shortens its lifetime. By default they go to standard
+    /// error.
+    /// </summary>
     public Action<string>? OnWarning { get; set; }
 
     /// <summary>Supplies tokens for a gateway that requires them. It is called for each attempt, because a token works only once.</summary>
     public Func<string?>? UploadTokens { get; set; }
 
-    /// <summary>The most that the <see cref="Account"/> pays to read one blob, in FROST (billionths of a WAL).</summary>
+    /// <summary>The maximum amount that the <see cref="Account"/> pays to read one blob, in FROST (billionths of a WAL).</summary>
     public ulong MaxReadCost { get; set; }
 
     /// <summary>
@@ -64,13 +67,14 @@ public sealed record WalrusClientOptions
 public sealed record StoreOptions
 {
     /// <summary>
-    /// A file name of up to 255 characters. It is public, even if the content is encrypted.
-    /// For a file, the default is the file's own name; an empty string stores none.
+    /// A file name of up to 255 characters. It is public, even if the content is encrypted. When a file is stored, the default is its name.
+    /// Use an empty string to store no name.
     /// </summary>
     public string? Name { get; init; }
 
     /// <summary>
-    /// A media type such as <c>image/png</c>. It is public. The default is based on the name's extension; an empty string stores none.
+    /// A media type such as <c>image/png</c>. It is public. The default is based on the name's extension. Use an empty string to store no
+    /// type.
     /// </summary>
     public string? ContentType { get; init; }
 
@@ -81,16 +85,16 @@ public sealed record StoreOptions
     public DateTimeOffset? ExpiresOn { get; init; }
 
     /// <summary>
-    /// The lifetime in epochs, the periods in which the network sells storage, counting the current one.
-    /// Set either this or <see cref="ExpiresOn"/>.
+    /// The lifetime in epochs, including the current epoch. An epoch is the unit of time in which the network sells storage. Set either
+    /// this or <see cref="ExpiresOn"/>.
     /// </summary>
     public uint? Epochs { get; init; }
 
-    /// <summary>If true, not even its owner can delete the blob before it expires.</summary>
+    /// <summary>If true, the blob cannot be deleted before it expires, even by its owner.</summary>
     public bool Permanent { get; init; }
 
     /// <summary>
-    /// A key of 1 to 255 visible ASCII characters that identifies the store. Calls with the same key and content are paid for once, even
+    /// A key of 1 to 255 visible ASCII characters that identifies the upload. Calls with the same key and content are paid for once, even
     /// across restarts. Retries within one call need no key.
     /// </summary>
     public string? IdempotencyKey { get; init; }
@@ -100,7 +104,7 @@ public sealed record StoreOptions
 }
 
 /// <summary>The progress of an upload or a read.</summary>
-/// <param name="IsUpload">False for a read.</param>
+/// <param name="IsUpload">True for an upload, and false for a read.</param>
 /// <param name="Bytes">The position that has been reached. A retry or a seek can move it back.</param>
 /// <param name="TotalBytes">The length of the content as it is stored.</param>
 public readonly record struct TransferProgress(bool IsUpload, long Bytes, long TotalBytes);

@@ -5,7 +5,10 @@ using Walrus.Sdk;
 
 namespace Walrus;
 
-/// <summary>Publishes folders under one id, and reads, extends, keeps and deletes them. Collections are public and not encrypted.</summary>
+/// <summary>
+/// Publishes, reads, extends, funds and deletes collections, which are folders published under one id. Collections are public and not
+/// encrypted.
+/// </summary>
 /// <example><code>
 /// PublishedCollection published = await walrus.Collections.PublishAsync("dist");
 /// WalrusCollection collection = await walrus.Collections.OpenAsync(published.Id);
@@ -72,7 +75,8 @@ public sealed class WalrusCollectionClient
     }
 
     /// <summary>
-    /// Lists the roots of the account's unexpired collections. Kept collections are not listed, because they have no owner.
+    /// Lists the root blobs of the account's unexpired collections. Automatically renewed collections are not listed, because they have no
+    /// owner.
     /// </summary>
     /// <exception cref="InvalidOperationException">The client has no account.</exception>
     public async IAsyncEnumerable<WalrusBlob> ListAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -100,7 +104,6 @@ public sealed class WalrusCollectionClient
     /// </summary>
     /// <param name="id">The collection or blob.</param>
     /// <param name="duration">How long from now the funds should last at the current price.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<CollectionStatus> KeepAsync(BlobId id, TimeSpan duration, CancellationToken cancellationToken = default)
     {
         Epoch end = await GetEpochAfterAsync(duration, cancellationToken).ConfigureAwait(false);
@@ -192,16 +195,20 @@ public sealed record PublishOptions
     /// <inheritdoc cref="StoreOptions.Permanent"/>
     public bool Permanent { get; init; }
 
-    /// <summary>Also keeps the collection for this duration, as <see cref="WalrusCollectionClient.KeepAsync"/> does.</summary>
+    /// <summary>
+    /// Also funds the collection's automatic renewal for this duration, as <see cref="WalrusCollectionClient.KeepAsync"/> does.
+    /// </summary>
     public TimeSpan? KeepFor { get; init; }
 
-    /// <summary>Also keeps the collection until this epoch begins. Set either this or <see cref="KeepFor"/>.</summary>
+    /// <summary>Also funds the collection's automatic renewal until this epoch begins. Set either this or <see cref="KeepFor"/>.</summary>
     public Epoch? KeepUntil { get; init; }
 
     /// <summary>Publishes a folder even if it holds secret keys, which anyone can then read.</summary>
     public bool AllowSecrets { get; init; }
 
-    /// <summary>Also reuses packs that hold removed or changed files. An update sends less, but those files stay readable.</summary>
+    /// <summary>
+    /// Whether to reuse packs that contain removed or changed files. An update then uploads less data, but the old files remain readable.
+    /// </summary>
     public bool AllowLeftovers { get; init; }
 
     /// <summary>An earlier version of the collection. Unchanged content is downloaded to verify it, but is not stored again.</summary>
@@ -236,7 +243,7 @@ public sealed record PublishedCollection(
 /// </param>
 /// <param name="ExpiresOn">The earliest start of that epoch.</param>
 /// <param name="IsPermanent">True if no blob can be deleted before that epoch.</param>
-/// <param name="Kept">The funds for renewals, or null unless every blob is kept.</param>
+/// <param name="Kept">The funds for renewals, or null unless every blob is renewed automatically.</param>
 public sealed record CollectionStatus(
     int Blobs, int MissingBlobs, Epoch EndEpoch, DateTimeOffset ExpiresOn, bool IsPermanent, KeptStatus? Kept);
 

@@ -35,10 +35,10 @@ public sealed class WalrusException(WalrusError error, string message, Exception
     /// <summary>Whether trying again later may help.</summary>
     public bool IsTransient => Error is WalrusError.Unavailable or WalrusError.StaleState;
 
-    /// <summary>Whether WAL may have been spent. If so, retry a store with its <see cref="IdempotencyKey"/>.</summary>
+    /// <summary>Whether WAL may have been spent. If so, retry the upload with its <see cref="IdempotencyKey"/>.</summary>
     public bool MayHavePaid { get; internal set; }
 
-    /// <summary>The key of the store that failed, for <see cref="StoreOptions.IdempotencyKey"/>.</summary>
+    /// <summary>The idempotency key of the failed upload. To retry, pass it as <see cref="StoreOptions.IdempotencyKey"/>.</summary>
     public string? IdempotencyKey { get; internal set; }
 
     /// <summary>Whether reads of the blob are paused for a storage challenge.</summary>

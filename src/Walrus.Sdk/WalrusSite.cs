@@ -3,14 +3,17 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus;
 
-/// <summary>A stable name for a collection that changes. Equality ignores <see cref="Shortened"/>.</summary>
+/// <summary>A stable address that points to the current version of a collection. Equality ignores <see cref="Shortened"/>.</summary>
 /// <param name="Id">The site's id, from which its URL is derived.</param>
 /// <param name="Name">The name that the owner gave the site, if any.</param>
 /// <param name="CollectionId">The collection that the site points to.</param>
 /// <param name="PreviousCollectionId">The collection that the site pointed to before its last move.</param>
 public sealed record WalrusSite(ObjectId Id, string? Name, BlobId CollectionId, BlobId? PreviousCollectionId)
 {
-    /// <summary>Describes how a move or rollback made a kept site expire earlier. It is set only in the result of that operation.</summary>
+    /// <summary>
+    /// Describes how a move or rollback shortened the lifetime of an automatically renewed site. It is set only in the result of that
+    /// operation.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SiteShortening? Shortened { get; init; }
 
@@ -29,10 +32,10 @@ public sealed record WalrusSite(ObjectId Id, string? Name, BlobId CollectionId, 
 }
 
 /// <summary>
-/// Reports that a move made a kept site expire earlier. To restore the expiry, pass the new collection and
-/// <paramref name="PreviousEndEpoch"/> to <see cref="WalrusCollectionClient.KeepUntilAsync"/>.
+/// Reports that moving an automatically renewed site to another collection shortened its lifetime. To restore the expiry, pass the new
+/// collection and <paramref name="PreviousEndEpoch"/> to <see cref="WalrusCollectionClient.KeepUntilAsync"/>.
 /// </summary>
-/// <param name="PreviousEndEpoch">The epoch until which the site was kept, at today's price.</param>
+/// <param name="PreviousEndEpoch">The epoch until which the site was funded, at the current price.</param>
 /// <param name="PreviousEnd">The earliest start of that epoch.</param>
 /// <param name="EndEpoch">The site now expires when this epoch begins.</param>
 /// <param name="End">The earliest start of that epoch.</param>

@@ -27,7 +27,6 @@ public sealed class WalrusSiteClient
     /// <summary>Creates a site that points to a collection. The site never expires, but its collections do.</summary>
     /// <param name="collection">The collection to serve.</param>
     /// <param name="name">The account's own name for the site: 1 to 63 lowercase letters, digits and inner hyphens.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<WalrusSite> CreateAsync(BlobId collection, string? name = null, CancellationToken cancellationToken = default)
     {
         if (name is not null && !SitePointer.IsName(name))
@@ -71,9 +70,12 @@ public sealed class WalrusSiteClient
         }
     }
 
-    /// <summary>Moves a site to a collection, for all visitors at once. For a day, open pages can still load the old files.</summary>
+    /// <summary>
+    /// Points a site to another collection. The change applies to all visitors at once, but pages that are already open can load the old
+    /// files for another day.
+    /// </summary>
     /// <remarks>
-    /// Funds stay with the old collection. If a kept site now expires earlier, this is reported in the result's
+    /// Renewal funds stay with the old collection. If an automatically renewed site now expires earlier, this is reported in the result's
     /// <see cref="WalrusSite.Shortened"/> and to <see cref="WalrusClientOptions.OnWarning"/>.
     /// </remarks>
     /// <exception cref="WalrusException">The collection is not complete, or the account does not own the site.</exception>
@@ -101,7 +103,8 @@ public sealed class WalrusSiteClient
     }
 
     /// <summary>
-    /// Describes how a move would shorten the site's lifetime. Returns null if the site is not kept beyond <paramref name="end"/>.
+    /// Describes how a move would shorten the site's lifetime. Returns null if the site's renewal is not funded beyond
+    /// <paramref name="end"/>.
     /// </summary>
     internal async Task<SiteShortening?> FindShorteningAsync(WalrusSite site, Epoch end, CancellationToken cancellationToken)
     {

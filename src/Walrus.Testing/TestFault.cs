@@ -1,6 +1,6 @@
 namespace Walrus.Testing;
 
-/// <summary>A way for a storage node to fail. Every random choice is derived from the network's seed.</summary>
+/// <summary>A fault that can be injected into a storage node. Every random choice is derived from the network's seed.</summary>
 public enum TestFault
 {
     /// <summary>The node stops.</summary>
@@ -9,7 +9,7 @@ public enum TestFault
     /// <summary>Clients, the gateway and other nodes cannot reach the node. It keeps running, and still signs for the ledger.</summary>
     Partition,
 
-    /// <summary>Bits flip in the slivers that the node holds.</summary>
+    /// <summary>Random bits are flipped in the node's stored slivers.</summary>
     BitRot,
 
     /// <summary>The node responds with incorrect bytes.</summary>

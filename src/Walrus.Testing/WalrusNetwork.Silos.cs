@@ -105,7 +105,8 @@ public sealed partial class WalrusNetwork
                 instrument.Meter.Name is "Microsoft.Orleans" or "System.Runtime" ? new() { CardinalityLimit = 50 } : null));
         OrleansDefaults.Apply(builder.Configuration, folder);
         builder.Services.AddSingleton<IGatewayListener, MemoryGatewayListener>();
-        // Tests inspect the nodes right after a store, so the gateway waits for them instead of finishing in the background.
+        // Tests inspect the nodes right after storing a blob, so the gateway waits for all nodes instead of finishing the upload in the
+        // background.
         builder.Services.AddSingleton(new BlobUploaderOptions { WaitsForStoppedNodes = false });
         builder.UseOrleans(orleans => orleans.UseWalrusNodes(nodes));
         builder.AddWalrus(new ProcessParts

@@ -28,8 +28,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Testing;
 
 /// <summary>
-/// A whole network inside a test: storage nodes, ledger and gateway, without ports or containers. Its data is kept in memory, and
-/// survives the restart of a node.
+/// An in-process network for tests, with storage nodes, a ledger and a gateway. It needs no ports or containers. Its data is kept in
+/// memory, and survives the restart of a node.
 /// </summary>
 /// <example><code>
 /// await using WalrusNetwork network = await WalrusNetwork.StartAsync();
@@ -257,7 +257,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
         await _clusters.GetValueOrDefault(silo, Cluster).KillSiloAsync(_silos[silo]);
     }
 
-    /// <summary>Brings a killed silo back, with the same nodes and the same disks.</summary>
+    /// <summary>Restarts a killed silo with the same nodes and disks.</summary>
     public async Task RestartSiloAsync(int silo)
     {
         Record($"silo {silo} restart");

@@ -33,7 +33,8 @@ public sealed record WalrusNetworkOptions
     public int Operators { get; init; } = 1;
 
     /// <summary>
-    /// Whether the first operator is the sole orderer, followed by the others, until the nodes vote for ordering by the committee.
+    /// Whether the first operator orders the ledger alone, while the others replicate it, until the nodes vote for ordering by the
+    /// committee.
     /// </summary>
     internal bool StartsWithOneOrderer { get; init; }
 
@@ -43,7 +44,9 @@ public sealed record WalrusNetworkOptions
     /// </summary>
     public bool OpenNetwork { get; init; }
 
-    /// <summary>Whether the network lacks the rules of release 1.2, like one that was founded earlier. Only tests set it.</summary>
+    /// <summary>
+    /// Whether to omit the rules of release 1.2, to simulate a network that an earlier release created. Only tests set this.
+    /// </summary>
     internal bool WithoutNewRules { get; init; }
 
     /// <summary>
@@ -63,7 +66,9 @@ public sealed record WalrusNetworkOptions
     /// <summary>The duration of an epoch. Time advances only when the test advances it.</summary>
     public TimeSpan Epoch { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>How the nodes scan their disks for damage. By default they find it only when reading.</summary>
+    /// <summary>
+    /// The options for scanning the nodes' disks for corruption. By default, nodes detect corruption only when they read the data.
+    /// </summary>
     public ScrubPlan? Scrub { get; init; }
 
     /// <summary>Controls when the gateway settles the payments that readers owe it.</summary>

@@ -61,7 +61,6 @@ public sealed class WalrusTestBuckets
     /// <param name="publicReads">Whether anyone may read the bucket's objects. This does not allow listing them.</param>
     /// <param name="versioning">Whether overwritten and deleted objects are kept as versions.</param>
     /// <param name="corsOrigins">The origins that may call the bucket from a browser, such as <c>https://app.example</c>.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ArgumentException">The name or an origin is invalid.</exception>
     public async Task CreateBucketAsync(
         string name, bool publicReads = false, bool versioning = false, IEnumerable<string>? corsOrigins = null,

@@ -29,7 +29,7 @@ public sealed class WalrusRequestException(HttpStatusCode code, string body) : E
 public sealed class WalrusTestClient(HttpClient gateway)
 {
     /// <summary>Stores bytes for a number of epochs; the blob object goes to <paramref name="owner"/>, or stays with the gateway.</summary>
-    /// <exception cref="WalrusRequestException">The gateway refused or failed.</exception>
+    /// <exception cref="WalrusRequestException">The gateway rejected the request or failed.</exception>
     public async Task<StoredBlob> StoreAsync(ReadOnlyMemory<byte> bytes, uint epochs = 1, bool permanent = false, Address? owner = null)
     {
         string query = string.Create(
@@ -56,7 +56,7 @@ public sealed class WalrusTestClient(HttpClient gateway)
     }
 
     /// <summary>Reads a whole blob.</summary>
-    /// <exception cref="WalrusRequestException">The gateway refused or failed.</exception>
+    /// <exception cref="WalrusRequestException">The gateway rejected the request or failed.</exception>
     public async Task<byte[]> ReadAsync(BlobId blob)
     {
         using HttpResponseMessage answer = await gateway.GetAsync(new Uri($"/v1/blobs/{blob}", UriKind.Relative));

@@ -5,7 +5,6 @@ namespace Walrus.Storage.Tests;
 
 /// <summary>Identifies the device operation before which a process is killed.</summary>
 /// <param name="Subject">The workload: store, rewriting, journal or snapshots.</param>
-/// <param name="Kind">The kind of operation.</param>
 /// <param name="Count">The 1-based occurrence of that kind of operation.</param>
 internal sealed record KillPoint(string Subject, DeviceOperationKind Kind, int Count)
 {

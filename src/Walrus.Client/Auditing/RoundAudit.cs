@@ -28,7 +28,7 @@ internal sealed class RoundAudit
     private readonly Dictionary<ShardIndex, ShardAnswers> _answers = [];
 
     /// <summary>Verifies the round that <paramref name="opening"/> opened.</summary>
-    /// <exception cref="ChallengeAuditException">The opening does not follow from what was revealed before.</exception>
+    /// <exception cref="ChallengeAuditException">The round's opening does not match the values that were revealed earlier.</exception>
     public RoundAudit(ChallengeTranscript transcript, TranscriptCommittee committee, OpenedRound opening)
     {
         (_transcript, _committee) = (transcript, committee);

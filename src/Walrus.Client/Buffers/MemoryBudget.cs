@@ -35,9 +35,9 @@ public sealed class MemoryBudget
     public long TotalBytes { get; }
 
     /// <summary>
-    /// The number of bytes that keeps all processors busy. The default is the whole budget. Large requests beyond this limit wait until
-    /// earlier leases are disposed or are only waiting for the network, because starting sooner would use memory for no gain. This limit
-    /// never causes a request to fail.
+    /// The amount of leased memory that is enough to keep all processors busy. The default is the whole budget. Large requests beyond this
+    /// limit wait until earlier leases are disposed or are only waiting for the network, because starting sooner would use memory for no
+    /// gain. This limit never causes a request to fail.
     /// </summary>
     public long WorkingBytes
     {
@@ -84,7 +84,6 @@ public sealed class MemoryBudget
     /// <summary>Takes <paramref name="bytes"/> out of the budget until the lease is disposed.</summary>
     /// <param name="bytes">The number of bytes.</param>
     /// <param name="wait">The maximum time to wait for other leases to be released.</param>
-    /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="MemoryBudgetException">The request exceeds the whole budget, or the wait timed out.</exception>
     public ValueTask<MemoryLease> TakeAsync(long bytes, TimeSpan wait, CancellationToken cancellation) =>
         TakeAsync(bytes, wait, progress: null, cancellation);
@@ -177,7 +176,7 @@ public sealed class MemoryBudget
         lock (_gate)
         {
             bool waiting = _queue.Remove(waiter);
-            // Requests behind a large one may fit now.
+            // Smaller requests that were queued behind this request may fit now.
             if (waiting)
                 Grant();
             return waiting;

@@ -1,6 +1,6 @@
 namespace Walrus.Client.Buffers;
 
-/// <summary>Thrown when an operation needs more memory than the budget allows, or than became free in time.</summary>
+/// <summary>Thrown when an operation needs more memory than the budget allows, or times out while waiting for memory.</summary>
 public sealed class MemoryBudgetException : Exception
 {
     /// <summary>Creates the exception. The sizes are in bytes.</summary>

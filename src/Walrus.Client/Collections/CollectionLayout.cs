@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Collections;
 
-/// <summary>Bytes that go into a pack. They are read again only when the pack is stored.</summary>
+/// <summary>A piece of content to store in a pack. Its bytes are not read again until the pack is stored.</summary>
 internal sealed record Piece(Bytes32 Hash, int Length, ReadPiece Read);
 
 internal delegate void ReadPiece(Span<byte> destination);

@@ -16,7 +16,7 @@ internal static class CollectionPath
         int common = left.AsSpan().CommonPrefixLength(right);
         return common == left.Length || common == right.Length ? left.Length - right.Length : Rank(left[common]) - Rank(right[common]);
 
-        // In UTF-16, surrogates come before some characters that they follow in UTF-8.
+        // Surrogates sort before U+E000 to U+FFFF in UTF-16, but after them in UTF-8.
         static int Rank(char letter) => char.IsSurrogate(letter) ? letter + char.MaxValue : letter;
     }
 

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Client.Collections;
 
-/// <summary>Finds the paths of a collection that Windows or macOS could not save as they are.</summary>
+/// <summary>Detects collection paths that are not valid file paths on Windows or macOS.</summary>
 internal sealed partial class PortablePaths
 {
     private static readonly SearchValues<char> NotOnWindows = SearchValues.Create("<>:\"\\|?*");

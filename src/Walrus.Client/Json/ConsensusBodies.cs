@@ -7,9 +7,11 @@ namespace Walrus.Client.Json;
 /// <param name="Round">The current round. A value above 0 means that earlier rounds failed.</param>
 /// <param name="Proposer">The member that proposes in this round.</param>
 /// <param name="IsStalled">Whether the block has been due for more than ten seconds.</param>
-/// <param name="FewestToHalt">The fewest nodes that together could halt the ledger.</param>
+/// <param name="FewestToHalt">The minimum number of nodes that together could halt the ledger.</param>
 /// <param name="Members">The committee. The counts cover the recent blocks.</param>
-/// <param name="RecentBlocks">The last blocks that this process saw decided, newest first; at most 100.</param>
+/// <param name="RecentBlocks">
+/// The most recently decided blocks that this process observed, newest first. The list holds at most 100 blocks.
+/// </param>
 /// <param name="DoubleVotes">The evidence against each node that has voted twice, from the latest epoch in which it did.</param>
 /// <param name="PoolPercent">How full this process's pool of pending transactions is. Release 1.0 does not report it.</param>
 internal sealed record ConsensusBody(

@@ -9,7 +9,9 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.Client.Json;
 
-/// <summary>The response to a store (HTTP API 5.1). This file defines the publisher, aggregator, relay and control bodies.</summary>
+/// <summary>
+/// The response to a store request (HTTP API 5.1). This file defines the publisher, aggregator, relay and control bodies.
+/// </summary>
 [Union]
 internal sealed record BlobStoreResultBody(
     NewlyCreatedBody? NewlyCreated = null, AlreadyCertifiedBody? AlreadyCertified = null, MarkedInvalidBody? MarkedInvalid = null);

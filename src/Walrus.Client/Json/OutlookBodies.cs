@@ -30,7 +30,7 @@ internal sealed record OutlookBody(
     /// <summary>Whether the entry is about content that a user has published.</summary>
     public bool IsContent() => Kind is "site" or "collection" or "endowment";
 
-    /// <summary>Whether the entry's state is unknown, and stored data depends on it.</summary>
+    /// <summary>Whether the entry could hide a risk, because its state is unknown and stored data depends on the resource.</summary>
     public bool MayHideRisk() => Level == Unknown && LosesData && (Kind == Process || IsContent());
 
     /// <summary>Returns a headline such as "The site demo expires in 6 days".</summary>

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Json;
 
-/// <summary><c>GET /v1/network/status</c>: the whole network as one process sees it.</summary>
+/// <summary>The response to <c>GET /v1/network/status</c>: the status of the whole network, as seen by one process.</summary>
 internal sealed record NetworkStatusBody(
     [Keywords(NetworkStatusBody.Statuses), Description("Unhealthy: nothing can be stored.")] string Status,
     uint Epoch,

@@ -23,9 +23,7 @@ public static class BlobEnds
 
     /// <summary>Gets the epoch at whose start a blob expires, or null if the blob is not stored.</summary>
     /// <param name="ledger">The ledger API.</param>
-    /// <param name="blob">The blob.</param>
     /// <param name="now">The current epoch.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="LedgerApiException">The ledger API cannot be reached, or the storage nodes did not sign its state.</exception>
     public static async Task<Epoch?> FindComingEndAsync(
         this LedgerClient ledger, BlobId blob, Epoch now, CancellationToken cancellation = default)

@@ -9,7 +9,7 @@ using Walrus.Ledger.Evm;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>A gateway or storage node from which a ledger is copied. Nothing that it returns is verified.</summary>
+/// <summary>A gateway or storage node from which a ledger is copied. Its responses are not verified.</summary>
 internal sealed class LedgerSource(HttpClient http)
 {
     /// <summary>The error reason for blocks that predate the snapshot from which the source joined.</summary>

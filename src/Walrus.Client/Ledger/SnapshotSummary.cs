@@ -4,8 +4,7 @@ using Walrus.Core.Messages;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>The statement that an epoch's committee signs about the snapshot with which that epoch begins.</summary>
-/// <param name="Epoch">The epoch.</param>
+/// <summary>The statement that a committee signs to certify the snapshot taken at the start of its epoch.</summary>
 /// <param name="Height">The block that changed the epoch.</param>
 /// <param name="Hash">The hash of the snapshot's bytes, as they are served.</param>
 /// <param name="Length">The size of the snapshot in bytes.</param>

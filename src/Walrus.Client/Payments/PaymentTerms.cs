@@ -7,8 +7,8 @@ namespace Walrus.Client.Payments;
 /// <summary>
 /// A gateway's terms for a read. A 402 response carries them as strings in its metadata: decimal amounts, and ids in their usual format.
 /// </summary>
-/// <param name="Gateway">The account that channels are opened to.</param>
-/// <param name="PricePerMib">The price in FROST per MiB or part of one.</param>
+/// <param name="Gateway">The gateway's account, which is the payee of its channels.</param>
+/// <param name="PricePerMib">The price in FROST per MiB. Sizes are rounded up to whole MiB.</param>
 /// <param name="LeastExpiry">The epoch in which a voucher must still be valid.</param>
 /// <param name="ReadBytes">The number of unencoded bytes requested.</param>
 /// <param name="Channel">The reader's channel, or null if the reader has none or did not identify itself.</param>

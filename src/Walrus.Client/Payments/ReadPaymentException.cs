@@ -11,7 +11,6 @@ public sealed class GatewayUnreachableException(Uri? gateway, Exception inner)
     : ReadPaymentException($"The gateway at {gateway} cannot be reached: {ConnectionFailure.Describe(inner)}", inner);
 
 /// <summary>Thrown when the gateway refuses to serve a blob for a reason other than payment.</summary>
-/// <param name="blob">The blob.</param>
 /// <param name="reason">The gateway's reason, or its HTTP status when it gives none.</param>
 public sealed class BlobRefusedException(BlobId blob, string reason)
     : ReadPaymentException($"The gateway refused to read blob {blob}: {reason}")
@@ -30,7 +29,6 @@ public sealed class VoucherRefusedException(string reason, string message) : Rea
 }
 
 /// <summary>Thrown when a read costs more than the payer's limit. No voucher beyond the limit was signed.</summary>
-/// <param name="blob">The blob.</param>
 /// <param name="needed">The estimated cost of the read, in FROST.</param>
 /// <param name="limit">The spending limit, in FROST.</param>
 public sealed class ReadTooDearException(BlobId blob, ulong needed, ulong limit)

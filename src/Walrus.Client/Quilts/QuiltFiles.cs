@@ -15,11 +15,9 @@ namespace Walrus.Client.Quilts;
 /// Reads a quilt's index or individual files from the storage nodes, without fetching the rest of the quilt. All responses are verified.
 /// Use one instance per process; it is thread-safe.
 /// </summary>
-/// <param name="clients">The storage node clients.</param>
 /// <param name="recoverer">Recovers the columns that their nodes do not deliver.</param>
 /// <param name="memory">The memory budget for the columns of all reads.</param>
 /// <param name="work">Runs sliver verification.</param>
-/// <param name="time">The clock.</param>
 /// <param name="options">The read limits.</param>
 /// <param name="observer">An observer that is notified when a node fails.</param>
 public sealed class QuiltFiles(

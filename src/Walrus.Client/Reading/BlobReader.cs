@@ -25,10 +25,8 @@ public sealed class BlobReader
     private readonly LruCache<BlobId, VerifiedBlobMetadata> _cache;
 
     /// <summary>Creates a reader.</summary>
-    /// <param name="clients">The storage node clients.</param>
     /// <param name="memory">The memory budget for the slivers and rebuilt blobs of all reads.</param>
     /// <param name="work">Runs sliver verification and blob decoding.</param>
-    /// <param name="time">The clock.</param>
     /// <param name="options">The read limits.</param>
     /// <param name="observer">An observer that is notified when a node fails.</param>
     public BlobReader(
@@ -49,7 +47,7 @@ public sealed class BlobReader
     /// <summary>Tracks the nodes that failed or were slow. It is shared with the other readers in the process.</summary>
     internal NodeReputation Reputation { get; }
 
-    /// <summary>The slivers that this reader recognises by their digests.</summary>
+    /// <summary>The cache of digests of the slivers that are known to be valid.</summary>
     internal KnownSlivers Known { get; } = new();
 
     /// <inheritdoc cref="StorageNodeClients.AreLocal"/>
@@ -81,11 +79,9 @@ public sealed class BlobReader
     /// Starts to read a blob, or a part of it. To detect failures before the first byte is copied, the task completes only after the first
     /// slivers have arrived (and the last sliver, if the whole blob is checked), or the blob has been rebuilt.
     /// </summary>
-    /// <param name="metadata">The blob's metadata.</param>
     /// <param name="committee">The nodes that hold the blob.</param>
     /// <param name="range">The range to read, or null for the whole blob.</param>
     /// <param name="check">The consistency check for a whole blob. It does not apply to ranges.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="BlobUnavailableException">Too few slivers are available.</exception>
     /// <exception cref="InconsistentBlobException">The blob does not pass the check.</exception>
     /// <exception cref="MemoryBudgetException">The blob exceeds the memory budget, or the wait for memory timed out.</exception>

@@ -3,7 +3,9 @@ namespace Walrus.Client.Reading;
 /// <summary>Limits for reads from the storage nodes.</summary>
 public sealed record BlobReaderOptions
 {
-    /// <summary>The timeout of the availability probe before a read. It elapses only while no node responds to any request.</summary>
+    /// <summary>
+    /// The timeout of the availability probe before a read. The timeout restarts whenever any node responds to a request.
+    /// </summary>
     public TimeSpan RollCallLimit { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>The delay after which the availability probe queries all nodes instead of the minimum number.</summary>
@@ -33,7 +35,7 @@ public sealed record BlobReaderOptions
     /// <summary>The interval at which a recently unreachable node is retried, if other nodes can replace it.</summary>
     public TimeSpan Retrial { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How long a read waits for memory while none is released. The total wait is at most six times this.</summary>
+    /// <summary>How long a read waits for memory without any being released. The total wait is at most six times this value.</summary>
     public TimeSpan MemoryWait { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The number of blobs whose metadata is cached. Each entry takes 66 bytes per shard.</summary>

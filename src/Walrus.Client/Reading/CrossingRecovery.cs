@@ -44,7 +44,6 @@ internal sealed class CrossingRecovery(
     /// <summary>Recovers slivers, which the caller disposes. Returns null if too few nodes respond, or after any invalid result.</summary>
     /// <param name="lost">Systematic slivers in ascending order, within one <see cref="BatchWidth"/>.</param>
     /// <param name="axis">The axis of the slivers.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<FetchedSliver[]?> TryRecoverAsync(SliverIndex[] lost, Axis axis, CancellationToken cancellationToken)
     {
         if (_wasDeceived)

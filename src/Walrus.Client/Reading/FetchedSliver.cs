@@ -2,7 +2,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>A sliver, in the pooled buffer it arrived in.</summary>
+/// <summary>A fetched sliver and the pooled buffer that holds it.</summary>
 internal sealed class FetchedSliver(IDisposable buffer, Sliver sliver) : IDisposable
 {
     private IDisposable? _buffer = buffer;

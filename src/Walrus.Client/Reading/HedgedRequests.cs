@@ -10,7 +10,6 @@ namespace Walrus.Client.Reading;
 /// <param name="needed">The number of responses to collect.</param>
 /// <param name="parallel">The maximum number of concurrent requests, not counting hedged requests.</param>
 /// <param name="slowAfter">The time without any response after which hedged requests are sent.</param>
-/// <param name="time">The clock.</param>
 /// <param name="discard">Releases a response that is not used.</param>
 internal sealed class HedgedRequests<T>(int needed, int parallel, TimeSpan slowAfter, TimeProvider time, Action<T> discard)
 {

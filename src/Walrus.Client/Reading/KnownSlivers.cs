@@ -20,7 +20,7 @@ internal sealed class KnownSlivers(long capacity = 16 << 20)
     // The overhead of a cache entry and its array header.
     private const int BytesPerBlob = 256;
 
-    // A digest for each primary sliver that holds bytes of the blob; zero until it is known.
+    // Holds a digest for each primary sliver that contains blob data. Unknown digests are zero.
     private readonly LruCache<BlobId, Bytes32[]> _digests = new(capacity);
 
     /// <summary>Records the slivers from which the encoder computed this metadata.</summary>

@@ -6,7 +6,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>Remembers for a while which nodes failed or were slow, so that the next read does not wait for them first.</summary>
+/// <summary>Tracks the nodes that recently failed or were slow, so that later reads try other nodes first.</summary>
 internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider time, INodeObserver? observer)
 {
     // A node is slow when it takes this many times as long as the others.

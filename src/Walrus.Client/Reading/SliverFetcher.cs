@@ -21,7 +21,7 @@ internal sealed class SliverFetcher(
     // The timeout is divided by this for a node that was recently slow.
     private const int SuspectTimeoutDivisor = 8;
 
-    // The bundle size is a fraction of a reader's window, so that one bundle is verified while the next is in transit.
+    // A bundle is smaller than the prefetch window, so that one bundle is verified while the next is in transit.
     private const int BundleBytes = 1 << 20;
 
     // The bundle size for in-process nodes, where a request costs little more than its disk read. It is just under the sliver store's
@@ -76,7 +76,7 @@ internal sealed class SliverFetcher(
     public int SliversPerRequest(Axis axis) =>
         Math.Clamp((IsLocal ? LocalBundleBytes : BundleBytes) / EntryLength(axis), 1, SliverBundle.MaxSliversPerRead);
 
-    /// <summary>Sorts slivers into groups that one request to one node can fetch.</summary>
+    /// <summary>Groups slivers so that each group can be fetched from one node with a single request.</summary>
     public IEnumerable<SliverIndex[]> Group(IEnumerable<SliverIndex> indices, Axis axis) => indices
         .GroupBy(index => HolderOf(index, axis))
         .SelectMany(share => share.Chunk(clients.For(share.Key).Bundles.IsOffered ? SliversPerRequest(axis) : 1));

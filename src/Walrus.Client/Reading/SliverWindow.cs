@@ -17,8 +17,6 @@ internal sealed class SliverWindow : IAsyncDisposable
 
     /// <summary>Creates a window from <paramref name="first"/> to <paramref name="last"/>, and starts fetching immediately.</summary>
     /// <param name="fetcher">Fetches the slivers.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="first">The first sliver.</param>
     /// <param name="last">The last sliver, inclusive.</param>
     /// <param name="width">The number of slivers to prefetch.</param>
     /// <param name="holdLast">Whether to fetch the last sliver immediately, and hold it until it is needed.</param>
@@ -37,7 +35,9 @@ internal sealed class SliverWindow : IAsyncDisposable
     /// <summary>Whether the next sliver can be taken without waiting.</summary>
     public bool IsNextReady => _ahead.TryPeek(out Fetch? head) && head.HasCome;
 
-    /// <summary>Returns the held last sliver without taking it, or null if none is held. The window must have been filled.</summary>
+    /// <summary>
+    /// Returns the prefetched last sliver without removing it, or null if there is none. The window must have been filled.
+    /// </summary>
     public async Task<FetchedSliver?> PeekLastAsync() => _held is null ? null : await _held.Sliver.ConfigureAwait(false);
 
     private CrossingRecovery Recovery => field ??= _fetcher.CreateRecovery(_time);

@@ -19,9 +19,7 @@ public sealed class SliverRecoverer
     private readonly TimeProvider _time;
 
     /// <summary>Creates a recoverer.</summary>
-    /// <param name="clients">The storage node clients.</param>
     /// <param name="work">Runs symbol verification and sliver decoding.</param>
-    /// <param name="time">The clock.</param>
     /// <param name="tally">Counts the bytes read and recovered.</param>
     /// <param name="options">The thresholds for slow responses and failed nodes.</param>
     /// <param name="observer">An observer that is notified when a node fails.</param>
@@ -45,7 +43,6 @@ public sealed class SliverRecoverer
     /// <param name="lost">The sliver to recover.</param>
     /// <param name="committee">The nodes that hold the blob.</param>
     /// <param name="self">The node that lost the sliver, which is not queried.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="BlobUnavailableException">Too few nodes returned symbols.</exception>
     /// <exception cref="InconsistentSliverException">The blob was written incorrectly; the exception has the proof.</exception>
     public async Task<Sliver> RecoverAsync(LostSliver lost, CommitteeSnapshot committee, ObjectId self, CancellationToken cancellation)

@@ -34,7 +34,7 @@ internal sealed record S3StatusBody(
 /// <param name="Ends">The time at which the hold ends, on the network's clock.</param>
 /// <param name="Quilts">The number of held quilts.</param>
 /// <param name="Bytes">The total size of the held quilts.</param>
-/// <param name="RetainedBytes">The bytes that are no longer used by any object, and that no other hold keeps for longer.</param>
+/// <param name="RetainedBytes">The bytes that only this hold retains: no object uses them, and no other hold on them ends later.</param>
 /// <param name="SnapshotFailure">For a new hold, the reason why it is not yet included in a snapshot on the network.</param>
 internal sealed record S3HoldBody(
     long Id, string Name, DateTimeOffset Ends, long Quilts, long Bytes, long RetainedBytes, string? SnapshotFailure = null)

@@ -8,7 +8,6 @@ namespace Walrus.Client.StorageNodes;
 /// Queries a committee for the status of a blob. It accepts a status that nodes with more than a third of the shards report, because at
 /// least one of these nodes is honest.
 /// </summary>
-/// <param name="nodes">The storage node clients.</param>
 /// <param name="parameters">The network's encoding parameters.</param>
 public sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameters parameters)
 {

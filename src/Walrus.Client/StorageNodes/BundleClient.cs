@@ -22,7 +22,7 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
     /// <summary>False while the node is known to lack the route for symbols.</summary>
     public bool OffersSymbols => _symbols.IsOffered;
 
-    /// <summary>Stores a bundle that is given in pieces. Returns false if the node lacks the route.</summary>
+    /// <summary>Stores a bundle that consists of several buffers. Returns false if the node does not support the route.</summary>
     public Task<bool> TryPutAsync(BlobId blob, ReadOnlyMemory<byte>[] body, CancellationToken cancellationToken) => _slivers.TryAsync(
         () => channel.SendAsync(
             HttpMethod.Put, PathOf(blob), new UploadContent(body), options.TransferTimeout,
@@ -30,7 +30,7 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
         hasBody: true);
 
     /// <summary>
-    /// Stores a bundle that completes the node's share. Returns the unverified confirmation, or null if the node lacks the route.
+    /// Stores the last bundle that the node needs. Returns the unverified confirmation, or null if the node does not support the route.
     /// </summary>
     public Task<SignedMessage?> TryPutAndConfirmAsync(
         BlobId blob, ReadOnlyMemory<byte>[] body, BlobPersistence persistence, CancellationToken cancellationToken)

@@ -18,17 +18,19 @@ internal interface IInProcessNodes
 internal interface IInProcessNode
 {
     /// <summary>
-    /// Lends the requested slivers that the node holds, in the store's own buffers. This saves a request and three copies.
+    /// Returns the requested slivers that the node holds, in buffers borrowed from its store. This saves a request and three copies.
     /// </summary>
     ValueTask<LentSlivers?> TryLendAsync(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, CancellationToken cancellationToken);
 
-    /// <summary>Lends the blob's id and metadata. The caller disposes the result.</summary>
+    /// <summary>Returns the blob's id and metadata in a borrowed buffer. The caller disposes the result.</summary>
     ValueTask<IMemoryOwner<byte>?> TryLendMetadataAsync(BlobId blob, CancellationToken cancellationToken);
 
-    /// <summary>Lends the symbols of a <see cref="SymbolBundle"/>. The caller disposes the result.</summary>
+    /// <summary>Returns the symbols of a <see cref="SymbolBundle"/> in a borrowed buffer. The caller disposes the result.</summary>
     ValueTask<IMemoryOwner<byte>?> TryLendAsync(SymbolBundle request, CancellationToken cancellationToken);
 
-    /// <summary>Stores and confirms a bundle with the metadata and the node's whole share. The pieces are copied immediately.</summary>
+    /// <summary>
+    /// Stores and confirms a bundle that contains the metadata and all of the node's slivers. The buffers are copied immediately.
+    /// </summary>
     Task<SignedMessage?> TryStoreAsync(VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence);
 }
 

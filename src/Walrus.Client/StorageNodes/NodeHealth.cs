@@ -49,7 +49,7 @@ public sealed record EventProgress(ulong Persisted, ulong Pending, ulong? Highes
 /// <param name="Ready">Owned shards that are ready to serve requests.</param>
 /// <param name="InTransfer">Owned shards that are being fetched from their previous owners.</param>
 /// <param name="InRecovery">Owned shards that are being rebuilt from other shards.</param>
-/// <param name="ReadOnly">Shards of other nodes that this one still serves.</param>
+/// <param name="ReadOnly">Shards that the node still serves although other nodes now own them.</param>
 public sealed record ShardStatusSummary(int Owned, int Unknown, int Ready, int InTransfer, int InRecovery, int ReadOnly);
 
 /// <summary>The status of each of a node's shards.</summary>

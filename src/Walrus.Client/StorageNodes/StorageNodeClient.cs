@@ -48,7 +48,7 @@ public sealed class StorageNodeClient
     /// <summary>Finds the node in this process. It is called for each read, because nodes start and stop.</summary>
     internal Func<IInProcessNode?> FindInProcess { get; init; } = static () => null;
 
-    /// <summary>The routes that carry several slivers at once.</summary>
+    /// <summary>The client for the routes that transfer several slivers in one request.</summary>
     internal BundleClient Bundles { get; }
 
     /// <summary>Gets the blob id and metadata as an unverified BCS-encoded BlobMetadataWithId.</summary>
@@ -93,10 +93,8 @@ public sealed class StorageNodeClient
         $"v1/blobs/{blob}/slivers/{pair}/{axis.WireName()}";
 
     /// <summary>Gets the node's signed confirmation that it holds all its slivers of the blob. The signature is not verified.</summary>
-    /// <param name="blob">The blob.</param>
     /// <param name="persistence">Whether the blob is permanent, or which deletable blob object to confirm.</param>
     /// <param name="wait">How long the node may wait for the registration. Zero disables waiting.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusedException">NotRegistered, MissingSlivers.</exception>
     public Task<SignedMessage> GetConfirmationAsync(
         BlobId blob, BlobPersistence persistence, TimeSpan wait, CancellationToken cancellation)
@@ -125,7 +123,6 @@ public sealed class StorageNodeClient
 
     /// <summary>Gets the node's health report.</summary>
     /// <param name="detailed">Whether to include the status of each shard.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     public Task<NodeHealth> GetHealthAsync(bool detailed, CancellationToken cancellation) =>
         _channel.GetJsonAsync(
             detailed ? "v1/health?detailed=true" : "v1/health", _options.RequestTimeout, NodeHealthJson.Read, cancellation);
@@ -136,10 +133,8 @@ public sealed class StorageNodeClient
         static (response, _) => Task.FromResult(response.Headers.Date), cancellation);
 
     /// <summary>Gets recovery symbols with their proofs, as an unverified BCS vector of GeneralRecoverySymbol.</summary>
-    /// <param name="blob">The blob.</param>
     /// <param name="filter">Selects the symbols.</param>
     /// <param name="symbolSize">The blob's symbol size in bytes, which limits the size of the response.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusedException">
     /// MetadataNotFound, SliverNotFound, SymbolNotPresentAtShards, Unavailable, ….
     /// </exception>
@@ -154,11 +149,9 @@ public sealed class StorageNodeClient
     /// <summary>
     /// Gets the node's symbols for systematic slivers, without proofs, as a BCS-encoded <see cref="DecodingSymbolListing"/>.
     /// </summary>
-    /// <param name="blob">The blob.</param>
     /// <param name="axis">The axis of the slivers to recover.</param>
     /// <param name="targets">The slivers to recover.</param>
     /// <param name="symbolSize">The blob's symbol size in bytes, which limits the size of the response.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusedException">
     /// MetadataNotFound, SliverNotFound, RecoverySymbolOutOfRange, Unavailable, ….
     /// </exception>
@@ -183,11 +176,10 @@ public sealed class StorageNodeClient
             (response, token) => _channel.ReadJsonAsync(response, SignedMessage.FromJson, token), cancellation);
     }
 
-    /// <summary>Fetches slivers of a shard from a node that has or had it.</summary>
+    /// <summary>Fetches a shard's slivers from its current or previous owner.</summary>
     /// <param name="request">The signed <see cref="SyncShardRequest"/>.</param>
     /// <param name="sender">The key of the node that signed the request.</param>
     /// <param name="take">Receives each unverified sliver in blob id order, and must dispose it.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <returns>The number of slivers received. Continue after the last blob until the result is 0.</returns>
     /// <exception cref="StorageNodeRefusedException">RequestUnauthorized, InvalidEpoch, ShardNotAssigned, Unavailable, ….</exception>
     public Task<int> SyncShardAsync(
@@ -254,9 +246,7 @@ public sealed class StorageNodeClient
     /// <summary>Gets the unverified values from which one of the node's shards computed its answer for another shard.</summary>
     /// <param name="epoch">The current epoch.</param>
     /// <param name="shard">The node's shard.</param>
-    /// <param name="other">The other shard.</param>
     /// <param name="length">The expected size of the values, in bytes.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusedException">
     /// Unavailable while a round runs; SliverNotFound when the shard did not answer.
     /// </exception>

@@ -51,7 +51,7 @@ public sealed class StorageNodeClients
         static (node, clients) => clients.Create(node.Url, Convert.FromBase64String(node.Key)),
         this);
 
-    /// <summary>Whether most of these nodes run in this process, so that their bytes cross no network.</summary>
+    /// <summary>Whether most of these nodes run in this process, so that transfers do not use the network.</summary>
     internal bool AreLocal(CommitteeSnapshot committee) =>
         2 * committee.Members.Count(node => For(node).FindInProcess() is not null) > committee.Members.Length;
 

@@ -10,7 +10,6 @@ namespace Walrus.Client.StorageNodes;
 /// A request for the same symbols of several slivers of one blob, without proofs. The response has an entry for each sliver that the node
 /// holds: the pair index as two little-endian bytes, followed by the symbols.
 /// </summary>
-/// <param name="Blob">The blob.</param>
 /// <param name="Axis">The axis of the slivers.</param>
 /// <param name="Pairs">The pair indices of the slivers, without duplicates.</param>
 /// <param name="Symbols">The symbol positions within each sliver, in ascending order.</param>

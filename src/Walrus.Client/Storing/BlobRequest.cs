@@ -55,14 +55,13 @@ internal static class BlobRequest
 }
 
 /// <summary>The bytes of a blob as the body of a request.</summary>
-/// <param name="blob">The blob.</param>
 /// <param name="progress">Receives the offset that has been reached.</param>
 /// <param name="start">The offset of the first byte to send.</param>
 internal sealed class BlobContent(IBlobSource blob, IProgress<long>? progress, long start = 0) : HttpContent
 {
     private const int PieceBytes = 1 << 18;
 
-    /// <summary>Whether anything may have been sent.</summary>
+    /// <summary>Whether sending has started, in which case the server may have received data.</summary>
     public bool HasStarted { get; private set; }
 
     /// <summary>The error from reading the blob, if any. It is saved here because HttpClient's own exception hides it.</summary>

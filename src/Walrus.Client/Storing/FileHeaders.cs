@@ -4,8 +4,8 @@ using Walrus.Client.Quilts;
 namespace Walrus.Client.Storing;
 
 /// <summary>
-/// A file's name and content type. A store sends them as HTTP headers, the blob object keeps them as attributes of the same names,
-/// and a read by object id returns them as headers.
+/// A file's name and content type. They are uploaded as HTTP headers, stored as blob attributes with the same names, and returned as
+/// headers when the blob is read by object id.
 /// </summary>
 internal sealed record FileHeaders
 {
@@ -45,7 +45,7 @@ internal sealed record FileHeaders
     /// <summary>Creates the headers, deriving a missing content type from the name's extension.</summary>
     public static FileHeaders Guess(string? name, string? contentType) => new(name, contentType ?? FileTypes.Find(name ?? ""));
 
-    /// <summary>Reads the attributes of a blob object, whichever program set them.</summary>
+    /// <summary>Reads the headers from a blob object's attributes, which may have been set by another program.</summary>
     public static FileHeaders Of(IEnumerable<KeyValuePair<string, string>> attributes)
     {
         _ = ContentDispositionHeaderValue.TryParse(Find(Disposition), out ContentDispositionHeaderValue? header);

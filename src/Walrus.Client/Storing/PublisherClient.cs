@@ -16,7 +16,9 @@ namespace Walrus.Client.Storing;
 /// <param name="http">An HTTP client with the gateway as its base address. It must not time out uploads. The caller disposes it.</param>
 public sealed class PublisherClient(HttpClient http)
 {
-    /// <summary>The token for a gateway that requires one. A token is valid for one store, and is sent only with store requests.</summary>
+    /// <summary>
+    /// The authentication token, if the gateway requires one. A token is valid for one upload, and is sent only with store requests.
+    /// </summary>
     public string? Token { get; init; }
 
     /// <summary>Stores a blob for at least a week, or as long as the network allows. The gateway keeps the blob object.</summary>
@@ -29,7 +31,7 @@ public sealed class PublisherClient(HttpClient http)
     }
 
     /// <summary>Stores a blob.</summary>
-    /// <exception cref="StoreRefusedException">The gateway rejected the store, or failed.</exception>
+    /// <exception cref="StoreRefusedException">The gateway rejected the request or failed to store the blob.</exception>
     /// <exception cref="StoreInterruptedException">The connection broke midway, so the blob may or may not be stored.</exception>
     /// <exception cref="GatewayUnreachableException">The gateway cannot be reached. Nothing was stored.</exception>
     /// <exception cref="IOException">The blob cannot be read.</exception>

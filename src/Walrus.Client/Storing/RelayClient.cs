@@ -35,11 +35,8 @@ public sealed class RelayClient(HttpClient http)
     }
 
     /// <summary>Uploads a registered blob, and returns the storage nodes' confirmation certificate.</summary>
-    /// <param name="blob">The blob.</param>
-    /// <param name="id">The blob's id.</param>
     /// <param name="deletable">The blob object of a deletable blob, or null for a permanent blob.</param>
     /// <param name="progress">Receives the number of bytes sent.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StoreRefusedException">The relay rejected the upload, or failed.</exception>
     /// <exception cref="StoreInterruptedException">The connection broke midway.</exception>
     /// <exception cref="GatewayUnreachableException">The relay cannot be reached.</exception>

@@ -10,7 +10,7 @@ public sealed record StoreOrder(uint Epochs)
     /// <summary>The minimum lifetime of a blob when the caller specifies none.</summary>
     public static readonly TimeSpan UsualLifetime = TimeSpan.FromDays(7);
 
-    /// <summary>Stores for at least <see cref="UsualLifetime"/>, or as long as the network allows.</summary>
+    /// <summary>Creates options that store a blob for at least <see cref="UsualLifetime"/>, or as long as the network allows.</summary>
     public static StoreOrder Usual(NetworkDetails network)
     {
         ArgumentNullException.ThrowIfNull(network);
@@ -22,7 +22,7 @@ public sealed record StoreOrder(uint Epochs)
     /// <summary>Whether the blob cannot be deleted before it expires.</summary>
     public bool Permanent { get; init; }
 
-    /// <summary>Whether to store the blob even if a permanent copy already lasts as long.</summary>
+    /// <summary>Whether to store the blob even if an existing permanent copy covers the requested lifetime.</summary>
     public bool Force { get; init; }
 
     /// <summary>Whether to share the blob object, so that any account can extend it. A shared object has no owner.</summary>
@@ -31,6 +31,6 @@ public sealed record StoreOrder(uint Epochs)
     /// <summary>The account that receives the blob object; null for the gateway.</summary>
     public Address? Owner { get; init; }
 
-    /// <summary>The name and content type that the blob object gets.</summary>
+    /// <summary>The file name and content type to set on the blob object.</summary>
     internal FileHeaders File { get; init; } = FileHeaders.None;
 }

@@ -3,7 +3,7 @@ using Walrus.Client.Http;
 
 namespace Walrus.Client.Storing;
 
-/// <summary>The gateway did not store a blob.</summary>
+/// <summary>Thrown when the gateway does not store a blob.</summary>
 /// <param name="code">The HTTP status code of the response.</param>
 /// <param name="reason">The code to switch on, such as <c>INSUFFICIENT_CONFIRMATIONS</c>, if the response has one.</param>
 /// <param name="status">The error category, if the response has one.</param>
@@ -20,6 +20,6 @@ public sealed class StoreRefusedException(HttpStatusCode code, string? reason, E
     public ErrorStatus? Status { get; } = status;
 }
 
-/// <summary>Thrown when the connection breaks during a store. The blob may or may not have been stored.</summary>
+/// <summary>Thrown when the connection is lost during an upload. The blob may or may not have been stored.</summary>
 public sealed class StoreInterruptedException(Uri? gateway, Exception cause)
     : Exception($"The connection to {gateway} broke while the blob was being stored: {cause.Message}", cause);

@@ -18,6 +18,5 @@ public interface IShardReceiver
     /// <param name="blob">The sliver's blob.</param>
     /// <param name="slice">The sliver's shard and axis.</param>
     /// <param name="bcs">The BCS-encoded SliverData, which is valid until the task completes.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     ValueTask KeepAsync(BlobId blob, ShardSlice slice, ReadOnlyMemory<byte> bcs, CancellationToken cancellation);
 }

@@ -17,7 +17,6 @@ namespace Walrus.Client.Transfer;
 /// Fetches a shard's slivers from its previous owner, and verifies each sliver against its blob's metadata before storing it. Use one
 /// instance per process; it is thread-safe.
 /// </summary>
-/// <param name="clients">The storage node clients.</param>
 /// <param name="work">Runs request signing and sliver verification.</param>
 /// <param name="tally">Counts the bytes read and stored.</param>
 /// <param name="observer">An observer that is notified when a node sends invalid data.</param>

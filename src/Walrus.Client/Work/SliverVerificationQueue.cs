@@ -8,7 +8,6 @@ namespace Walrus.Client.Work;
 /// Verifies the slivers of one blob. Slivers that arrive during a verification are batched, because short slivers are much cheaper to
 /// verify together: a quarter of the cost at 1000 shards. This class is thread-safe.
 /// </summary>
-/// <param name="metadata">The blob's metadata.</param>
 /// <param name="work">Runs the verification.</param>
 public sealed class SliverVerificationQueue(VerifiedBlobMetadata metadata, BoundedWork work)
 {

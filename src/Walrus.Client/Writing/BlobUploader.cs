@@ -19,7 +19,6 @@ namespace Walrus.Client.Writing;
 /// <summary>
 /// Uploads registered blobs to the storage nodes and collects their confirmations. Use one instance per process; it is thread-safe.
 /// </summary>
-/// <param name="clients">The storage node clients.</param>
 /// <param name="memory">The memory budget for the encoded slivers of all uploads.</param>
 /// <param name="work">Runs the encoding.</param>
 /// <param name="time">The clock for deadlines and retry delays.</param>
@@ -52,7 +51,6 @@ public sealed class BlobUploader(
     /// </summary>
     /// <param name="parameters">The network's parameters.</param>
     /// <param name="source">The blob's content, which must stay readable until the last upload has completed.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="BlobTooLargeException">The blob exceeds the network's maximum blob size.</exception>
     /// <exception cref="IOException">The source cannot be read.</exception>
     public async Task<PreparedBlob> PrepareAsync(RedStuffParameters parameters, IBlobSource source, CancellationToken cancellation)
@@ -109,7 +107,6 @@ public sealed class BlobUploader(
     /// <param name="committee">The nodes that hold the blob.</param>
     /// <param name="persistence">How the blob is registered.</param>
     /// <param name="limit">The maximum time to wait for a quorum of confirmations.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="InsufficientConfirmationsException">A quorum became impossible, or did not confirm in time.</exception>
     /// <exception cref="MemoryBudgetException">The wait for memory for the slivers timed out.</exception>
     /// <exception cref="IOException">The source cannot be read.</exception>
@@ -261,7 +258,7 @@ internal sealed class RunningUpload : IAsyncDisposable
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // The upload has ended; this node stays unfinished.
+            // The upload ended before this node finished, so its result remains Unfinished.
         }
         // Any failure that is not the node's fault ends the upload.
         catch (Exception e)

@@ -76,7 +76,7 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
     public bool AreAdjacent(SliverSlot first, SliverSlot second) =>
         OffsetOf(first.Pair, first.Axis) + EntryLength(first) == OffsetOf(second.Pair, second.Axis);
 
-    /// <summary>Returns slivers as the body of a bundle, in as few pieces as possible.</summary>
+    /// <summary>Returns slivers as the body of a bundle, using as few buffers as possible.</summary>
     public ReadOnlyMemory<byte>[] Entries(IReadOnlyList<SliverSlot> slots)
     {
         List<ReadOnlyMemory<byte>> pieces = [];

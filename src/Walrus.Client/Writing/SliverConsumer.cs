@@ -3,7 +3,9 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Writing;
 
-/// <summary>One node's subscription to a shared encoding. It receives the batches that contain its pairs, until it leaves.</summary>
+/// <summary>
+/// One node's subscription to a shared encoding. It receives the batches that contain the node's pairs until it unsubscribes.
+/// </summary>
 internal sealed class SliverConsumer(IReadOnlyCollection<SliverPairIndex> pairs)
 {
     private readonly Channel<SliverBatch> _batches =

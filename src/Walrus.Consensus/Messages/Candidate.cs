@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 namespace Walrus.Consensus;
 
 /// <summary>A proposed or decided block. Only the host interprets the block's body.</summary>
-/// <param name="Envelope">The part that votes refer to.</param>
+/// <param name="Envelope">The block's envelope, which votes refer to.</param>
 /// <param name="TimestampMs">The ledger time in the block's header.</param>
 /// <param name="Body">The encoded block.</param>
 internal sealed record Candidate(Envelope Envelope, long TimestampMs, ReadOnlyMemory<byte> Body)

@@ -22,7 +22,7 @@ public static class BcsFormat
     /// <summary>Returns the canonical encoding of <paramref name="value"/>.</summary>
     public static byte[] ToBytes<T>(T value) where T : IBcs<T>
     {
-        // Take the cached writer out of its slot while it is in use, because a value may call this method recursively for a nested value.
+        // Clear the cached writer while it is in use, because a value may call this method recursively for a nested value.
         BcsWriter writer = _idle ?? new BcsWriter();
         _idle = null;
         value.Write(writer);

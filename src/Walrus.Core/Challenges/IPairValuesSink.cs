@@ -6,8 +6,6 @@ namespace Walrus.Core.Challenges;
 public interface IPairValuesSink
 {
     /// <summary>Receives the next values shared with <paramref name="other"/>. The span is valid only during the call.</summary>
-    /// <param name="other">The other shard.</param>
     /// <param name="offset">The offset of these bytes within all values for this pair of shards.</param>
-    /// <param name="values">The values.</param>
     void Write(ShardIndex other, int offset, ReadOnlySpan<byte> values);
 }

@@ -23,9 +23,7 @@ public enum PairVerdict
 public sealed record CellProof(GeneralRecoverySymbol Symbol, VerifiedBlobMetadata Metadata);
 
 /// <summary>Compares another shard's commitment with a local shard's result. This class sends no requests.</summary>
-/// <param name="question">The challenge question.</param>
 /// <param name="own">The local shard.</param>
-/// <param name="other">The other shard.</param>
 /// <param name="isExcused">
 /// Returns whether to ignore differences in a blob, because it is now invalid or was on either node's deny list.
 /// </param>

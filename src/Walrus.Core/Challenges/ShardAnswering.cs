@@ -3,8 +3,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Challenges;
 
 /// <summary>
-/// Computes the answers of one shard from the challenged blocks of its slivers, one blob at a time. Memory use is about 6 MB with 1000
-/// shards, regardless of how many blobs are challenged. This type is not thread-safe.
+/// Computes one shard's answers from the challenged blocks of its slivers, one blob at a time. Memory use is about 6 MB with 1000 shards,
+/// regardless of how many blobs are challenged. This type is not thread-safe.
 /// </summary>
 public sealed unsafe class ShardAnswering : IDisposable
 {
@@ -17,7 +17,6 @@ public sealed unsafe class ShardAnswering : IDisposable
     private int _valuesLength;
 
     /// <summary>Starts the computation, with no blobs added yet.</summary>
-    /// <param name="question">The challenge question.</param>
     /// <param name="shard">The shard whose answers are computed.</param>
     /// <param name="sink">An optional sink that receives the values as they are hashed.</param>
     /// <exception cref="ArgumentOutOfRangeException">There is no such shard.</exception>

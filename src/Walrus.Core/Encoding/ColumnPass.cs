@@ -24,7 +24,6 @@ internal sealed class ColumnPass
     /// <summary>
     /// Creates a pass over all columns if <paramref name="hashes"/> is given, and otherwise over only the source columns.
     /// </summary>
-    /// <param name="matrix">The blob.</param>
     /// <param name="parity">
     /// The parity columns from the first pass. Required for hashing, unless <see cref="CanReadSlivers"/> is true.
     /// </param>

@@ -1,6 +1,6 @@
 namespace Walrus.Core.Encoding;
 
-/// <summary>Memory that a blob is decoded into.</summary>
+/// <summary>An in-memory destination for a decoded blob.</summary>
 /// <param name="memory">The destination, whose length must equal the blob's length.</param>
 public sealed class MemoryBlobTarget(Memory<byte> memory) : IBlobTarget
 {

@@ -5,10 +5,10 @@ namespace Walrus.Core.Messages;
 /// <summary>Specifies how many shards must sign a certificate.</summary>
 public enum CertificateStrength
 {
-    /// <summary>So many shards must sign that any two sets of signers have a correct node in common.</summary>
+    /// <summary>Requires enough shards that any two sets of signers have a correct node in common.</summary>
     Quorum,
 
-    /// <summary>So many shards must sign that the signers include at least one correct node.</summary>
+    /// <summary>Requires enough shards that the signers include at least one correct node.</summary>
     OneCorrect,
 }
 

@@ -9,7 +9,6 @@ namespace Walrus.Core.Messages;
 public interface IAggregateVerifier
 {
     /// <summary>Whether <paramref name="signature"/> is the aggregate of the signers' signatures over <paramref name="message"/>.</summary>
-    /// <param name="committee">The committee.</param>
     /// <param name="signers">The positions of the signers, without duplicates.</param>
     /// <param name="message">The bytes that are signed.</param>
     /// <param name="signature">The 96-byte aggregate signature.</param>

@@ -6,7 +6,6 @@ public interface ICertificateVerifier
     /// <summary>
     /// Verifies that a certificate is for the committee's epoch and has enough weight for its message type, and returns its message.
     /// </summary>
-    /// <param name="certificate">The certificate.</param>
     /// <param name="committee">The committee that must have signed the certificate.</param>
     /// <param name="expected">The expected message type.</param>
     /// <exception cref="InvalidCertificateException">
@@ -15,7 +14,6 @@ public interface ICertificateVerifier
     CertifiedMessage Verify(Certificate certificate, CertifyingCommittee committee, IntentType expected);
 
     /// <summary>Returns whether a signature is a single committee member's signature over a message.</summary>
-    /// <param name="committee">The committee.</param>
     /// <param name="member">The member's position.</param>
     /// <param name="message">The bytes that are signed.</param>
     /// <param name="signature">The signature to check. Malformed bytes never cause an exception.</param>

@@ -33,6 +33,8 @@ public enum IntentType : byte
     /// <summary>The ledger's state at the start of an epoch has a certain hash.</summary>
     Snapshot = 9,
 
-    /// <summary>States to smart contracts that a set of blobs is permanent until an epoch. Type 10 is used by consensus.</summary>
+    /// <summary>
+    /// Attests to smart contracts that a set of blobs is stored permanently until a given epoch. Type 10 is used by consensus.
+    /// </summary>
     StorageStatement = 11,
 }

@@ -7,7 +7,7 @@ namespace Walrus.Core.Messages;
 /// <param name="Network">The network's id.</param>
 /// <param name="TimeMs">The network time at which the statement is made.</param>
 /// <param name="Root">The root of the blobs' Keccak tree.</param>
-/// <param name="End">The blobs are all stored at least until this epoch.</param>
+/// <param name="End">The epoch until which all of the blobs are guaranteed to be stored.</param>
 internal sealed record StorageStatement(Bytes32 Network, ulong TimeMs, Bytes32 Root, Epoch End) : MessageBody
 {
     public override IntentType Type => IntentType.StorageStatement;

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Core.Platforms;
 
-/// <summary>Ends a process whose other threads are still working.</summary>
+/// <summary>Terminates the process while other threads are still running.</summary>
 internal static partial class ProcessExit
 {
     /// <summary>

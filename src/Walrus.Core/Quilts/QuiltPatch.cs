@@ -9,6 +9,5 @@ namespace Walrus.Core.Quilts;
 public sealed record QuiltPatch(string Identifier, QuiltTags Tags, QuiltColumns Columns)
 {
     /// <summary>Returns the network-wide id of this patch.</summary>
-    /// <param name="quilt">The blob id of the quilt.</param>
     public QuiltPatchId IdIn(BlobId quilt) => new(quilt, Columns);
 }

@@ -12,7 +12,7 @@ internal sealed class Chain(Uri url, TimeSpan timeout) : IDisposable
     /// <summary>The block tags. Use <see cref="Hex.OfNumber"/> to refer to a block by its number.</summary>
     public const string Latest = "latest", Pending = "pending", Finalized = "finalized";
 
-    // A pending block that is older than this many seconds may really be the latest block.
+    // The maximum age of a pending block in seconds. If the block is older, the server may have returned the latest block instead.
     private const ulong FreshSeconds = 15;
 
     private readonly RpcClient _rpc = new(url, timeout);

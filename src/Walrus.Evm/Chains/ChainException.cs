@@ -11,7 +11,9 @@ internal class ChainUnreachableException(string message, Exception? cause = null
 /// <summary>The provider's rate limit was exceeded. This does not mean that the request itself is invalid.</summary>
 internal sealed class RateLimitException(string message) : ChainUnreachableException(message);
 
-/// <summary>A call was estimated in a block that is older than its proof. The chain must produce a new block first.</summary>
+/// <summary>
+/// Thrown when a call's gas was estimated against a block that predates the call's proof. The chain must produce a new block first.
+/// </summary>
 internal sealed class IdleChainException(string message, Exception cause) : ChainException(message, cause);
 
 /// <summary>The RPC server returned an error.</summary>

@@ -4,7 +4,7 @@ using Walrus.Evm.Abi;
 namespace Walrus.Evm.Chains;
 
 /// <summary>
-/// Reads a contract's events in block ranges that the provider accepts. Providers report their limits in different words, so any error
+/// Reads a contract's events in block ranges that the provider accepts. Providers have no common error for an oversized range, so any error
 /// halves the range. The range grows again after a number of successful requests.
 /// </summary>
 internal sealed class LogReader(Chain chain, EvmAddress contract, Bytes32[][] topics)

@@ -44,7 +44,7 @@ internal sealed record Endowment(
 
     public BigInteger PriceOf(ulong seconds) => (RatePerDay * seconds + Day - 1) / Day;
 
-    /// <summary>Returns the deposit that is needed for the balance to last equally long at a higher rate.</summary>
+    /// <summary>Returns the additional deposit that keeps the endowment funded for the same period at a higher rate.</summary>
     public BigInteger DepositFor(BigInteger rate) => (Balance * rate + RatePerDay - 1) / RatePerDay - Balance;
 
     /// <summary>Returns the date until which the balance pays for storage.</summary>
@@ -52,7 +52,8 @@ internal sealed record Endowment(
         ulong.CreateSaturating(Math.Max(PaidUntil, now) + (RatePerDay.IsZero ? 0 : Balance * Day / RatePerDay));
 
     /// <summary>
-    /// The date until which the balance pays if no claim is made. The keeper counts the days since the paid date against the balance.
+    /// The date until which the endowment is funded if no claim is made. The keeper deducts the days since the paid-until date from the
+    /// balance.
     /// </summary>
     public ulong FundedUntilIfUnclaimed => FundedUntil(PaidUntil);
 

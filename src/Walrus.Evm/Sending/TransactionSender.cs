@@ -62,7 +62,9 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
     /// <summary>How long the transaction with the current nonce has been pending.</summary>
     public TimeSpan Delay => _waiting is { } waiting ? time.GetElapsedTime(waiting.Since) : TimeSpan.Zero;
 
-    /// <summary>Returns the next turn, or null while a transaction is pending and not yet considered stuck.</summary>
+    /// <summary>
+    /// Acquires permission to send the next transaction. Returns null while a transaction is pending and not yet considered stuck.
+    /// </summary>
     public async Task<Turn?> TakeTurnAsync(CancellationToken cancellationToken)
     {
         ulong nonce = await chain.GetNonceAsync(key.Address, Chain.Latest, cancellationToken);
@@ -80,7 +82,8 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
     }
 
     /// <summary>
-    /// Stops waiting for a transaction that is no longer needed. If it is still pending on the server, the next turn detects it.
+    /// Stops waiting for a transaction that is no longer needed. If it is still pending on the server, that is detected before the next
+    /// transaction is sent.
     /// </summary>
     public void Abandon() => _waiting = null;
 
@@ -95,7 +98,7 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
         }
         catch (ChainException) when (!turn.Replaces)
         {
-            // If the transaction reached the server anyway, the next turn detects it.
+            // If the transaction reached the server anyway, it is detected before the next transaction is sent.
             _waiting = null;
             throw;
         }

@@ -9,7 +9,6 @@ using Walrus.Core.Identifiers;
 namespace Walrus.OpenApi;
 
 /// <summary>Derives JSON Schemas from the metadata that records are serialized with; see <see cref="ApiJson"/>.</summary>
-/// <param name="options">The serializer's options.</param>
 /// <param name="named">Records that get their own schema, named without the suffix <c>Body</c>. Others are inlined.</param>
 internal sealed class BodySchemas(JsonSerializerOptions options, params Type[] named)
 {

@@ -16,7 +16,9 @@ internal sealed class ChainMonitor(Chain chain, KeeperSettings settings, LedgerF
 
     private sealed record Reading(ChainView View, long Timestamp, TimeSpan ClockOffset);
 
-    /// <summary>The last successful reading. Its time advances with the clock until the next reading is long overdue.</summary>
+    /// <summary>
+    /// The chain state from the last successful poll. Its timestamp advances with the clock until the next poll is long overdue.
+    /// </summary>
     public ChainView? View
     {
         get
@@ -28,7 +30,7 @@ internal sealed class ChainMonitor(Chain chain, KeeperSettings settings, LedgerF
         }
     }
 
-    /// <summary>The error from the last reading, or null if it succeeded.</summary>
+    /// <summary>The error from the last poll, or null if it succeeded.</summary>
     public ChainException? Failure { get; private set; }
 
     /// <summary>Whether the chain should be read again even if the keeper is idle.</summary>
@@ -60,7 +62,7 @@ internal sealed class ChainMonitor(Chain chain, KeeperSettings settings, LedgerF
         }
     }
 
-    /// <summary>Makes the next reading verify the contracts again.</summary>
+    /// <summary>Makes the next poll verify the contracts again.</summary>
     public void VerifyAgain() => _verified = null;
 
     public void Dispose() => _lock.Dispose();

@@ -24,7 +24,7 @@ internal sealed class EndowmentReader(Chain chain, KeeperSettings settings)
             if (latest.Number <= final.Number)
                 throw;
             Endowment? terms = await _escrow.FindEndowmentAsync(id, Hex.OfNumber(latest.Number), cancellationToken);
-            // The keeper drops an endowment that is no longer assigned to it, so such a reading must always wait for finality.
+            // The keeper drops an endowment that is no longer assigned to it, so such a change is applied only after its block is final.
             bool isOurs = terms?.KeeperAt(latest.Time) == settings.Key.Address;
             return new EndowmentReading(terms, isOurs && await IsUnchangedAsync(id, final, latest, cancellationToken) ? final : latest);
         }

@@ -139,7 +139,9 @@ internal sealed class EndowmentEntry(Bytes32 id, string folder, byte[] contents)
     }
 }
 
-/// <summary>A period, from the given date to the paid date, for which an endowment has paid the keeper at least the given rate.</summary>
+/// <summary>
+/// A period for which an endowment has paid the keeper at least the given rate. It runs from the given date to the paid-until date.
+/// </summary>
 internal sealed record PaidTime(ulong From, BigInteger RatePerDay)
 {
     public static PaidTime Since(byte[] claimEvent, BigInteger ratePerDay)

@@ -185,7 +185,7 @@ internal sealed class EscrowIndex(
         return true;
     }
 
-    /// <summary>Applies a pending reading once its block is final. Returns false if the endowment is closed.</summary>
+    /// <summary>Applies an endowment's pending state once its block is final. Returns false if the endowment is closed.</summary>
     private async Task<bool> ConfirmAsync(EndowmentEntry entry, ChainBlock final, CancellationToken cancellationToken)
     {
         if (entry.Unconfirmed is not { } reading || reading.Block.Number > final.Number)

@@ -15,7 +15,7 @@ internal sealed class EscrowMonitor(
     NetworkClock clock, HealthRegistry health)
     : IJob, IDisposable
 {
-    // Any client can trigger an early round, so early rounds are limited to one per ten regular rounds, with a maximum burst size.
+    // Any client can trigger an early poll, so early polls are limited to one per ten regular polls, with a maximum burst size.
     private const double EarlyRoundsSaved = 30, EarlyRoundsEarned = 0.1;
 
     private readonly Problem _behind = new("keeper_events_behind") { Grace = 3 * settings.Timeout };
@@ -37,17 +37,17 @@ internal sealed class EscrowMonitor(
 
     public string? Progress => $"read up to block {index.LastBlock}";
 
-    /// <summary>Whether the last round reached the newest final block.</summary>
+    /// <summary>Whether the last poll reached the newest final block.</summary>
     public bool IsCurrent { get; private set; }
 
-    // With a confirmation depth, a round takes four requests instead of three.
+    // When a confirmation depth is configured, each poll takes four requests instead of three.
     private TimeSpan IdlePause => settings.Confirmations > 0 ? settings.IdlePause * 4 / 3 : settings.IdlePause;
 
     private string Consequence => costs.IsMeasured
         ? "New orders and endowments must wait."
         : "Nothing is sold or renewed until the escrow has been read once.";
 
-    /// <summary>Requests an early round because a client is waiting for an event.</summary>
+    /// <summary>Requests an early poll because a client is waiting for an event.</summary>
     public void Hurry() => _isAwaited = true;
 
     public Task<StepResult> StepAsync(CancellationToken cancellationToken)
@@ -84,7 +84,7 @@ internal sealed class EscrowMonitor(
         }
     }
 
-    /// <summary>Reads an order's state in the latest block. The lock keeps an older reading from overwriting a newer one.</summary>
+    /// <summary>Reads an order's state in the latest block. The lock prevents an older result from overwriting a newer one.</summary>
     public async Task<OrderState> ReadStateAsync(OrderEntry order, CancellationToken cancellationToken)
     {
         await _stateLock.WaitAsync(cancellationToken);

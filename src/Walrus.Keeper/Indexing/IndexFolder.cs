@@ -6,7 +6,7 @@ using Walrus.Evm.Chains;
 namespace Walrus.Keeper.Indexing;
 
 /// <summary>
-/// The keeper's state folder. It avoids reading the chain's events again and requesting uploads again, but no payment decision depends on
+/// The keeper's state folder. It caches chain events and uploads so that they need not be fetched again, but no payment decision depends on
 /// it. Each order and endowment has a subfolder of small files that are written once.
 /// </summary>
 internal sealed class IndexFolder(KeeperDependencies parts)

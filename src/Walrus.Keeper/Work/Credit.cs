@@ -8,7 +8,6 @@ namespace Walrus.Keeper.Work;
 /// blob does not have to expire when gas is expensive. However, the escrow never pays for past days, so the keeper limits the credit. Times
 /// are Unix seconds.
 /// </summary>
-/// <param name="Terms">The endowment.</param>
 /// <param name="EpochMs">The length of an epoch.</param>
 /// <param name="StorageCost">The cost of storing the blobs for one epoch, in the endowment's token.</param>
 /// <param name="FeeCost">The ledger fees for one renewal, in the endowment's token.</param>
@@ -22,7 +21,8 @@ internal sealed record Credit(Endowment Terms, ulong EpochMs, BigInteger Storage
     // At the quoted rate, a remaining balance that is too small to claim never covers more than this many epochs.
     private const int MaxLastEpochs = 10;
 
-    // Only recent epochs count. Otherwise a small margin would accumulate over the years and be spent again after each deposit.
+    // Only the profit from recent epochs is counted. Otherwise a small margin would accumulate over the years and be spent again after each
+    // deposit.
     private const ulong EarningEpochs = 20;
 
     /// <summary>The most recent period for which the endowment has paid this keeper, or null if it has never paid.</summary>
@@ -36,7 +36,7 @@ internal sealed record Credit(Endowment Terms, ulong EpochMs, BigInteger Storage
     /// </summary>
     public ulong? FindEnd(ulong storedUntil)
     {
-        // The owner chooses the initial paid date, so the time before it may never have been paid for.
+        // The owner chooses the initial paid-until date, so the time before that date may never have been paid for.
         if (!CoversStorage || Terms.PaidUntil == 0 || Terms.PaidUntil > storedUntil + EpochMs / 1000)
             return null;
 
@@ -49,14 +49,14 @@ internal sealed record Credit(Endowment Terms, ulong EpochMs, BigInteger Storage
         return epochs > 0 ? (ulong)DateAfter(epochs) : null;
     }
 
-    /// <summary>Returns the payment for the days between the paid date and the given date, which can no longer be claimed.</summary>
+    /// <summary>Returns the payment for the days between the paid-until date and the given date, which can no longer be claimed.</summary>
     public BigInteger ForfeitedBy(ulong date) => Terms.PayFor(date, now: Terms.PaidUntil);
 
     private BigInteger DateAfter(BigInteger epochs) => Terms.PaidUntil + epochs * EpochMs / 1000;
 
     /// <summary>
-    /// Counts the epochs that the keeper's margin on earlier epochs pays for. The last epochs of a balance may not cover the cost of a
-    /// claim, so the keeper buys them from this margin.
+    /// Counts the epochs that the keeper's profit from earlier epochs can pay for. The last part of a balance may be too small to cover the
+    /// cost of a claim, so the keeper pays for the last epochs out of this profit.
     /// </summary>
     private BigInteger CountEarnedEpochs()
     {

@@ -84,7 +84,7 @@ internal sealed class KeeperGrain(
         if (isIdle || await sender.TakeTurnAsync(Stopping) is not { } turn)
             return false;
 
-        // Read the chain after taking the turn, so that the view includes the effects of all earlier turns.
+        // Read the chain after getting the next nonce, so that the view includes the effects of all earlier transactions.
         view = await monitor.ReadAsync(Stopping);
         WorkItem refresh = new("The light client", stop => MaintainLightClientAsync(view, stop));
         // Limit the duration of the other work, so that the light client is always maintained in time.

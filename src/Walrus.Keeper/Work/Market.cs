@@ -10,7 +10,7 @@ namespace Walrus.Keeper.Work;
 /// <summary>A snapshot of storage and gas costs, and of the dates that can be proven. Times are Unix seconds.</summary>
 internal sealed record Market(ChainView Chain, Epoch Epoch, ulong NetworkTime, Keeping Keeping, RedStuffParameters Parameters)
 {
-    // A claim is mined some time after it is planned, so a plan leaves this many seconds to spare.
+    // The safety margin in seconds, which allows for the delay between planning a claim and its being mined.
     private const ulong Slack = 120;
 
     public required ulong WritePrice { get; init; }

@@ -8,7 +8,6 @@ namespace Walrus.Ledger.Accounting;
 /// <param name="Ring">The buckets of the current and future epochs.</param>
 /// <param name="InitialSupply">The FROST minted at genesis.</param>
 /// <param name="Burned">The FROST burned since genesis.</param>
-/// <param name="NextEventPosition">The position of the next event.</param>
 internal sealed record SystemState(
     ulong TotalCapacity, LedgerPrices Prices, FutureAccounting Ring, ulong InitialSupply, ulong Burned, ulong NextEventPosition)
 {

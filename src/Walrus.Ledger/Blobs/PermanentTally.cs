@@ -15,7 +15,8 @@ public sealed record PermanentTally(int Count, Epoch End, EventId Event)
 
     internal PermanentTally Raise(Epoch end, EventId id) => end > End ? this with { End = end, Event = id } : this;
 
-    // Subtracts expired objects. End stays correct, because permanent objects are removed only on expiry, so the latest one goes last.
+    // Subtracts expired objects. End stays correct, because permanent objects are removed only on expiry, so the object with the latest end
+    // epoch is removed last.
     internal static PermanentTally? Remove(PermanentTally? tally, int count) =>
         tally is null || tally.Count <= count ? null : tally with { Count = tally.Count - count };
 

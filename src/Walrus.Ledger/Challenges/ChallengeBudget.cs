@@ -34,7 +34,6 @@ internal sealed class ChallengeBudget(ChallengeSchedule schedule, int weight)
     /// Plans a round by adding windows until the next window would exceed the time limit. If no blob has been sampled by then, the plan is
     /// empty and the round ends immediately.
     /// </summary>
-    /// <param name="round">The round.</param>
     /// <param name="windows">For each window, the sizes of the blobs that are not in an earlier window, in any order.</param>
     public RoundPlan Fit(int round, IEnumerable<IEnumerable<ulong>> windows)
     {
@@ -67,8 +66,9 @@ internal sealed class ChallengeBudget(ChallengeSchedule schedule, int weight)
     private ulong DeadlineMs(int windows, ulong micros) => Math.Max(schedule.CommitMs(windows), schedule.AnswerMs + micros / 1000);
 
     /// <summary>
-    /// Returns twice the time that a hard disk needs to read a blob. An uploader can scatter a blob on disk by sending each sliver at a
-    /// different time, which the ledger cannot detect. The last round therefore allows one seek per sliver, with a 25% margin.
+    /// Returns the time allowed for reading a blob, which is twice what a hard disk needs. An uploader can fragment a blob on disk by
+    /// sending each sliver at a different time, which the ledger cannot detect. The last round therefore allows one seek per sliver, with a
+    /// 25% margin.
     /// </summary>
     private ulong MicrosFor(ulong size, bool mayBeScattered)
     {

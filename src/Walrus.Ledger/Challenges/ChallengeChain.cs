@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Challenges;
 
 /// <summary>
 /// The hash chain whose elements open storage challenges. Elements are revealed in reverse order, three per epoch, so a revealed element
-/// gives away the earlier ones but not the later ones. Intermediate elements are cached to make lookups fast.
+/// can be used to compute past elements but not future ones. Intermediate elements are cached to make lookups fast.
 /// </summary>
 public sealed class ChallengeChain
 {

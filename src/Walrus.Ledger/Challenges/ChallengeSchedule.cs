@@ -11,7 +11,7 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     /// <summary>The maximum number of rounds in an epoch.</summary>
     public const int MostRounds = 3;
 
-    /// <summary>The minimum number of windows. A challenge with fewer windows proves too little and is not held.</summary>
+    /// <summary>The minimum number of windows. With fewer windows, the sample would be too small, so the challenge is skipped.</summary>
     public const int FewestWindows = 16;
 
     private const ulong RoundPermille = 50;
@@ -77,7 +77,6 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     public ulong ForgottenMs(int round) => Later(OpenUntilMs(round), LongestCommitMs + 2 * Settings.SkewMs);
 
     /// <summary>Returns the number of windows in a round (K). With sized challenges, large blobs can reduce this number.</summary>
-    /// <param name="round">The round.</param>
     /// <param name="eligible">The number of eligible blobs (M).</param>
     public int Windows(int round, ulong eligible) =>
         (int)Math.Min(MostWindows, (long)ChallengeWindow.CountFor(eligible, MostWindows) << Existing(round));

@@ -5,7 +5,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Divides FROST equally among the buckets of the next epochs. The remainder goes to the first bucket.</summary>
+/// <summary>Divides FROST equally among the reward buckets of the next epochs. The remainder goes to the first bucket.</summary>
 /// <param name="Amount">The amount in FROST.</param>
 /// <param name="Epochs">The number of epochs, including the current epoch.</param>
 [Command(70)]
@@ -14,7 +14,7 @@ public sealed partial record AddSubsidy(ulong Amount, uint Epochs) : Command
     internal override void Execute(TransactionContext context) => SubsidyRules.Add(context, this);
 }
 
-/// <summary>Adds FROST to the buckets of the next epochs.</summary>
+/// <summary>Adds FROST to the reward buckets of the next epochs.</summary>
 /// <param name="Amounts">The FROST for each epoch, starting with the current epoch.</param>
 [Command(71)]
 public sealed partial record AddPerEpochSubsidies(ImmutableArray<ulong> Amounts) : Command
@@ -22,7 +22,7 @@ public sealed partial record AddPerEpochSubsidies(ImmutableArray<ulong> Amounts)
     internal override void Execute(TransactionContext context) => SubsidyRules.AddPerEpoch(context, this);
 }
 
-/// <summary>Gives FROST to the subsidy pool.</summary>
+/// <summary>Transfers FROST to the subsidy pool.</summary>
 /// <param name="Amount">The amount in FROST.</param>
 [Command(72)]
 public sealed partial record FundSubsidyPool(ulong Amount) : Command

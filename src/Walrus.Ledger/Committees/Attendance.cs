@@ -7,7 +7,9 @@ namespace Walrus.Ledger.Committees;
 
 /// <summary>The nodes that have stopped attesting (control plane 4.9). Immutable.</summary>
 /// <param name="Silent">The members that did not attest in the last epoch, although a quorum did.</param>
-/// <param name="Absent">The nodes that are not candidates, regardless of their stake, until their own accounts bring them back.</param>
+/// <param name="Absent">
+/// The nodes that are excluded from selection, regardless of their stake, until their own accounts ask to rejoin.
+/// </param>
 internal sealed record Attendance(ImmutableSortedSet<ObjectId> Silent, ImmutableSortedSet<ObjectId> Absent)
 {
     public static readonly Attendance Full = new([], []);

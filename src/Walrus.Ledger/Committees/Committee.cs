@@ -9,7 +9,7 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Committees;
 
 /// <summary>
-/// The immutable set of nodes that hold the shards in one epoch. Members are in certificate order, which is by ascending id.
+/// An immutable set of the nodes that hold the shards in one epoch. Members are in certificate order, which is by ascending id.
 /// </summary>
 public sealed class Committee
 {

@@ -51,7 +51,7 @@ internal static class CommitteeTransition
                 growing.Add(member.Node);
         }
 
-        // New members get shards first, in active-set order. Members that grow follow, ordered by id.
+        // Assign shards to new members first, in active-set order. Then assign shards to existing members whose share grows, ordered by id.
         IEnumerable<ObjectId> newcomers = targets.Select(static target => target.Node).Where(node => !next.ContainsKey(node)).ToList();
         foreach (ObjectId node in newcomers.Concat(growing))
             Take(next, node, wanted[node], free);

@@ -35,7 +35,8 @@ internal static class RepairRules
         if (AfterDeclaration(state, state.Nodes.Find(id)!.Repair) is null)
             return Reason.ERepairTooSoon;
 
-        // A new repair also counts last epoch's unfinished repairs against the limit, so that it cannot displace them by declaring first.
+        // The limit on new repairs also counts last epoch's unfinished repairs, so that a node cannot displace them by declaring its repair
+        // first.
         bool isNewcomer = !IsUnderWay(state, id);
         int taken = committee.Members
             .Where(other => IsDeclared(state, other.Node, state.Now) || (isNewcomer && IsUnderWay(state, other.Node)))

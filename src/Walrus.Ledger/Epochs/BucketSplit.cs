@@ -7,7 +7,7 @@ namespace Walrus.Ledger.Epochs;
 /// <summary>The inputs to a member's reward for the ending epoch.</summary>
 internal readonly record struct RewardShare(ObjectId Node, int Weight, ulong DenyListSize)
 {
-    /// <summary>Returns the weight of the member's reward, which is its shard count times the bytes that it does not deny.</summary>
+    /// <summary>Returns the weight of the member's reward: its shard count times the used bytes that are not on its deny list.</summary>
     public BigInteger Value(ulong usedCapacity) => new BigInteger(usedCapacity - Math.Min(DenyListSize, usedCapacity)) * Weight;
 }
 

@@ -5,10 +5,10 @@ namespace Walrus.Ledger.Epochs;
 /// <summary>The phase of an epoch. The names match the interface specification.</summary>
 public enum EpochPhaseKind : byte
 {
-    /// <summary>Shards are being moved.</summary>
+    /// <summary>The shards are being transferred to their new owners.</summary>
     ChangeSync = 0,
 
-    /// <summary>A quorum holds its shards.</summary>
+    /// <summary>A quorum of the committee has finished syncing its shards.</summary>
     ChangeDone = 1,
 
     /// <summary>The next committee has been selected.</summary>

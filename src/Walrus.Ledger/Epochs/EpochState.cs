@@ -4,7 +4,6 @@ using Walrus.Ledger.Committees;
 namespace Walrus.Ledger.Epochs;
 
 /// <summary>The committees and the phase of the current epoch (control plane 4.1).</summary>
-/// <param name="Phase">The epoch's phase.</param>
 /// <param name="Previous">The committee of the previous epoch, if there was one.</param>
 /// <param name="Current">The committee of the current epoch, which also holds the epoch number.</param>
 /// <param name="Next">The committee of the next epoch, once it has been selected.</param>

@@ -4,7 +4,7 @@ namespace Walrus.Ledger.Errors;
 #pragma warning disable CS1591 // The names come from the specification, which explains each one with its rule.
 public static class Reason
 {
-    // The transaction itself (ledger format).
+    // Errors in the transaction itself (ledger format).
     public const string EInvalidSignature = nameof(EInvalidSignature);
     public const string EWrongNonce = nameof(EWrongNonce);
     public const string EExpiredTransaction = nameof(EExpiredTransaction);
@@ -20,14 +20,14 @@ public static class Reason
     public const string EInvalidGenesis = nameof(EInvalidGenesis);
     public const string EInvalidAmount = nameof(EInvalidAmount);
 
-    // Fees and the budget of a block (fees 6).
+    // Errors for fees and block budgets (fees 6).
     public const string EFeeTooLow = nameof(EFeeTooLow);
     public const string EFeeBelowFloor = nameof(EFeeBelowFloor);
     public const string EBlockFull = nameof(EBlockFull);
     public const string EDutyFailed = nameof(EDutyFailed);
     public const string EFeesNotActive = nameof(EFeesNotActive);
 
-    // Storage reservations (1.3) and the ring (2.5).
+    // Errors for storage reservations (1.3) and the accounting ring (2.5).
     public const string EInvalidEpochsAhead = nameof(EInvalidEpochsAhead);
     public const string EInvalidResourceSize = nameof(EInvalidResourceSize);
     public const string EStorageExceeded = nameof(EStorageExceeded);

@@ -30,7 +30,7 @@ public sealed partial record BlobCertified(
 /// <param name="BlobId">The id of the blob.</param>
 /// <param name="EndEpoch">The epoch in which the object would have expired.</param>
 /// <param name="ObjectId">The blob object.</param>
-/// <param name="WasCertified">Whether it was certified.</param>
+/// <param name="WasCertified">Whether the blob object was certified.</param>
 [Event(2)]
 public sealed partial record BlobDeleted(Epoch Epoch, BlobId BlobId, Epoch EndEpoch, ObjectId ObjectId, bool WasCertified) : EventBody;
 

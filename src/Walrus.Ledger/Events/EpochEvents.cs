@@ -37,7 +37,7 @@ public sealed partial record EpochChangeDone(Epoch Epoch) : EventBody;
 [Event(64)]
 public sealed partial record ReadPriceUpdated(Epoch Epoch, ulong ReadPrice) : EventBody;
 
-/// <summary>Part of an epoch's bucket was burned, and the rest was paid out.</summary>
+/// <summary>An epoch's collected payments were distributed: a part was burned, and the rest was paid as rewards.</summary>
 /// <param name="Epoch">The epoch that ended.</param>
 /// <param name="Bucket">The FROST collected for the epoch.</param>
 /// <param name="Burned">The FROST burned, including the rewards forfeited for unproven shards (<see cref="ChallengeSettled"/>).</param>

@@ -46,7 +46,7 @@ public sealed partial record PooledBlobCertified(
 /// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="BlobId">The id of the blob.</param>
 /// <param name="ObjectId">The pooled blob.</param>
-/// <param name="WasCertified">Whether it was certified.</param>
+/// <param name="WasCertified">Whether the blob object was certified.</param>
 /// <param name="StoragePoolId">The pool.</param>
 [Event(8)]
 public sealed partial record PooledBlobDeleted(

@@ -4,7 +4,7 @@ using Walrus.Ledger.Subsidies;
 
 namespace Walrus.Ledger.Events;
 
-/// <summary>A subsidy was added to the buckets of one or more epochs.</summary>
+/// <summary>A subsidy was added to the reward buckets of one or more epochs.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="Sender">The account that paid.</param>
 /// <param name="Amounts">The FROST for each epoch, starting with the current epoch.</param>

@@ -7,7 +7,7 @@ namespace Walrus.Ledger.Evm;
 /// <summary>A Keccak Merkle tree whose root identifies a set of blobs to contracts (contracts 1).</summary>
 internal sealed class BlobTree
 {
-    /// <summary>The maximum number of blobs that nodes sign for at once. A collection with that many packs exceeds 150 GB.</summary>
+    /// <summary>The maximum number of blobs in one signed statement. A collection with that many packs exceeds 150 GB.</summary>
     public const int MaxBlobs = 10_000;
 
     private readonly List<Bytes32[]> _levels;

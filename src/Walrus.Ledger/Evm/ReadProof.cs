@@ -31,7 +31,6 @@ internal static class ReadProof
     }
 
     /// <summary>Builds the part of a proof for some symbols of one row. Returns null if the row does not match the metadata.</summary>
-    /// <param name="blob">The blob.</param>
     /// <param name="row">The row's index.</param>
     /// <param name="bytes">The blob's bytes in that row; the last row may be short.</param>
     /// <param name="columns">The symbols' indexes in the row.</param>

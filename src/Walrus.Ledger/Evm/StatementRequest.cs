@@ -9,7 +9,6 @@ namespace Walrus.Ledger.Evm;
 /// <param name="Epoch">The current epoch.</param>
 /// <param name="TimeMs">The current time.</param>
 /// <param name="End">The epoch until which the blobs are stored.</param>
-/// <param name="Blobs">The blobs.</param>
 internal sealed record StatementRequest(ulong MinHeight, Epoch Epoch, ulong TimeMs, Epoch End, ImmutableArray<BlobId> Blobs)
     : IBcs<StatementRequest>
 {

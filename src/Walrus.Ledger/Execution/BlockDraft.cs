@@ -27,7 +27,6 @@ internal sealed class BlockDraft
 
     /// <summary>Starts the block that follows <paramref name="parent"/>.</summary>
     /// <param name="layer">An empty layer on the parent's state.</param>
-    /// <param name="network">The network.</param>
     /// <param name="parent">The previous block, or null for block 0.</param>
     /// <param name="timestampMs">The block's time.</param>
     /// <param name="verifiers">The verifiers of node signatures.</param>

@@ -31,7 +31,8 @@ internal static class Bidding
     {
         if (bid.Lane == Lane.Duty)
             return null;
-        // These commands have no price, so they must be duties. Otherwise, a later command could abort and have their work repeated.
+        // These commands have no price, so they are accepted only as duty transactions. Otherwise, a later command could abort the
+        // transaction, and their work would be repeated.
         if (transaction.Commands.Any(static command => command is VotingEnd or InitiateEpochChange))
             return Reason.EDutyFailed;
         ulong balance = BalanceOf(state, transaction);

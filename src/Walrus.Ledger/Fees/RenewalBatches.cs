@@ -17,7 +17,8 @@ internal static class RenewalBatches
     /// </summary>
     public const ulong UnitsPerBlob = 400;
 
-    // Limits the commands in a batch per actual renewal. Skipped commands are free, so they could otherwise fill the lane.
+    // The maximum number of commands in a batch for each blob that it actually renews. Skipped commands are free, so they could otherwise
+    // fill the lane.
     private const int MaxCommandsPerRenewal = 4;
 
     public static bool IsBatch(Transaction transaction) =>

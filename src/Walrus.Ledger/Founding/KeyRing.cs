@@ -34,7 +34,6 @@ public sealed class KeyRing
     /// <summary>
     /// Creates a key ring without files. Every key is derived from the cluster secret, except keys imported from an older network.
     /// </summary>
-    /// <param name="secret">The cluster's secret.</param>
     /// <param name="imported">The content of that network's key files, by file name.</param>
     internal KeyRing(ClusterSecret secret, IReadOnlyDictionary<string, string>? imported) => (_secret, _imported) = (secret, imported);
 
@@ -100,7 +99,6 @@ public sealed class KeyRing
     }
 
     /// <summary>Returns a node's protocol key, which must already exist.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="isKnown">Checks whether the network knows a key. It is called for a key that can be derived from the seed.</param>
     /// <exception cref="KeyMissingException">There is no key.</exception>
     /// <exception cref="InvalidDataException">The file does not hold a protocol key.</exception>

@@ -3,7 +3,7 @@ namespace Walrus.Client.Founding;
 /// <summary>The settings of a new network.</summary>
 public sealed record NetworkPlan
 {
-    /// <summary>The name of a local network that a server founds from its options.</summary>
+    /// <summary>The name of a local network that a server creates from its options.</summary>
     public const string LocalName = "walrus-local";
 
     /// <summary>The name of the network.</summary>

@@ -8,7 +8,6 @@ namespace Walrus.Client.Founding;
 /// <summary>
 /// A cluster's genesis and imported keys. They are stored in the database, encrypted with the cluster secret using AES-256-GCM.
 /// </summary>
-/// <param name="Secret">The cluster's secret.</param>
 /// <param name="Genesis">The network.</param>
 /// <param name="ImportedKeys">
 /// The key files of a network that predates the secret, by file name. Null if the network was founded with the secret.

@@ -44,7 +44,7 @@ internal static class CommitteeInvariants
             yield return $"C1: the committee of epoch {committee.Epoch} has a member without shards";
     }
 
-    // C3: a member receives only as many shards as it grows by.
+    // Checks C3: the number of shards that a member receives does not exceed the increase in its shard count.
     private static IEnumerable<string> Moves(Committee from, Committee to)
     {
         if (from.Members.Count == 0)
@@ -59,7 +59,7 @@ internal static class CommitteeInvariants
         }
     }
 
-    // Checks C4: no node below the cap has a higher D'Hondt quotient than the one that won another node its last shard.
+    // Checks C4: no node below the cap has a higher D'Hondt quotient than the quotient with which any other node received its last shard.
     private static IEnumerable<string> Divisors(ActiveSet candidates, Committee next, int cap)
     {
         foreach (ActiveSetEntry claimant in candidates.Entries)

@@ -6,7 +6,6 @@ using Walrus.Ledger.Staking;
 namespace Walrus.Ledger.Invariants;
 
 /// <summary>Checks one staking pool against its stake positions, allowing for rounding errors.</summary>
-/// <param name="Pool">The pool.</param>
 /// <param name="Positions">All positions that are staked with the pool's node.</param>
 /// <param name="Now">The current epoch.</param>
 /// <param name="Serves">Whether the node is in the current committee.</param>

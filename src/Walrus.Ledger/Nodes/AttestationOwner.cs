@@ -20,7 +20,6 @@ public enum AttestationOwner
 public static class AttestationRules
 {
     /// <summary>Returns the component that is responsible for an epoch's attestation.</summary>
-    /// <param name="status">The node's status.</param>
     /// <param name="plan">The changes to the node's shards in this epoch.</param>
     /// <param name="syncing">Whether shards gained in an earlier epoch are still being synced.</param>
     public static AttestationOwner OwnerOf(NodeStatusKind status, ShardPlan plan, bool syncing)

@@ -43,7 +43,6 @@ public sealed record NodeStatus
     public static NodeStatus RecoveryInProgress(Epoch target) => new(NodeStatusKind.RecoveryInProgress, target);
 
     /// <summary>Returns the status that a node enters once it has caught up with the ledger.</summary>
-    /// <param name="node">The node's id.</param>
     /// <param name="previous">The committee of the previous epoch, or null if there was none.</param>
     /// <param name="current">The committee of the current epoch.</param>
     public static NodeStatus CaughtUp(ObjectId node, Committee? previous, Committee current)

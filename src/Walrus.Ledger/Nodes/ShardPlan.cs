@@ -42,7 +42,6 @@ public sealed class ShardPlan
         new([.. previous], [.. current], [.. stored]);
 
     /// <summary>Creates a node's plan for the transition between two committees.</summary>
-    /// <param name="node">The node's id.</param>
     /// <param name="previous">The outgoing committee, or null if there is none.</param>
     /// <param name="current">The new committee.</param>
     /// <param name="stored">The shards for which the node has data.</param>

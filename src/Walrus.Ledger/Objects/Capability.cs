@@ -15,7 +15,7 @@ public enum CapabilityRole : byte
 
 /// <summary>A permission that is created at genesis. Its holder can transfer or destroy it.</summary>
 /// <param name="Id">The object's id.</param>
-/// <param name="Owner">The account that holds it.</param>
+/// <param name="Owner">The account that holds the capability.</param>
 /// <param name="Role">The permission that the capability grants.</param>
 public sealed record Capability(ObjectId Id, Address? Owner, CapabilityRole Role) : LedgerObject(Id, Owner)
 {

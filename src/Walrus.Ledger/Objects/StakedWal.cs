@@ -5,8 +5,8 @@ namespace Walrus.Ledger.Objects;
 
 /// <summary>A stake position, which holds its own principal.</summary>
 /// <param name="Id">The object's id.</param>
-/// <param name="Owner">The account that owns it.</param>
-/// <param name="Node">The node it is staked with.</param>
+/// <param name="Owner">The owning account.</param>
+/// <param name="Node">The node that the WAL is staked with.</param>
 /// <param name="Principal">The staked amount in FROST.</param>
 /// <param name="ActivationEpoch">The first epoch in which the stake is active.</param>
 /// <param name="WithdrawEpoch">The epoch in which the withdrawal takes effect, or null if none has been requested.</param>

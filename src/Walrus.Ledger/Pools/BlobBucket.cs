@@ -18,7 +18,7 @@ public sealed record BlobBucket(ObjectId Id, ObjectId Pool) : LedgerObject(Id, n
 
 /// <summary>The capability that controls a bucket.</summary>
 /// <param name="Id">The object's id.</param>
-/// <param name="Owner">The account that owns it.</param>
+/// <param name="Owner">The owning account.</param>
 /// <param name="Bucket">The bucket.</param>
 public sealed record BlobBucketCapability(ObjectId Id, Address? Owner, ObjectId Bucket) : LedgerObject(Id, Owner)
 {

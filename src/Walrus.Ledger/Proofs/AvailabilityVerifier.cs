@@ -9,9 +9,7 @@ namespace Walrus.Ledger.Proofs;
 /// Verifies proofs against one trusted committee, which is either the first committee from the genesis or a later one. The verifier does
 /// not read a clock, so the caller decides how old a proof may be.
 /// </summary>
-/// <param name="network">The network.</param>
 /// <param name="trusted">The committee at which the chain of hand-overs must start.</param>
-/// <param name="certificates">The certificate verifier.</param>
 public sealed class AvailabilityVerifier(NetworkId network, CommitteeRoster trusted, ICertificateVerifier certificates)
 {
     /// <summary>

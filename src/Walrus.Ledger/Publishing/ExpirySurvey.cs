@@ -71,7 +71,6 @@ internal sealed record ExpiryReport(PublishedExpiry[] Next, PublishedExpiry[] Of
 
 /// <summary>The expiry of a site or a kept collection.</summary>
 /// <param name="Object">The site's object, or the shared object of a kept collection's root blob.</param>
-/// <param name="Collection">The collection.</param>
 /// <param name="Site">The site's pointer, or null for a kept collection.</param>
 /// <param name="Owner">The site's owner.</param>
 /// <param name="Attributes">The object's attributes, which hold a collection's name.</param>

@@ -15,8 +15,6 @@ public sealed class ReadMeter
     private ReadChannel _channel;
 
     /// <summary>Creates a meter from a channel's state on the ledger.</summary>
-    /// <param name="network">The network.</param>
-    /// <param name="channel">The channel.</param>
     /// <param name="batchBytes">The number of unencoded bytes that the gateway is willing to serve without payment.</param>
     public ReadMeter(NetworkId network, ReadChannel channel, ulong batchBytes)
     {
@@ -29,7 +27,6 @@ public sealed class ReadMeter
     }
 
     /// <summary>Creates a meter that resumes from the state of an earlier meter.</summary>
-    /// <param name="network">The network.</param>
     /// <param name="channel">The channel's current state on the ledger.</param>
     /// <param name="batchBytes">The number of unencoded bytes that the gateway is willing to serve without payment.</param>
     /// <param name="latest">The last voucher that was accepted for this channel.</param>

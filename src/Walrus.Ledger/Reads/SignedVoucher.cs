@@ -21,7 +21,7 @@ public sealed class SignedVoucher : IBcs<SignedVoucher>, IEquatable<SignedVouche
     /// <summary>The voucher that was signed.</summary>
     public Voucher Voucher { get; }
 
-    /// <summary>The account that signed it, if the signature is valid.</summary>
+    /// <summary>The account that signed the voucher, if the signature is valid.</summary>
     public Address Reader => Ed25519Account.AddressOf(_publicKey);
 
     /// <summary>Signs a voucher with a reader's key.</summary>

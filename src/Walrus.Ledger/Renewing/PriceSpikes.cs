@@ -33,7 +33,8 @@ internal static class PriceSpikes
         if (state.Renewals.SpikeMarks.Find(id) is not { } first)
             return FewEpochs;
 
-        // During a short spike, a blob may be extended by only a few epochs in total. In a longer spike, the limit rises each epoch.
+        // During a short price spike, a blob may be extended by only a few epochs in total. If the spike lasts longer, the limit rises each
+        // epoch.
         long beyondShort = Math.Max(0, (long)state.Now.Value - first.At.Value - FewEpochs);
         long earned = (long)first.FormerEnd.Value + FewEpochs + CatchUpPerEpoch * beyondShort;
         long throughNextEpoch = state.Now.Plus(2).Value;

@@ -16,7 +16,7 @@ namespace Walrus.Ledger.Renewing;
 /// <param name="SenderCost">The FROST that the sender pays, including the fee.</param>
 internal sealed record RenewalPurchase(LedgerObject Target, BlobObject Blob, uint Epochs, ulong SenderCost);
 
-/// <summary>The circumstances in which a renewal command runs.</summary>
+/// <summary>The context in which a renewal command runs.</summary>
 /// <param name="Sender">The transaction's sender.</param>
 /// <param name="Balance">The sender's remaining balance in FROST.</param>
 /// <param name="LaneFee">The fee of each renewal; null outside the renewal lane.</param>

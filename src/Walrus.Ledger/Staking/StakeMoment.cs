@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Staking;
 
-/// <summary>The facts that determine when a staking operation takes effect (control plane 3.3).</summary>
+/// <summary>The epoch and committee state that determine when a staking operation takes effect (control plane 3.3).</summary>
 /// <param name="Epoch">The current epoch.</param>
 /// <param name="Selected">Whether the next committee is chosen.</param>
 /// <param name="InCurrent">Whether the node is in the current committee.</param>

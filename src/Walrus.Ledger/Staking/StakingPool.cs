@@ -78,7 +78,6 @@ internal sealed partial record StakingPool
         WalBalance + PendingStake.SumUpTo(epoch) - PresentRate.ToWal(LeavingShares(epoch));
 
     /// <summary>Advances the pool to an epoch and adds the reward for the previous epoch (control plane 3.5).</summary>
-    /// <param name="epoch">The epoch.</param>
     /// <param name="reward">The reward in FROST.</param>
     /// <param name="penalty">
     /// The penalty in FROST for a failed storage challenge. It must not exceed the commission plus the reward.

@@ -41,7 +41,6 @@ internal static class StateFormat
 
     /// <summary>Reads a serialized state into a new bottom layer.</summary>
     /// <param name="source">The serialized values.</param>
-    /// <param name="rules">The network's rules.</param>
     /// <param name="hasChallenge">Whether a storage challenge follows the tables. The bytes have no flag for it.</param>
     /// <param name="session">The empty store to fill; null to keep the state in memory.</param>
     public static LedgerState Read(ValueSource source, NetworkRules rules, bool hasChallenge, StoreSession? session)

@@ -19,7 +19,7 @@ internal sealed class ChunkSource(ClientDependencies parts)
     // that a malicious layout cannot inflate a download.
     private const int MaxGap = 256 << 10, MaxGaps = 16 << 20;
 
-    // Gateways sell only whole blobs, so each purchased blob is cached in a temporary file while the collection is in use.
+    // Paid reads always fetch a whole blob, so each purchased blob is cached in a temporary file while the collection is in use.
     private readonly ConcurrentDictionary<BlobId, Lazy<Task<Stream>>> _bought = [];
 
     /// <summary>Whether to pay for a root blob if the gateway charges for reads.</summary>

@@ -137,7 +137,7 @@ internal sealed class CollectionDeletion(ClientDependencies parts, BlobId id, Ac
         catch (WalrusException none)
             when (none is { Error: WalrusError.NotFound } or { InnerException: InvalidManifestException { IsOfLaterVersion: false } })
         {
-            // The collection has expired, or somebody sent the account an object that only claims to be a collection.
+            // The collection has expired, or another account transferred an object that is marked as a collection but is not one.
             return null;
         }
         catch (WalrusException unknown)

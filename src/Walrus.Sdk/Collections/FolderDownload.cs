@@ -61,7 +61,8 @@ internal sealed class FolderDownload(
     private static FolderException Taken(string path, string by) => new($"'{path}' {by}.", "Remove it, or choose an empty folder.");
 
     /// <summary>
-    /// Checks the free space, because a small collection with repeated chunks can fill a disk. Files from an earlier run count as free.
+    /// Checks the free disk space, because a small collection with repeated chunks can fill a disk. Space used by files from an earlier run
+    /// counts as free.
     /// </summary>
     private void RequireRoom()
     {

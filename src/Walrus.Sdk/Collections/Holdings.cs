@@ -15,7 +15,9 @@ namespace Walrus.Sdk;
 /// <param name="HasAccount">Whether the client has an account. Without one, it has to rely on other owners' copies.</param>
 internal sealed record Need(Epoch End, bool IsPermanent, bool HasAccount)
 {
-    /// <summary>Whether the blobs are about to be funded, in which case any kept blob meets the requirements.</summary>
+    /// <summary>
+    /// Whether the blobs are about to be funded for automatic renewal, in which case any automatically renewed copy meets the requirements.
+    /// </summary>
     public bool WillBeKept { get; init; }
 
     public static bool IsOfCollection(OwnedCopyBody copy) => copy.ContentType is PublishedObjects.RootType or PublishedObjects.PartType;
@@ -36,12 +38,14 @@ internal sealed record Need(Epoch End, bool IsPermanent, bool HasAccount)
         || (!HasAccount && !IsPermanent && blob.EndEpoch >= End.Value);
 }
 
-/// <summary>The network's prices and calendar at one moment.</summary>
+/// <summary>A snapshot of the network's prices and epoch schedule.</summary>
 internal sealed record Prices(LedgerInfo Info, RedStuffParameters Encoding, EpochCalendar Calendar)
 {
     private const uint MaxKeptEpochs = 1_000_000_000;
 
-    /// <summary>The approximate transaction fees of one store. This is also an upper bound for the fees of keeping one blob.</summary>
+    /// <summary>
+    /// The approximate transaction fees for storing one blob. This is also an upper bound for the fees of setting up its automatic renewal.
+    /// </summary>
     public ulong StoreFee => Info.Fees?.StoreFee.Value ?? 0;
 
     public static async Task<Prices> GetAsync(GatewayConnection gateway, CancellationToken cancellationToken)
@@ -145,7 +149,10 @@ internal sealed class Holdings(ClientDependencies parts)
         return new CollectionStatus(holdings.Length, missing, end, calendar.StartOf(end), isPermanent, kept);
     }
 
-    /// <summary>Replaces the end epochs that the gateway reported with those from ledger proofs. Returns the proven calendar.</summary>
+    /// <summary>
+    /// Replaces the end epochs that the gateway reported with values from ledger proofs. Returns the epoch calendar derived from the
+    /// proofs.
+    /// </summary>
     private async Task<EpochCalendar> ProveAsync(HoldingBody[] holdings, CancellationToken cancellationToken)
     {
         VerifiedNetwork network = parts.Verified!;

@@ -9,8 +9,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// The steps and the cost of keeping blobs until an epoch (collections 3). A plan is derived from the ledger alone, so after an
-/// interruption a new plan contains only the remaining steps.
+/// The steps and the cost of funding blobs for automatic renewal until an epoch (collections 3). A plan is derived from the ledger alone,
+/// so after an interruption a new plan contains only the remaining steps.
 /// </summary>
 internal sealed class KeepPlan
 {
@@ -30,7 +30,6 @@ internal sealed class KeepPlan
     }
 
     /// <summary>The work for one blob.</summary>
-    /// <param name="Blob">The blob.</param>
     /// <param name="Holding">The blob's stored copies.</param>
     /// <param name="Owned">The account's permanent object to share, or null if the blob is already kept or must be stored again.</param>
     /// <param name="Epochs">The number of epochs by which that object is extended first.</param>
@@ -42,7 +41,7 @@ internal sealed class KeepPlan
         public UInt128 CostAt(Prices prices) => Funds + prices.OfExtension(Blob.Size, Epochs) + prices.StoreFee;
     }
 
-    /// <summary>The funds run out when this epoch begins.</summary>
+    /// <summary>The epoch at whose start the funds run out.</summary>
     public Epoch Until { get; }
 
     public DateTimeOffset UntilDate => _prices.Calendar.StartOf(Until);
@@ -66,7 +65,8 @@ internal sealed class KeepPlan
     }
 
     /// <summary>
-    /// Estimates the cost of keeping a blob. A null holding means that it is about to be stored until <paramref name="end"/>.
+    /// Estimates the cost of funding a blob's automatic renewal. A null holding means that the blob is about to be stored until
+    /// <paramref name="end"/>.
     /// </summary>
     public static UInt128 Estimate(long size, HoldingBody? holding, Epoch end, Epoch until, Prices prices, Keeping keeping)
     {
@@ -148,7 +148,8 @@ internal sealed class KeepPlan
     private static uint EpochsBetween(Epoch start, Epoch end) => end > start ? end.Value - start.Value : 0;
 
     /// <summary>
-    /// Returns the lifetime of a new copy in epochs. It only needs to cover a slow upload and the transaction that keeps the copy.
+    /// Returns the lifetime of a new copy in epochs. It only needs to cover a slow upload and the transaction that sets up automatic
+    /// renewal.
     /// </summary>
     private static uint CopyEpochs(Prices prices) => WalrusClient.UsualEpochs(prices.Calendar.Duration, prices.Info.MaxEpochsAhead);
 
@@ -159,7 +160,7 @@ internal sealed class KeepPlan
         {
             if (step.Epochs > 0)
                 commands.Add(new ExtendBlob(owned, step.Epochs));
-            // A shared blob has no owner, so the attribute records who kept it.
+            // A shared blob has no owner, so the attribute records which account set up its automatic renewal.
             commands.Add(new SetAttribute(owned, Keeping.Attribute, _parts.Client.Account.Address.ToString()));
             commands.Add(new ShareBlob(owned), out shared);
         }

@@ -7,7 +7,7 @@ namespace Walrus.Sdk;
 /// <summary>The lifespan of a collection, which ends when its first blob expires (collections 4).</summary>
 /// <param name="PaidEnd">The end epoch without further renewals.</param>
 /// <param name="End">The end epoch after all renewals that the funds cover at the current price.</param>
-/// <param name="IsKept">Whether every blob is kept.</param>
+/// <param name="IsKept">Whether every blob is renewed automatically.</param>
 internal sealed record Lifespan(Epoch PaidEnd, Epoch End, bool IsKept)
 {
     /// <summary>The reason that the manifest was not read, in which case the lifespan covers only the root. Otherwise null.</summary>
@@ -38,7 +38,10 @@ internal sealed class Lifespans(ClientDependencies parts)
         return await FindAsync(root, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Gets the epoch until which a site is kept. If the current version is not kept, the previous version is used.</summary>
+    /// <summary>
+    /// Gets the epoch until which a site's automatic renewal is funded. If the current version is not renewed automatically, the previous
+    /// version is used.
+    /// </summary>
     public async Task<Epoch?> FindKeptEndAsync(WalrusSite site, CancellationToken cancellationToken)
     {
         Epoch? end = await FindKeptEndAsync(site.CollectionId, cancellationToken).ConfigureAwait(false);
@@ -51,7 +54,9 @@ internal sealed class Lifespans(ClientDependencies parts)
     public async Task<bool> IsPriceSpikeAsync(BlobId collection, CancellationToken cancellationToken) =>
         (await _holdings.GetAsync([collection], cancellationToken).ConfigureAwait(false)).PriceSpike is true;
 
-    /// <summary>Gets the epoch until which a collection is kept, or null if it is not kept.</summary>
+    /// <summary>
+    /// Gets the epoch until which a collection's automatic renewal is funded, or null if it is not renewed automatically.
+    /// </summary>
     private async Task<Epoch?> FindKeptEndAsync(BlobId collection, CancellationToken cancellationToken)
     {
         HoldingBody root = await _holdings.GetAsync(collection, cancellationToken).ConfigureAwait(false);

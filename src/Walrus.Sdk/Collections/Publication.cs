@@ -203,8 +203,8 @@ internal sealed class Publication
         _state.Packs.TryGetValue(pack.Digest, out BlobId blob) && _usable.ContainsKey(blob) ? blob : null;
 
     /// <summary>
-    /// Whether an existing root can be reused. An account needs its own copy or a kept copy, because deleting a collection spares shared
-    /// blobs only for the account's other collections.
+    /// Whether an existing root blob can be reused. The account needs its own copy or an automatically renewed copy, because deleting a
+    /// collection preserves common blobs only if another collection of the same account uses them.
     /// </summary>
     private bool IsUsableRoot(HoldingBody root) =>
         _need.IsUsable(root) && (!_need.HasAccount || _need.FindOwned(root) is not null || root.Kept is not null);
@@ -260,8 +260,8 @@ internal sealed class Publication
         if (IsUsable())
             return id;
 
-        // Derive the idempotency key from the content, so that an interrupted store is not paid for twice. The key must differ from that of
-        // an earlier copy that cannot be reused.
+        // Derive the idempotency key from the content, so that an interrupted upload is not paid for twice. If an earlier copy cannot be
+        // reused, the key must differ from that copy's key.
         string owner = _parts.Account?.Address.ToString() ?? "gateway", kind = _need.IsPermanent ? "permanent" : "deletable";
         StoreOptions options = new()
         {

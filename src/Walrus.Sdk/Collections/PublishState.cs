@@ -33,7 +33,7 @@ internal sealed class PublishState
 
     public IReadOnlyDictionary<Bytes32, BlobId> Packs => _packs;
 
-    /// <summary>The epoch until which an interrupted run with the same lifetime has stored its packs.</summary>
+    /// <summary>The end epoch of the packs that an interrupted run stored, if that run requested the same lifetime.</summary>
     public Epoch? End { get; }
 
     public void Begin(Epoch end) => Append($"end {end} after {_epochs}");

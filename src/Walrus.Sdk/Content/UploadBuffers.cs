@@ -6,8 +6,8 @@ using Walrus.Core.Parameters;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// Provides random access to the streams of one store, which encoding and retries need. Non-seekable streams and ciphertext are buffered in
-/// memory if they are small, and otherwise in a temporary file.
+/// Provides random access to the streams of one upload, which encoding and retries need. Non-seekable streams and ciphertext are buffered
+/// in memory if they are small, and otherwise in a temporary file.
 /// </summary>
 internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? encryption, string idempotencyKey) : IDisposable
 {
@@ -17,7 +17,7 @@ internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? e
     private readonly List<(Stream Content, long Start)> _given = [];
     private long _usedBytes;
 
-    /// <summary>Whether the store succeeded. If not, disposal rewinds the caller's streams so that the caller can retry.</summary>
+    /// <summary>Whether the upload succeeded. If not, disposal rewinds the caller's streams so that the caller can retry.</summary>
     public bool IsStored { get; set; }
 
     public async Task<IBlobSource> AddAsync(Stream content, CancellationToken cancellationToken)

@@ -210,5 +210,5 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
     ];
 }
 
-/// <summary>The genesis parameters that limit a store.</summary>
+/// <summary>The genesis parameters that limit an upload.</summary>
 internal sealed record NetworkLimits(RedStuffParameters Encoding, TimeSpan EpochDuration, uint MaxEpochs);

@@ -35,10 +35,10 @@ internal sealed class AzureJournalWalk : IDisposable
     /// <summary>The hash of the part of the current segment that has been read.</summary>
     public IncrementalHash? Hash { get; }
 
-    /// <summary>The walk's current position.</summary>
+    /// <summary>The current read position.</summary>
     public JournalPoint Point => _walk.Point;
 
-    /// <summary>Why the walk stopped before the end of the segment, or null.</summary>
+    /// <summary>The reason why reading stopped before the end of the segment, or null.</summary>
     public string? Flaw => _walk.Flaw;
 
     /// <summary>The most recently read record. It is valid until the next read.</summary>
@@ -50,7 +50,8 @@ internal sealed class AzureJournalWalk : IDisposable
     {
         while (!await _walk.NextAsync(cancellationToken))
         {
-            // Only a sealed segment has a successor, and a seal is read as an invalid record. A clean end is therefore the head.
+            // Only a sealed segment has a successor, and a seal is read as an invalid record. A segment that ends without an invalid record
+            // is therefore the end of the journal.
             if (_walk.Flaw is null)
                 return false;
             if (await _segments.FindHeadAsync(Point.Segment + 1, cancellationToken) is not { } next)

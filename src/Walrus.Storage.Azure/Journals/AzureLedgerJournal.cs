@@ -27,7 +27,7 @@ public sealed class AzureLedgerJournal : ILedgerJournal
     private long _seen;
     private volatile bool _disposed;
 
-    // Guards the walk that follows another writer's head.
+    // Guards the reader that tracks the journal's head while another instance is the writer.
     private readonly SemaphoreSlim _follower = new(1, 1);
     private AzureJournalWalk? _following;
 
@@ -270,8 +270,8 @@ public sealed class AzureLedgerJournal : ILedgerJournal
     }
 
     /// <summary>
-    /// Starts a walk at or before a record below the head, using a binary search over the segment headers. Headers are small and immutable,
-    /// so each is downloaded only once.
+    /// Creates a reader that starts at or before an existing record, using a binary search over the segment headers. Headers are small and
+    /// immutable, so each is downloaded only once.
     /// </summary>
     private async Task<AzureJournalWalk> BeginAsync(long from, CancellationToken cancellationToken)
     {

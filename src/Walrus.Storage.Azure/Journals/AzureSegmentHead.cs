@@ -28,7 +28,7 @@ internal sealed record AzureSegmentHead(JournalSegmentHeader Header, long Previo
 
     private static ReadOnlySpan<byte> Magic => "WALPREV1"u8;
 
-    /// <summary>Returns the point before the first record of segment <paramref name="number"/>.</summary>
+    /// <summary>Returns the position of the first record of segment <paramref name="number"/>.</summary>
     public JournalPoint Start(long number) => new(number, Length, Header.First, Header.Chain);
 
     /// <summary>Returns the name of a segment's blob.</summary>

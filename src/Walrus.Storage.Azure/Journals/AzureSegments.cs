@@ -74,7 +74,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
     }
 
     /// <summary>Creates a segment and writes its header, unless another writer has done so.</summary>
-    /// <returns>False when another writer has started it.</returns>
+    /// <returns>False if another writer has already created the segment.</returns>
     public async Task<bool> CreateAsync(long number, AzureSegmentHead head)
     {
         AppendBlobClient blob = Blob(number);

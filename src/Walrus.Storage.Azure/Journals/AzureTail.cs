@@ -8,13 +8,13 @@ internal sealed class AzureTail(long number, AzureSegmentHead head, JournalPoint
     /// <summary>The number of the last segment.</summary>
     public long Number { get; } = number;
 
-    /// <summary>The point after the segment's last record.</summary>
+    /// <summary>The position after the segment's last record.</summary>
     public JournalPoint End { get; private set; } = end;
 
     /// <summary>The number of blocks in the segment.</summary>
     public int Blocks { get; private set; } = blocks;
 
-    /// <summary>Encodes the records, and returns their bytes and the point after them.</summary>
+    /// <summary>Encodes the records, and returns their bytes and the position after the last record.</summary>
     public (byte[] Bytes, JournalPoint End) Lay(IReadOnlyList<ReadOnlyMemory<byte>> records)
     {
         byte[] bytes = new byte[checked(records.Sum(record => JournalRecordHeader.Size + record.Length))];

@@ -8,7 +8,6 @@ namespace Walrus.Storage.Slivers;
 /// that were left by its predecessor.
 /// </summary>
 /// <param name="prefix">The prefix of all names.</param>
-/// <param name="storeId">The id of the store.</param>
 internal sealed class AzureNames(string prefix, Guid storeId)
 {
     private readonly string _store = $"{prefix}{storeId:N}/";

@@ -32,7 +32,6 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
     /// <param name="container">The container, which is created if it does not exist.</param>
     /// <param name="prefix">The prefix of the store's blob names, which is unique to each node, such as <c>node-3/</c>.</param>
     /// <param name="newId">Generates store ids. If null, the operating system's random number generator is used.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="StoreUnreachableException">The service does not respond.</exception>
     /// <exception cref="StorageFormatException">The store has an unsupported format version.</exception>
     public static async ValueTask<AzureSliverStore> OpenAsync(

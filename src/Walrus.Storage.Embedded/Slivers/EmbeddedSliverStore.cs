@@ -87,7 +87,6 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
     /// The folder of the index. If null, the index is kept in memory and rebuilt from the segments on every open.
     /// </param>
     /// <param name="options">The settings, or null for the defaults.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="StoreLockedException">Another process or handle has the store open.</exception>
     /// <exception cref="StorageFormatException">The files have an unsupported version or belong to another store.</exception>
     /// <exception cref="StoreUnwritableException">The store does not exist yet, and the disk is not writable.</exception>
@@ -120,7 +119,7 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         var puts = new LogEntry[next + slivers.Count];
         if (!metadata.IsEmpty)
             puts[0] = LogEntry.Put(EntryKey.Metadata(blob), metadata);
-        // Readers request the slivers of one axis, so store those next to each other.
+        // Readers request slivers of the same axis together, so store them next to each other.
         foreach (bool primary in (ReadOnlySpan<bool>)[true, false])
         {
             foreach (SliverPayload sliver in slivers)

@@ -5,8 +5,8 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// The entries that could not be read since the store was opened. The store reports them as missing, so that the node heals them, but
-/// they stay in the log and the index until a new copy replaces them. Any thread may query; only the writer makes changes.
+/// The entries that could not be read since the store was opened. The store reports them as missing, so that the node repairs them, but
+/// they stay in the log and the index until a new copy replaces them. Any thread may read this class, but only the writer changes it.
 /// </summary>
 internal sealed class HiddenEntries
 {
@@ -26,7 +26,7 @@ internal sealed class HiddenEntries
 
     public void Add(EntryKey key, LogLocation location)
     {
-        // Readers use a blob's slots without a lock, so they are copied.
+        // Copy the blob's slots before changing them, because readers access them without a lock.
         Dictionary<uint, LogLocation> slots = new(_byBlob.GetValueOrDefault(key.Blob) ?? []) { [key.Slot] = location };
         Replace(key.Blob, slots);
     }

@@ -84,7 +84,9 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
         return header is { Kind: LogRecordKind.Put } put && put.Key == key && put.PayloadLength == location.Length;
     }
 
-    /// <summary>Reads the header of a segment, or for number 0 the identity file. Returns null if it is intact.</summary>
+    /// <summary>
+    /// Reads the header of a segment, or the identity file if the number is 0. Returns the error, or null if the header is intact.
+    /// </summary>
     private async ValueTask<Exception?> FindProbeErrorAsync(uint number, CancellationToken cancellationToken)
     {
         string name = number == 0 ? LogFormat.IdentityFile : LogFormat.SegmentName(number);

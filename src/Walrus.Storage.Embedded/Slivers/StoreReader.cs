@@ -9,7 +9,7 @@ namespace Walrus.Storage.Slivers;
 /// <summary>Reads payloads by position on any thread. It uses the write queue only to handle damage.</summary>
 internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
 {
-    // A gap smaller than this is read through, because that is cheaper than a separate read.
+    // Gaps below this size are included in the read, because that is cheaper than a separate read.
     private const int MinSeekBytes = 16 << 10;
 
     // Adjacent slivers share a read and a buffer up to this size, which fits in one huge page when rounded to 4 KiB pages.

@@ -5,13 +5,13 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// Reclaims space that erasing cannot free: blocks that hold a few live records among erased ones, and segments that contain only deletion
-/// records. Live records are appended again like a put, and the old ones become ordinary garbage, so one of the two copies is always
-/// durable.
+/// Compacts the log to reclaim space that erasing cannot free: blocks that hold a few live records among erased ones, and segments that
+/// contain only deletion records. Live records are appended to the log again, and the originals become ordinary garbage, so one of the two
+/// copies is always durable.
 /// </summary>
 internal sealed class StoreRewriter : IAsyncDisposable
 {
-    // Wait before a pass, because the deletions of one sweep are spread over many flushes.
+    // The delay before compaction starts. It is needed because the deletions from one expiry sweep are spread over many flushes.
     private static readonly TimeSpan RewritePause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan PauseCheck = TimeSpan.FromSeconds(1);
@@ -154,7 +154,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
         finally
         {
             copies.ForEach(static copy => copy.Dispose());
-            // Flush even after a failure, because on a full disk the copied records free space for the rest.
+            // Flush even after a failure. On a full disk, freeing the originals of the copied records makes room for the remaining copies.
             await _writer.FlushAsync();
         }
     }
@@ -201,7 +201,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Frees the space that flushes did not, including segments that are kept only for their deletion records. Such a segment can be
+    /// Frees the space that flushes could not free, including segments that are kept only for their deletion records. Such a segment can be
     /// removed once the records that it deletes cannot reappear, even after a power failure.
     /// </summary>
     private async Task ReleaseAsync(CancellationToken cancellationToken)
@@ -231,7 +231,9 @@ internal sealed class StoreRewriter : IAsyncDisposable
         }
     }
 
-    /// <summary>Rebuilds the index if a segment has records that it does not account for. Returns whether it did.</summary>
+    /// <summary>
+    /// Rebuilds the index if a segment has records that are missing from the index. Returns true if the index was rebuilt.
+    /// </summary>
     private async Task<bool> RebuildWrongIndexAsync(CancellationToken cancellationToken)
     {
         LogSegment[] causes = [.. _writer.Log.Snapshot().Where(static segment => segment.ContradictsIndex && !segment.HasCausedRebuild)];
@@ -263,7 +265,6 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
 }
 
 /// <summary>The live bytes of a segment, and its size on the disk.</summary>
-/// <param name="Segment">The segment.</param>
 /// <param name="LiveBytes">The size of the segment's live records.</param>
 /// <param name="AllocatedBytes">The disk space that the segment uses.</param>
 /// <param name="MayGo">Whether the segment may be rewritten, because it is closed and fully durable.</param>
@@ -282,7 +283,7 @@ internal static class SegmentChoice
     // below a tenth of the stored data.
     private const int CheapShare = 12;
 
-    // Any file can waste up to this much through block rounding.
+    // The space that any file can waste because its size is rounded up to whole blocks.
     private const long WasteMin = 8 << 10;
 
     /// <summary>

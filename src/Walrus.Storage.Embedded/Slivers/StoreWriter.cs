@@ -65,7 +65,7 @@ internal sealed class StoreWriter : IAsyncDisposable
     public long Dropped => Interlocked.Read(ref _dropped);
 
     /// <summary>Appends the payload-free records that <paramref name="choose"/> returns, on the write queue.</summary>
-    /// <returns>The number of entries that they delete.</returns>
+    /// <returns>The number of entries that the records delete.</returns>
     public async ValueTask<int> RecordAsync(Func<SliverCatalog, List<LogEntry>> choose, CancellationToken cancellationToken)
     {
         int removed = 0;

@@ -165,7 +165,8 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
     }
 
     /// <summary>
-    /// Whether an error indicates damaged contents. A missing or unreadable file does, but a full disk or a missing permission does not.
+    /// Returns whether an error indicates corruption. A missing or unreadable file counts as corruption, but a full disk or a missing
+    /// permission does not.
     /// </summary>
     private static bool IsDamage(string error)
     {

@@ -11,7 +11,8 @@ namespace Walrus.Storage.Clusters;
 internal sealed record ClusterState(SealedFounding? Founding, IReadOnlyList<AnnouncedNode> Nodes)
 {
     /// <summary>
-    /// The nodes that would become founders now. Loopback nodes are excluded if there are remote nodes, which could not reach them.
+    /// The nodes that would be in the genesis if the cluster were created now. Loopback nodes are excluded if there are remote nodes, which
+    /// could not reach them.
     /// </summary>
     public IReadOnlyList<AnnouncedNode> Founders =>
         [.. Nodes.Where(node => node.IsWaiting && !(IPAddress.IsLoopback(node.Address) && Remote is not null))];
@@ -22,13 +23,13 @@ internal sealed record ClusterState(SealedFounding? Founding, IReadOnlyList<Anno
 }
 
 /// <summary>The settings that are fixed in a cluster's genesis.</summary>
-/// <param name="Nodes">The number of nodes that must be waiting.</param>
+/// <param name="Nodes">The number of nodes that must be waiting to join before the cluster is created.</param>
 /// <param name="Shards">The number of shards in the network.</param>
 /// <param name="Epoch">The duration of an epoch.</param>
 /// <param name="Development">Whether there is a funded development account.</param>
 internal sealed record ClusterPlan(int Nodes, int Shards, TimeSpan Epoch, bool Development = false);
 
-/// <summary>A cluster cannot be founded or joined.</summary>
+/// <summary>Thrown when a cluster cannot be created or joined.</summary>
 internal sealed class ClusterException(string problem, string remedy, Exception? cause = null) : IOException($"{problem} {remedy}", cause)
 {
     public string Problem => problem;
@@ -43,7 +44,7 @@ internal sealed class ClusterException(string problem, string remedy, Exception?
 /// </summary>
 internal sealed class ClusterRegistry : IAsyncDisposable
 {
-    /// <summary>How often a host polls while it waits for the cluster to be founded.</summary>
+    /// <summary>How often a host polls while it waits for the cluster to be created.</summary>
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     private const string NetworkName = "walrus";
@@ -121,7 +122,6 @@ internal sealed class ClusterRegistry : IAsyncDisposable
     /// <summary>Imports a network's key files and seals them with the secret. Later imports add the keys of other hosts.</summary>
     /// <param name="folder">The folder with the key files.</param>
     /// <param name="genesis">The network's genesis, or null to read it from the ledger in this database.</param>
-    /// <param name="cancellationToken">Cancels the import.</param>
     public Task<SealedFounding> ImportAsync(string folder, Genesis? genesis, CancellationToken cancellationToken) => TransactAsync(
         async (tables, state) =>
         {

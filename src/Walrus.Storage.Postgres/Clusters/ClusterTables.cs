@@ -8,7 +8,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Storage.Clusters;
 
-/// <summary>A storage node as its host describes it to the cluster.</summary>
+/// <summary>The details of a storage node that its host has announced to the cluster.</summary>
 /// <param name="Name">The node's name, from which its keys are derived.</param>
 /// <param name="Url">The URL at which the node is reachable.</param>
 /// <param name="Address">The address that the node's process uses for cluster traffic.</param>

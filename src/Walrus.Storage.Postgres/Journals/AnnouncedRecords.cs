@@ -48,7 +48,7 @@ internal sealed class AnnouncedRecords
         }
     }
 
-    /// <summary>Returns each record only once, so that a later read, such as a scrub, checks the table.</summary>
+    /// <summary>Returns a cached record and removes it from the cache, so that a later read, such as a scrub, checks the table.</summary>
     public JournalRecord? Take(long position)
     {
         lock (_records)

@@ -16,8 +16,8 @@ public sealed record PostgresJournalOptions
     public TimeSpan LockPatience { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How long the writer may be silent before another process can replace it. A silent writer is frozen or unreachable, even if its
-    /// connection is still open. The writer sends three keepalives in this period.
+    /// How long the writer may be unresponsive before another process can replace it. The writer is then considered frozen or unreachable,
+    /// even if its connection is still open. The writer sends three keepalives in this period.
     /// </summary>
     public TimeSpan SilenceLimit { get; init; } = TimeSpan.FromSeconds(15);
 

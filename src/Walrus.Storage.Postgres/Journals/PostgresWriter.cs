@@ -29,7 +29,6 @@ internal sealed class PostgresWriter : IAsyncDisposable
     /// <param name="others">Provides the connections that check on this session.</param>
     /// <param name="options">The timeouts.</param>
     /// <param name="location">The journal's location, for messages.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="SharedSessionException">The connection does not have a dedicated session.</exception>
     public static async Task<PostgresWriter> BeginAsync(
         NpgsqlDataSource source, PostgresPool others, PostgresJournalOptions options, string location, CancellationToken cancellationToken)

@@ -12,7 +12,7 @@ public interface ICheckpointStore : IAsyncDisposable
     ValueTask PutHandoverAsync(Epoch epoch, ReadOnlyMemory<byte> handover);
 
     /// <summary>Returns the hand-over of an epoch's committee, or null if it is missing or corrupt.</summary>
-    /// <exception cref="StorageFormatException">It was written by another version.</exception>
+    /// <exception cref="StorageFormatException">The hand-over was written in another format version.</exception>
     ValueTask<byte[]?> FindHandoverAsync(Epoch epoch, CancellationToken cancellationToken = default);
 
     /// <summary>Lists the epochs that have a stored hand-over, in no particular order. The hand-overs are not verified.</summary>
@@ -22,6 +22,6 @@ public interface ICheckpointStore : IAsyncDisposable
     ValueTask PutCheckpointAsync(ulong height, ReadOnlyMemory<byte> checkpoint);
 
     /// <summary>Returns the intact checkpoint with the greatest height, or null if there is none.</summary>
-    /// <exception cref="StorageFormatException">It was written by another version.</exception>
+    /// <exception cref="StorageFormatException">The hand-over was written in another format version.</exception>
     ValueTask<byte[]?> FindNewestAsync(CancellationToken cancellationToken = default);
 }

@@ -46,8 +46,9 @@ internal sealed class PendingCalls
     private readonly LinkedList<long> _startTimes = [];
 
     /// <summary>
-    /// The time since the oldest pending call became the oldest, or zero if there is none. This excludes time spent queued on a busy disk.
-    /// The completion of a later call does not reset it, because the cache still serves reads while the disk hangs.
+    /// How long the oldest pending call has been the oldest, or zero if no call is pending. Measuring from that moment excludes time spent
+    /// queued on a busy disk. The completion of a later call does not reset the value, because the cache still serves reads while the disk
+    /// hangs.
     /// </summary>
     public TimeSpan LongestWait
     {

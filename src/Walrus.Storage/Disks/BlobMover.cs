@@ -4,8 +4,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Storage.Disks;
 
 /// <summary>
-/// Drains the disks that are being removed from a node, and deletes duplicates from disks that have returned. A moved blob is deleted from
-/// its old disk, so the work resumes where it stopped after a restart. Not thread-safe.
+/// Drains the disks that are being removed from a node, and deletes duplicates from disks that have come back online. A moved blob is
+/// deleted from its old disk, so the work resumes where it stopped after a restart. Not thread-safe.
 /// </summary>
 internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
 {

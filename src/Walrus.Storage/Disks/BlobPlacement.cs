@@ -76,7 +76,7 @@ internal sealed class BlobPlacement(DiskSet disks)
         return true;
     }
 
-    /// <summary>Whether the source has an entry that it failed to read, and that has not been healed onto the target yet.</summary>
+    /// <summary>Whether the source disk has an unreadable entry that has not been recovered to the target disk yet.</summary>
     public static bool HasUnreadable(BlobId blob, DiskStore source, DiskStore target) =>
         source.Store is ILocalStore local && local.ListUnreadable(blob).Any(
             key => key.IsMetadata ? !target.Store.ContainsMetadata(blob) : !target.Store.ContainsSliver(key.ToSliverKey()));

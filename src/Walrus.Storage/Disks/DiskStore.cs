@@ -50,7 +50,7 @@ internal sealed class DiskStore(string folder, ISliverStore store, TimeProvider 
     public bool Knows(BlobId blob) => store.ContainsMetadata(blob) || store.FindEnd(blob) is not null || store.ListSlivers(blob).Count > 0;
 
     /// <summary>Waits while earlier reads from the disk are slow to complete.</summary>
-    /// <exception cref="StoreUnreachableException">The disk hangs.</exception>
+    /// <exception cref="StoreUnreachableException">The disk is not responding.</exception>
     public async ValueTask WaitToReadAsync(CancellationToken cancellationToken)
     {
         if (!await Monitor.WaitUntilResponsiveAsync(FileAccess.Read, cancellationToken))
@@ -58,7 +58,7 @@ internal sealed class DiskStore(string folder, ISliverStore store, TimeProvider 
     }
 
     /// <summary>Waits while earlier calls to the disk are slow to complete.</summary>
-    /// <exception cref="StoreUnwritableException">The disk hangs.</exception>
+    /// <exception cref="StoreUnwritableException">The disk is not responding.</exception>
     public async ValueTask WaitToWriteAsync(CancellationToken cancellationToken)
     {
         if (!await Monitor.WaitUntilResponsiveAsync(FileAccess.Write, cancellationToken))

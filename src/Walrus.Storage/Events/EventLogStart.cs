@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Events;
 
-/// <summary>The point from which an event log is complete.</summary>
+/// <summary>The start of an event log. The log contains every event from this point on.</summary>
 /// <param name="Position">The position of the first event.</param>
 /// <param name="Height">The lowest block for which the log has all events.</param>
 public readonly record struct EventLogStart(ulong Position, ulong Height);

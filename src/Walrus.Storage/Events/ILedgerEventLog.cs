@@ -6,7 +6,7 @@ namespace Walrus.Storage.Events;
 /// </summary>
 public interface ILedgerEventLog : IAsyncDisposable
 {
-    /// <summary>The point from which the log has events.</summary>
+    /// <summary>The position and block height at which the log starts.</summary>
     EventLogStart Start { get; }
 
     /// <summary>The position of the next event to be appended. It equals the start position if the log is empty.</summary>

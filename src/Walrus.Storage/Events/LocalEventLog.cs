@@ -29,12 +29,10 @@ public sealed class LocalEventLog : ILedgerEventLog
     private EventSegment Last => _extent.Segments[^1];
 
     /// <summary>Creates a ledger's event log in the given folder. The folder is created if it does not exist.</summary>
-    /// <param name="folder">The folder.</param>
     /// <param name="ledger">The network id of the ledger.</param>
     public LocalEventLog(string folder, Bytes32 ledger) : this(new LocalDevice(folder), ledger) { }
 
     /// <summary>Creates a ledger's event log on the given device.</summary>
-    /// <param name="device">The device.</param>
     /// <param name="ledger">The network id of the ledger.</param>
     /// <param name="segmentBytes">The size in bytes at which a new segment is started.</param>
     public LocalEventLog(IStorageDevice device, Bytes32 ledger, int segmentBytes = SegmentBytesDefault) =>

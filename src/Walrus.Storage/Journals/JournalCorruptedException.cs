@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Journals;
 
-/// <summary>A record that had been acknowledged is damaged or missing. Nothing was changed; the journal has to be restored.</summary>
+/// <summary>Thrown when an acknowledged record is damaged or missing. The journal was not modified, and must be restored.</summary>
 /// <param name="file">The damaged file or table.</param>
 /// <param name="offset">The location of the damage: a byte offset in a file, or a record position in a table.</param>
 /// <param name="what">A description of the damage.</param>

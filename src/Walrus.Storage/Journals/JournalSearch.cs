@@ -3,8 +3,9 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// Finds a record in a segment that has not been scanned yet. Each record header gives the record's position, its length and the chain
-/// value, so a probe at any offset yields a point. Records have similar lengths, so the first probe is usually close enough.
+/// Finds a record in a segment that has not been scanned yet. Each record header contains the record's position, its length and the chained
+/// checksum, so a scan can start from the first header after any offset. Records have similar lengths, so the first probe is usually close
+/// enough.
 /// </summary>
 internal static class JournalSearch
 {
@@ -12,13 +13,12 @@ internal static class JournalSearch
     private const long Near = 8 << 10;
     private const int PieceBytes = 4 << 10;
 
-    /// <summary>Returns a point at or shortly before a position.</summary>
+    /// <summary>Returns a record boundary at or shortly before a position.</summary>
     /// <param name="file">The segment.</param>
     /// <param name="seed">The checksum seed of the segment's record headers.</param>
-    /// <param name="from">A point at or before the position.</param>
-    /// <param name="end">A point after the position. Its chain value is not used.</param>
+    /// <param name="from">A record boundary at or before the position.</param>
+    /// <param name="end">A record boundary after the position. Its chained checksum is not used.</param>
     /// <param name="position">The record's position.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     public static async ValueTask<JournalPoint> ApproachAsync(
         IStorageFile file, uint seed, JournalPoint from, JournalPoint end, long position, CancellationToken cancellationToken)
     {

@@ -4,7 +4,6 @@ namespace Walrus.Storage.Journals;
 
 /// <summary>The last segment of a journal, and the position in it at which the writer appends.</summary>
 /// <param name="File">The last segment, open for writing.</param>
-/// <param name="Header">The segment's header.</param>
 /// <param name="End">The point after the segment's last record.</param>
 internal readonly record struct JournalTail(IStorageFile File, JournalSegmentHeader Header, JournalPoint End)
 {

@@ -3,7 +3,6 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>Identifies an entry in a store, which is either a blob's metadata or one of its slivers.</summary>
-/// <param name="Blob">The blob.</param>
 /// <param name="Slot">The entry within the blob: twice the shard index plus the axis, or <see cref="MetadataSlot"/>.</param>
 internal readonly record struct EntryKey(BlobId Blob, uint Slot)
 {

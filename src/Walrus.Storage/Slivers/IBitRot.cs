@@ -6,7 +6,6 @@ public interface IBitRot
     /// <summary>Flips one bit in each stored sliver with probability <paramref name="rate"/>, without updating its checksum.</summary>
     /// <param name="rate">The probability, from 0 to 1.</param>
     /// <param name="seed">The random seed. The same seed damages the same slivers of the same store.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The number of damaged slivers.</returns>
     ValueTask<int> RotAsync(double rate, int seed, CancellationToken cancellationToken = default);
 }

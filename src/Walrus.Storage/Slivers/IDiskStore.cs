@@ -12,7 +12,7 @@ internal interface IDiskStore
     /// <summary>Scrubs the store in on-disk order.</summary>
     IScrubWalk Scrub { get; }
 
-    /// <summary>While this is set, the store does not rewrite segments.</summary>
+    /// <summary>Whether segment compaction is paused.</summary>
     bool IsPaused { get; set; }
 
     /// <summary>Checks whether the store still has the data that it had at an earlier mark, apart from deleted blobs and shards.</summary>
@@ -24,7 +24,7 @@ internal interface IDiskStore
 /// <param name="Index">Changes when the index is rebuilt.</param>
 /// <param name="Opening">Changes when the store is opened.</param>
 /// <param name="Durable">The position up to which the log was durable.</param>
-/// <param name="LastLoss">The end of the log when the store last dropped an entry.</param>
+/// <param name="LastLoss">The log's end position at the time when the store last dropped an entry.</param>
 internal readonly record struct StoreMark(Guid Store, Guid Index, Guid Opening, ulong Durable, ulong LastLoss);
 
 /// <summary>How a store relates to an earlier <see cref="StoreMark"/>, from best to worst.</summary>
@@ -37,6 +37,6 @@ internal enum StoreContinuity
     /// </summary>
     Doubtful,
 
-    /// <summary>The store is a different one or an older copy, or it has lost segments.</summary>
+    /// <summary>The store has been replaced, has been restored from an older copy, or has lost segments.</summary>
     Lost,
 }

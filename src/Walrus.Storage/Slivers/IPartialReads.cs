@@ -9,7 +9,6 @@ public interface IPartialReads
     /// <param name="keys">The slivers.</param>
     /// <param name="offset">The offset of the range in each stored sliver.</param>
     /// <param name="targets">One destination buffer for each sliver.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>For each sliver, whether its part was read.</returns>
     ValueTask<bool[]> ReadPartsAsync(
         IReadOnlyList<SliverKey> keys, int offset, IReadOnlyList<Memory<byte>> targets, CancellationToken cancellationToken);

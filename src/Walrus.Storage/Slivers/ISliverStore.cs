@@ -32,7 +32,6 @@ public interface ISliverStore : IAsyncDisposable
     bool ContainsSliver(SliverKey key);
 
     /// <summary>Stores a blob's metadata. It is not durable until the next flush.</summary>
-    /// <param name="blob">The blob.</param>
     /// <param name="bcs">The metadata. Do not modify it until the task completes.</param>
     /// <param name="cancellationToken">Cancels the wait for queue space. A write that has started runs to completion.</param>
     /// <returns>False if the blob's metadata is already stored, in which case it is left unchanged.</returns>
@@ -41,7 +40,6 @@ public interface ISliverStore : IAsyncDisposable
     ValueTask<bool> PutMetadataAsync(BlobId blob, ReadOnlyMemory<byte> bcs, CancellationToken cancellationToken = default);
 
     /// <summary>Stores a sliver. It is not durable until the next flush.</summary>
-    /// <param name="key">The key of the sliver.</param>
     /// <param name="bcs">The sliver. Do not modify it until the task completes.</param>
     /// <param name="cancellationToken">Cancels the wait for queue space. A write that has started runs to completion.</param>
     /// <returns>False if the sliver is already stored, in which case it is left unchanged.</returns>
@@ -53,7 +51,6 @@ public interface ISliverStore : IAsyncDisposable
     /// Stores several slivers of one blob, and its metadata. Existing entries are left unchanged. The write is not durable until the next
     /// flush, and is not atomic: after an error or a crash, any subset of the entries may be stored.
     /// </summary>
-    /// <param name="blob">The blob.</param>
     /// <param name="metadata">The metadata, or empty to store slivers only.</param>
     /// <param name="slivers">The slivers, in any order. Do not modify them until the task completes.</param>
     /// <param name="cancellationToken">Cancels the wait for queue space. A write that has started runs to completion.</param>
@@ -119,10 +116,8 @@ public interface ISliverStore : IAsyncDisposable
     /// Copies pieces of a sliver consecutively into a buffer. For a long sliver, a store may read only the pieces. They are then not
     /// verified, because the checksum covers the whole sliver.
     /// </summary>
-    /// <param name="key">The key of the sliver.</param>
     /// <param name="pieces">The pieces to read.</param>
     /// <param name="target">A buffer that is large enough for all the pieces.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>False if the sliver is not stored or has a different length.</returns>
     /// <exception cref="SliverCorruptedException">The sliver is damaged and has been dropped.</exception>
     ValueTask<bool> ReadPiecesAsync(

@@ -22,7 +22,6 @@ public sealed class SliverScrub(ISliverStore store, ScrubOptions? options = null
     /// <param name="onDamaged">
     /// Called to repair each damaged entry, which the store has dropped. The scrub waits for it, and ends if it throws.
     /// </param>
-    /// <param name="cancellationToken">Cancels the scrub.</param>
     public async Task<ScrubReport> RunAsync(
         Func<SliverCorruptedException, CancellationToken, ValueTask> onDamaged, CancellationToken cancellationToken)
     {

@@ -91,7 +91,7 @@ internal static class JoiningCost
 
     private static async Task<int> JoinAsync(string folder, string ledger, ulong height)
     {
-        // A node that is not in the genesis takes the next index.
+        // A node that is not in the genesis is assigned the next unused index.
         int port = FindPort();
         string[] arguments =
         [

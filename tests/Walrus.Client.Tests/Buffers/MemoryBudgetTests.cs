@@ -28,7 +28,7 @@ public sealed class MemoryBudgetTests
         Task<MemoryLease> fourth = budget.TakeAsync(large, TimeSpan.FromMinutes(1), Test).AsTask();
         _time.Advance(TimeSpan.FromSeconds(15));
         await fourth;
-        // A request that cannot wait is not refused while the total has room.
+        // A request that cannot wait still succeeds if the total budget has enough free memory.
         await budget.TakeAsync(large, TimeSpan.Zero, Test);
         Assert.Equal(6 * large, budget.FreeBytes);
     }

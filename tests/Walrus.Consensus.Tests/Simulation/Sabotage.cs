@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Walrus.Consensus.Tests;
 
-/// <summary>A rule that a run breaks on purpose, to show that the checks can fail.</summary>
+/// <summary>A consensus rule that a simulation deliberately violates, to verify that the checks detect it.</summary>
 public enum Weakening
 {
     None,
@@ -23,7 +23,7 @@ public enum Weakening
     Resend,
 }
 
-/// <summary>Reaches into a validator's private fields, so that tests can break its rules without a switch in the product code.</summary>
+/// <summary>Accesses a validator's private fields, so that tests can break its rules without a switch in the product code.</summary>
 internal static class Sabotage
 {
     public static void LowerQuorum(ValidatorSet validators) => QuorumOf(validators)--;

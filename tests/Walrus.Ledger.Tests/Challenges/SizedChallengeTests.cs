@@ -18,7 +18,8 @@ public sealed class SizedChallengeTests
     // The fixed part of a deadline, which is five seconds plus the lookup time for sixteen windows.
     private const ulong FixedMs = 6600;
 
-    // A node with 76 shards holds 29,975,312 bytes of S3Blob. A hard disk reads them in 519.8 ms with 32 seeks, and gets twice that time.
+    // A node with 76 shards holds 29,975,312 bytes of S3Blob. A hard disk reads them in 519.8 ms with 32 seeks, and the deadline allows
+    // twice that time.
     private const ulong S3DeadlineMs = FixedMs + 1039;
 
     // The time per window is set to its minimum, so that the deadlines depend only on the read time.

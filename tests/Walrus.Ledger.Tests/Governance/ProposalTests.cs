@@ -86,7 +86,7 @@ public sealed class ProposalTests
         Assert.Equal(before.HoldersFor, before.HoldersAgainst * 3);
         _ledger.Ok(_ledger.NodeAccounts[1], new VoteWithStake(_ledger.FirstStake(1).Id, proposal, false));
         ProposalTally after = Machine.Tally(proposal)!;
-        // Exactly half is not more than half.
+        // A proposal needs more than half of the stake, so exactly half is not enough.
         Assert.Equal(after.HoldersFor, after.HoldersAgainst);
         Assert.False(after.Passes(Machine.Genesis.Shards));
         Assert.Equal(before.NodesFor, after.NodesFor);

@@ -24,7 +24,7 @@ internal static class OpenLedger
             ledger.Ok(ledger.NodeAccounts[node], ledger.Statement(ledger.NodeId(node), release));
     }
 
-    /// <summary>Registers a node of the developer's account, and stakes with it.</summary>
+    /// <summary>Registers a node that the developer's account owns, and stakes WAL with it.</summary>
     public static ObjectId Join(this TestLedger ledger, ulong key, ulong stake)
     {
         ObjectId node = ledger.RegisterNode(ledger.Developer, key);

@@ -90,7 +90,7 @@ public sealed class CreditTests
         {
             await rig.Anvil.CallAsync("anvil_setNextBlockBaseFeePerGas", Hex.OfNumber(gasPrice));
             await rig.AdvanceAsync(1);
-            // The two clocks move one after the other, and the keeper cannot claim in between.
+            // The network and chain clocks are advanced separately, and the keeper cannot claim while they differ.
             await Until(
                 $"the date holds in epoch {epoch}",
                 async () => (await rig.FindEndowmentAsync(1))?.LastsUntil >= terms.FundedUntilIfUnclaimed);
@@ -153,7 +153,7 @@ public sealed class CreditTests
         Assert.Contains("forfeited", outlook.Single(static entry => entry.Kind == OutlookKind.Gas).State, StringComparison.Ordinal);
         Assert.Null(outlook.Single(static entry => entry.Kind == OutlookKind.Account).RunsOut);
 
-        // The order paid for 52 days, and the balance for 8 more.
+        // The order paid for 52 days, and the endowment's balance pays for 8 more.
         await AdvanceWithExpensiveGasAsync(rig, epochs: 3);
         Assert.NotNull(EpochsLeft(brief));
         await AdvanceWithExpensiveGasAsync(rig, epochs: 2);

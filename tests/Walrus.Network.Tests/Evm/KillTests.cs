@@ -39,7 +39,8 @@ public sealed class KillTests
             await server.WaitForExitAsync();
         await KillAtAsync(rig, Send, isAfter: false);
 
-        // The chain now produces no block for two restarts, and rejects a proof dated more than a minute after its last block.
+        // The chain produces no blocks during the next two restarts, and rejects proofs that are dated more than a minute after its last
+        // block.
         await rig.Anvil.CallAsync("evm_increaseTime", 180);
         await rig.Anvil.CallAsync("evm_mine");
         await rig.Anvil.CallAsync("evm_setAutomine", false);
@@ -64,7 +65,7 @@ public sealed class KillTests
         Assert.True((await rig.Escrow.FindEndowmentAsync(1, Chain.Latest, default))!.PaidUntil > quote.Until);
         Assert.Equal((3, 3UL), (await rig.CountEventsAsync("BlobRegistered"), await rig.CountTransactionsAsync()));
 
-        // An extension emits this event too. Each endowed blob is extended for the claim, and perhaps on credit before it.
+        // An extension also emits this event. Each endowed blob is extended for the claim, and may have been extended on credit earlier.
         Assert.InRange(await rig.CountEventsAsync("BlobCertified"), 3 + 2, 3 + 4);
         Assert.Equal(0, await rig.CountEventsAsync("SharedBlobFunded"));
     }

@@ -131,7 +131,7 @@ public sealed class ProviderTests
         TestContext.Current.TestOutputHelper!.WriteLine($"{perDay:0} requests a day");
         Assert.InRange(perDay, 1, 20_000);
 
-        // A slow machine can only lower the result.
+        // A slow machine can only lower the measured rate.
         async Task<double> MeasureAsync(int requests)
         {
             long started = Stopwatch.GetTimestamp();

@@ -186,7 +186,7 @@ public sealed class EmbeddedStoreRewriteTests
         return segment.AllocatedBytes;
     }
 
-    /// <summary>Stores many interleaved blobs that expire with the wave, and one among them that does not.</summary>
+    /// <summary>Stores many interleaved blobs that expire together, and one long-lived blob among them.</summary>
     private static async Task<long> StoreWaveAsync(EmbeddedSliverStore store, int wave, int slivers, int length, int together)
     {
         foreach (int[] some in Enumerable.Range(0, slivers).Chunk(together))

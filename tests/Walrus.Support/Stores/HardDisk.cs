@@ -13,7 +13,7 @@ public sealed class HardDisk(Action<TimeSpan>? advance = null)
 
     public static readonly TimeSpan SeekTime = TimeSpan.FromMilliseconds(10);
 
-    // The head passes over a gap of up to this size without a seek, in the time that reading it would take.
+    // The largest gap that the disk head can cross without a seek. Crossing a gap takes as long as reading it.
     private const long MaxSkippedBytes = 64 << 10;
 
     private readonly Lock _lock = new();

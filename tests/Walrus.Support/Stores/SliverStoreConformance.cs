@@ -103,7 +103,8 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     }
 
     /// <summary>
-    /// Tests two distances between pieces. A store may read distant pieces separately, but reads close ones with the sliver.
+    /// Tests two distances between pieces. A store may read widely spaced pieces individually, but reads the whole sliver if they are close
+    /// together.
     /// </summary>
     [Theory]
     [InlineData(20_000)]

@@ -55,8 +55,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
     /// <param name="container">The container, which is created if it does not exist.</param>
     /// <param name="prefix">The prefix of the store's blobs, such as <c>node-3/</c>.</param>
     /// <param name="folder">The folder for the index; null keeps it in memory.</param>
-    /// <param name="cancellationToken">A token to cancel the operation.</param>
-    /// <exception cref="StoreUnreachableException">Azure or the folder's disk has failed.</exception>
+    /// <exception cref="StoreUnreachableException">An Azure request or a local disk operation failed.</exception>
     /// <exception cref="StoreLockedException">Another process uses the folder.</exception>
     /// <exception cref="StorageFormatException">A later release wrote the store.</exception>
     public static async Task<AzureBundleStore> OpenAsync(
@@ -81,7 +80,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
     }
 
     /// <summary>Whether the container has a store with this prefix, and this process may read it.</summary>
-    /// <exception cref="IOException">Azure has failed.</exception>
+    /// <exception cref="IOException">An Azure request failed.</exception>
     public static Task<bool> IsVisibleAsync(BlobContainerClient container, string prefix, CancellationToken cancellationToken)
     {
         return AzureErrors.QueryAsync(container.Uri, LookAsync, cancellationToken);

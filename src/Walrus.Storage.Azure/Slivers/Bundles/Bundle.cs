@@ -9,7 +9,6 @@ namespace Walrus.Storage.Slivers.Bundles;
 internal readonly record struct BundlePart(uint Slot, int Offset, int Length, uint Checksum);
 
 /// <summary>One Azure blob with entries of one Walrus blob. It never changes after its upload.</summary>
-/// <param name="Name">The bundle's name.</param>
 /// <param name="Size">The bundle's length in bytes.</param>
 /// <param name="Parts">The parts that the store still holds, in the order of their offsets.</param>
 /// <param name="HasHoles">Whether the bundle also contains deleted parts.</param>

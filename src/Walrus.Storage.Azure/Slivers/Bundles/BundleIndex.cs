@@ -167,7 +167,6 @@ internal sealed class BundleIndex(string? folder) : IDisposable
     });
 
     /// <summary>Removes entries from a blob's record, and returns the number of removed entries.</summary>
-    /// <param name="blob">The blob.</param>
     /// <param name="remove">A function that returns the record without the entries.</param>
     /// <param name="isLoss">Whether the node is still required to store the entries.</param>
     public int Remove(BlobId blob, Func<BlobRecord, BlobRecord> remove, bool isLoss = false) => Use(() =>

@@ -7,12 +7,14 @@ internal sealed class EntryRead(EntryKey key)
 {
     public EntryKey Key => key;
 
-    /// <summary>The verified bytes; null if the entry is not held or is damaged.</summary>
+    /// <summary>The verified bytes, or null if the entry is missing or damaged.</summary>
     public PooledPayload? Bytes { get; set; }
 
     public bool IsDamaged { get; set; }
 
-    /// <summary>Whether one read has returned wrong bytes or none. Only a second such read counts as damage.</summary>
+    /// <summary>
+    /// Whether a read has already returned invalid or missing data. The entry is treated as damaged only if a second read also fails.
+    /// </summary>
     public bool HasFailedOnce { get; set; }
 }
 

@@ -12,7 +12,7 @@ internal sealed class BundleWriter(BundleContainer container, BundleIndex index)
     /// <summary>The number of uploads that have started since the store was opened.</summary>
     public uint Started => _started;
 
-    /// <summary>Why the last upload failed; null if it did not.</summary>
+    /// <summary>The reason why the last upload failed, or null if it succeeded.</summary>
     public string? Refusal { get; set; }
 
     /// <summary>

@@ -10,7 +10,7 @@ internal interface IOwedEntries
     /// <summary>Catches up with the ledger. Returns false if the ledger is currently unavailable.</summary>
     Task<bool> TryCatchUpAsync(CancellationToken cancellationToken);
 
-    /// <summary>Whether the blob has neither ended nor been deleted.</summary>
+    /// <summary>Whether the blob has neither expired nor been deleted.</summary>
     bool IsLive(BlobId blob);
 
     /// <summary>Whether the node owns the shard, or must keep it for a later owner.</summary>

@@ -84,7 +84,7 @@ internal sealed record BlobRecord(Epoch End, Bundle[] Bundles)
 }
 
 /// <summary>The state of the index relative to the container.</summary>
-/// <param name="Id">Changes when entries may have been lost without the node's knowledge.</param>
+/// <param name="Id">An id that changes whenever entries may have been lost without the node being notified.</param>
 internal sealed record IndexHeader(Guid Id)
 {
     /// <summary>The store's address. A copy in another account has the same stamp, but may be incomplete.</summary>
@@ -96,7 +96,9 @@ internal sealed record IndexHeader(Guid Id)
     /// <summary>The stamp that is being written, or else <see cref="Stamp"/>.</summary>
     public StoreStamp NextStamp { get; init; }
 
-    /// <summary>The first generation that may have bundles which the index lacks; 0 until the whole store has been listed.</summary>
+    /// <summary>
+    /// The first generation that may contain bundles that are missing from the index. It is 0 until the whole store has been listed.
+    /// </summary>
     public uint ReplayFrom { get; init; }
 
     /// <summary>The continuation token for listing the whole store. It is empty at the start.</summary>

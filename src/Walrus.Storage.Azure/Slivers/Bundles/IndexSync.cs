@@ -19,7 +19,7 @@ internal sealed class IndexSync(BundleContainer container, BundleIndex index)
     /// <summary>The store's generation when it was opened.</summary>
     public uint OpenedAt { get; private set; }
 
-    /// <summary>The reason why this process must stop writing and confirming, or null while it owns the stamp.</summary>
+    /// <summary>The reason why this process must stop writing and confirming blobs, or null while it owns the store.</summary>
     public string? LostOwnership => _lostOwnership;
 
     public int Rebuilds { get; private set; }
@@ -55,7 +55,7 @@ internal sealed class IndexSync(BundleContainer container, BundleIndex index)
         }
     }
 
-    /// <exception cref="StoreUnreachableException">This process no longer owns the stamp.</exception>
+    /// <exception cref="StoreUnreachableException">This process no longer owns the store.</exception>
     public async Task<(StoreStamp Stamp, ETag Tag)> RequireOwnershipAsync(CancellationToken cancellationToken)
     {
         if (await container.ReadStampAsync(cancellationToken) is not { } found || !index.Header.Knows(found.Stamp))

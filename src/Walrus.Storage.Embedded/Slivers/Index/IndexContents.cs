@@ -15,7 +15,8 @@ internal sealed class IndexContents : IDisposable
     private const int ChangesAtATime = 8192;
     private const int BlobsAtATime = 512;
 
-    // Persisting at these limits bounds the replay after a crash. Rows are so small that RocksDB would flush too rarely by itself.
+    // The index is persisted when one of these limits is reached, which bounds the replay time after a crash. Rows are so small that
+    // RocksDB would flush too rarely by itself.
     private const int MaxUnpersistedParts = 32 << 10;
     private const long MaxUnpersistedBytes = 1 << 30;
 
@@ -24,7 +25,7 @@ internal sealed class IndexContents : IDisposable
     private readonly BundleTable _bundles;
     private readonly Dictionary<uint, SegmentUse> _uses;
 
-    // Headers of bundles that have lost their last part and are not erased yet, with the record that removed that part.
+    // The headers of empty bundles that have not been erased yet, each with the record that removed the bundle's last part.
     private readonly Dictionary<LogRange, LogPoint> _emptied = [];
 
     // The changes of the open batch, so that the writer sees them before they are committed.
@@ -103,7 +104,6 @@ internal sealed class IndexContents : IDisposable
     public IndexedBlob FindBlob(BlobId blob) => _blobs.TryGetValue(blob, out IndexedBlob changed) ? changed : Catalog.FindBlob(blob);
 
     /// <summary>Applies a log record or a bundle part to the index.</summary>
-    /// <param name="kind">The kind of record.</param>
     /// <param name="key">The record's key.</param>
     /// <param name="location">The record's location.</param>
     /// <param name="former">For a put, the entry's previous location.</param>
@@ -150,7 +150,7 @@ internal sealed class IndexContents : IDisposable
     /// <summary>Removes an entry whose bytes have been erased already.</summary>
     public void RemoveErased(EntryKey key, LogLocation location) => Remove(key, location);
 
-    /// <summary>Records that an entry was lost when the log ended at this point.</summary>
+    /// <summary>Records the loss of an entry, together with the log's end position at that time.</summary>
     public void RecordLoss(LogPoint end) => _history = _history with { LastLoss = end };
 
     /// <summary>Returns the next page of garbage ranges whose deletion is durable. Each range is returned once.</summary>
@@ -162,13 +162,13 @@ internal sealed class IndexContents : IDisposable
         return page;
     }
 
-    /// <summary>Makes <see cref="NextGarbage"/> start again with the ranges that have not been settled.</summary>
+    /// <summary>Restarts <see cref="NextGarbage"/> at the first range that still needs processing.</summary>
     public void RewindGarbage() => _lastGarbage = default;
 
     /// <summary>Records the disk space that a closed segment uses.</summary>
     public void RecordSize(uint segment, long bytes) => Change(segment, UseOf(segment) with { AllocatedBytes = bytes });
 
-    /// <summary>Records that a segment may still have readable records that were deleted.</summary>
+    /// <summary>Records that a segment may contain deleted records that are still readable.</summary>
     public void RecordUnerased(uint segment) => Change(segment, UseOf(segment) with { HasUnerased = true });
 
     /// <summary>Records that a deleted range needs no further processing.</summary>

@@ -19,7 +19,7 @@ internal sealed class IndexFiles(string? folder)
     public string? WriteError { get; private set; }
 
     /// <summary>Opens the newest index, or creates the first.</summary>
-    /// <exception cref="IndexFailedException">It cannot be opened, or belongs to another store.</exception>
+    /// <exception cref="IndexFailedException">The index cannot be opened, or belongs to another store.</exception>
     public IndexContents OpenNewest(Guid storeId) => Newest() is > 0 and int number ? Open(number, storeId) : Create(storeId);
 
     /// <summary>Creates an empty index.</summary>

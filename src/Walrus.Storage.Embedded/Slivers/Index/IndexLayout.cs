@@ -71,7 +71,7 @@ internal static class IndexLayout
     /// <summary>The key of a segment's usage.</summary>
     public static ReadOnlySpan<byte> Segment(uint number, Span<byte> space) => Write(space, SegmentLetter, number);
 
-    /// <summary>The key of a deleted range, which is stored as the payload location of a record that would cover it.</summary>
+    /// <summary>The key of a deleted range. The range is encoded as the payload location of a record that spans the whole range.</summary>
     public static ReadOnlySpan<byte> Garbage(LogPoint deletion, LogRange range, Span<byte> space)
     {
         space[0] = GarbageLetter;

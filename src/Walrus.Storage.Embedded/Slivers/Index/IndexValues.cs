@@ -28,11 +28,10 @@ internal readonly record struct SegmentUse(
 
 /// <summary>Identifies an index and its last loss, to detect whether it may lack entries that the store once had.</summary>
 /// <param name="Id">A random id that is assigned when the index is created.</param>
-/// <param name="LastLoss">The end of the log when a single entry was last dropped.</param>
+/// <param name="LastLoss">The log's end position at the time when an individual entry was last dropped.</param>
 internal sealed record IndexHistory(Guid Id, LogPoint LastLoss);
 
 /// <summary>The log position that the index reflects, and the index's totals.</summary>
-/// <param name="StoreId">The id of the store.</param>
 /// <param name="Applied">The index contains every record before this point, and none after it.</param>
 /// <param name="Durable">The point up to which the log was known to be durable at that time.</param>
 /// <param name="Blobs">The number of blobs that have at least one entry.</param>

@@ -2,7 +2,9 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers.Log;
 
-/// <summary>A range that the index proposes to erase. Every field is only a hint, and must be confirmed against the log.</summary>
+/// <summary>
+/// A range that the index lists as a candidate for erasure. Every field is only a hint, and must be verified against the log.
+/// </summary>
 /// <param name="Deletion">The start of the record or part that deleted or replaced the range.</param>
 /// <param name="Range">The range, which contains records and parts of one blob.</param>
 internal readonly record struct Garbage(LogPoint Deletion, LogRange Range)
@@ -32,7 +34,7 @@ internal sealed class Confirmation(Garbage garbage)
     public bool ContradictsIndex { get; set; }
 }
 
-/// <summary>Decides from the log's own headers, without the index, which records are dead.</summary>
+/// <summary>Determines which records are dead from the record headers in the log, without relying on the index.</summary>
 internal sealed class DeadRecords(SliverLog log)
 {
     // Caches the last deletion record, because one shard deletion confirms many consecutive ranges.

@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>Lets many callers share one commit. All callers that arrive during a commit share the next one.</summary>
-/// <param name="commit">Makes durable everything that was written before it started.</param>
+/// <param name="commit">A callback that makes all writes that preceded the call durable.</param>
 internal sealed class GroupCommit(Func<Task> commit)
 {
     private readonly Lock _gate = new();

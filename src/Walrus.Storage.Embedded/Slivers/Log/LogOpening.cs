@@ -9,7 +9,8 @@ namespace Walrus.Storage.Slivers.Log;
 /// </summary>
 internal sealed class LogOpening(IStorageDevice device, string? indexFolder, EmbeddedStoreOptions options)
 {
-    // This many of the newest segments are checked before the index is opened, so that a newer-format store is rejected unmodified.
+    // The number of newest segments that are checked before the index is opened, so that a store in a newer format is rejected without
+    // being modified.
     private const int NewestSegments = 8;
 
     // Segments with a damaged header. Each record identifies its own store and position, so no data is lost and the damage is only counted.
@@ -163,7 +164,6 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
 /// <param name="Lock">The lock, or null if the disk is not writable.</param>
 /// <param name="Log">The segments.</param>
 /// <param name="Files">The folders of the index.</param>
-/// <param name="Contents">The index.</param>
 /// <param name="Damaged">The number of damaged ranges that were found.</param>
 /// <param name="CutBytes">The number of bytes that were discarded because they were incompletely written.</param>
 /// <param name="WasRebuilt">Whether an existing index was rebuilt because it was damaged or did not match the log.</param>

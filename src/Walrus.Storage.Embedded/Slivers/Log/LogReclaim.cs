@@ -4,8 +4,8 @@ using Walrus.Storage.Slivers.Index;
 namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>
-/// Frees the space of deleted records once their deletion is durable. The index only proposes ranges and segments. Nothing is freed until
-/// the log has confirmed that it is dead. Must run on the write queue.
+/// Frees the space of deleted records once their deletion is durable. The index only supplies candidate ranges and segments, and each is
+/// verified against the log before it is freed. Must run on the write queue.
 /// </summary>
 internal sealed class LogReclaim(SliverLog log, IndexContents contents)
 {

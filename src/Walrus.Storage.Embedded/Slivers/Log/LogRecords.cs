@@ -8,7 +8,6 @@ namespace Walrus.Storage.Slivers.Log;
 /// <param name="Kind">The kind of record. Bundle parts are puts.</param>
 /// <param name="Key">The record's key.</param>
 /// <param name="Payload">The bytes to store. Only puts have a payload.</param>
-/// <param name="PayloadChecksum">The checksum of the payload.</param>
 internal readonly record struct LogEntry(LogRecordKind Kind, EntryKey Key, ReadOnlyMemory<byte> Payload, uint PayloadChecksum)
 {
     /// <summary>Whether the entry is a part of the preceding bundle.</summary>

@@ -6,7 +6,6 @@ namespace Walrus.Storage.Slivers.Log;
 /// Brings the index up to date by scanning the record headers after its durable point, or all headers if the index is new. Payloads are
 /// verified only after the last durable point. Damage before that point is counted, and incomplete records after it are discarded.
 /// </summary>
-/// <param name="contents">The index.</param>
 /// <param name="seed">The checksum seed, which binds records to their store.</param>
 /// <param name="headless">The segments whose header is damaged.</param>
 internal sealed class LogRecovery(IndexContents contents, uint seed, IReadOnlyList<LogSegment> headless)
@@ -22,7 +21,7 @@ internal sealed class LogRecovery(IndexContents contents, uint seed, IReadOnlyLi
     /// </summary>
     public bool IsRunning { get; init; }
 
-    /// <summary>The point up to which the log records that it was durable.</summary>
+    /// <summary>The durable position that is recorded in the log.</summary>
     public LogPoint Durable { get; private set; } = contents.State.Durable;
 
     /// <summary>Whether a segment with live records is missing.</summary>

@@ -15,7 +15,8 @@ internal sealed class LogSegment(IStorageFile file, uint number, long? end)
     public uint Number { get; } = number;
 
     /// <summary>
-    /// False if the segment's format version predates bundles. Older releases would accept it, so it must not contain any.
+    /// Whether bundles may be written to the segment. This is false if its format version predates bundles, because older releases would
+    /// open such a segment.
     /// </summary>
     public bool TakesBundles { get; set; } = true;
 
@@ -48,7 +49,7 @@ internal sealed class LogSegment(IStorageFile file, uint number, long? end)
         return LogFormat.TryRead(header.AsSpan(0, read), File.Name, Number, out _);
     }
 
-    /// <summary>Makes the segment's erasures durable. Holes that are punched during the sync are left for the next one.</summary>
+    /// <summary>Makes the segment's erasures durable. Holes that are punched during the sync are made durable by the next sync.</summary>
     public async ValueTask SyncHolesAsync()
     {
         HasUnsyncedHoles = false;

@@ -49,7 +49,7 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start, long? e
         return found < _length;
     }
 
-    /// <summary>The point after the current record.</summary>
+    /// <summary>The log position after the current record.</summary>
     public LogPoint Next => new(segment.Number, (uint)_next);
 
     /// <summary>Sets the current blob and bundle, so that a scan can start at a bundle part, whose header contains neither.</summary>

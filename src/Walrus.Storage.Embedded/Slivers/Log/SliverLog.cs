@@ -49,10 +49,10 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
     /// <summary>The reason why appends fail until the store is reopened, or null.</summary>
     public string? Broken { get; set; }
 
-    /// <summary>The last mark of the durable point that was written since the log was opened.</summary>
+    /// <summary>The most recent durable-position marker that was written since the log was opened.</summary>
     public LogMark? LastMark { get; private set; }
 
-    /// <summary>The point after the last record.</summary>
+    /// <summary>The log position after the last record.</summary>
     public LogPoint End
     {
         get
@@ -89,7 +89,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
 
     /// <summary>Takes ownership of the segments that were found on the device.</summary>
     /// <param name="segments">The scanned segments.</param>
-    /// <param name="durable">The point up to which the log records that it is durable. Later data is treated as unsynced.</param>
+    /// <param name="durable">The durable position that is recorded in the log. Later data is treated as unsynced.</param>
     public void Adopt(IEnumerable<LogSegment> segments, LogPoint durable)
     {
         lock (_gate)
@@ -164,7 +164,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
 
     /// <summary>Makes all earlier appends durable. Appends may run concurrently, but only one sync may run at a time.</summary>
     /// <returns>The new durable point. It takes effect only after <see cref="SetDurable"/>.</returns>
-    /// <exception cref="IOException">It is unknown what is durable beyond <see cref="DurablePoint"/>.</exception>
+    /// <exception cref="IOException">The sync failed, so the data after <see cref="DurablePoint"/> may or may not be durable.</exception>
     public async ValueTask<LogPoint> SyncAsync()
     {
         (LogSegment Segment, long End)[] unsynced;
@@ -392,9 +392,9 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
 }
 
 /// <summary>
-/// Tracks the newest bytes of a log, which are the only ones left in the page cache. A node's data is written once and rarely read, so
-/// caching all of it would evict data that is being read. On hosts that overcommit memory, a fresh page also costs many times more than the
-/// write itself.
+/// Tracks the newest bytes of a log, which are the only bytes that are kept in the page cache. A node's data is written once and rarely
+/// read, so caching all of it would evict data that is being read. On hosts that overcommit memory, allocating a new page also costs many
+/// times more than the write itself.
 /// </summary>
 /// <param name="limit">The number of bytes to keep cached.</param>
 internal sealed class CachedTail(long limit)

@@ -7,7 +7,6 @@ internal sealed class StoreIdentity(IStorageDevice device, Func<Guid> newId)
 {
     /// <summary>Returns the store's id. A damaged file is repaired from a segment, and a new id is created if none can be found.</summary>
     /// <param name="onDamaged">Called if the file is damaged or missing although segments exist.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="StoreUnwritableException">There is no id yet, and the disk is not writable.</exception>
     public async ValueTask<Guid> FindOrCreateAsync(Action onDamaged, CancellationToken cancellationToken)
     {

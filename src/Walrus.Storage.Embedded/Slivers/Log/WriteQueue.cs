@@ -8,7 +8,9 @@ namespace Walrus.Storage.Slivers.Log;
 /// </summary>
 internal sealed class WriteQueue : IAsyncDisposable
 {
-    /// <summary>The number of entries that fills a batch. Their headers and payloads fit in one vectored write (1024 buffers).</summary>
+    /// <summary>
+    /// A batch is full once it has this many entries. Their headers and payloads fit in one vectored write (1024 buffers).
+    /// </summary>
     public const int BatchCountMax = 500;
 
     private readonly Channel<IWriteRequest> _requests;

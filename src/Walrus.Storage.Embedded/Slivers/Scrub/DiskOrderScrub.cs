@@ -14,7 +14,8 @@ internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, 
 {
     private const int PageSize = 256;
 
-    // A suspect segment is checked after at most this many further segments, which is nine hours at the default rate.
+    // The maximum number of further segments that are scrubbed before a suspect segment is checked. This takes nine hours at the default
+    // rate.
     private const int MaxSuspectDelay = 1024;
 
     // The rate limit counts each blob lookup as this many bytes.

@@ -4,7 +4,6 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Slivers.Scrub;
 
 /// <summary>Reads a file sequentially in long runs that bypass the page cache. No byte is read twice, so the disk never seeks.</summary>
-/// <param name="file">The file.</param>
 /// <param name="end">The offset at which reading stops.</param>
 /// <param name="onRead">Called with the length of each run.</param>
 internal sealed class ScrubWindow(IStorageFile file, long end, Func<long, CancellationToken, ValueTask> onRead) : IFileWindow

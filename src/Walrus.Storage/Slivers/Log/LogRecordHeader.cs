@@ -4,13 +4,11 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Slivers.Log;
 
 /// <summary>The header of a log record: its kind, key and position, and the checksums of the header and the payload.</summary>
-/// <param name="Kind">The kind of record.</param>
 /// <param name="Key">
 /// The affected entry. <see cref="LogRecordKind.DeleteBlob"/> uses only the blob, and <see cref="LogRecordKind.DeleteShard"/> uses only the
 /// shard in the slot.
 /// </param>
 /// <param name="PayloadLength">The number of bytes that follow the header.</param>
-/// <param name="PayloadChecksum">The checksum of the payload.</param>
 /// <param name="Place">The record's own position, so that a misdirected write is detected.</param>
 /// <param name="DurableTo">For <see cref="LogRecordKind.Durable"/>, the point up to which the log was durable.</param>
 internal readonly record struct LogRecordHeader(
