@@ -5,7 +5,7 @@ public sealed class ValidatorTests
     private readonly Bench _node = new();
 
     [Fact]
-    public void No_round_starts_until_there_is_work()
+    public void No_round_starts_until_a_block_is_needed()
     {
         for (int tick = 0; tick < 8; tick++)
             _node.Fire(TimerKind.Resend);

@@ -11,7 +11,7 @@ public sealed class MemoryBudgetTests
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(5);
 
     [Fact]
-    public async Task Large_requests_wait_while_other_leases_fill_the_working_limit()
+    public async Task Large_requests_wait_while_the_working_memory_limit_is_reached()
     {
         const long large = 100 << 20;
         MemoryBudget budget = new(10 * large, _time) { WorkingBytes = large };

@@ -57,7 +57,7 @@ public sealed class KeyRingTests : IDisposable
     }
 
     [Fact]
-    public void A_seed_derives_keys_only_for_its_own_network()
+    public void Keys_are_derived_from_a_seed_only_if_the_network_knows_them()
     {
         Address known = new KeyRing(folder: null, seed: 7).Account("gateway").Address;
         Assert.Equal(known, new KeyRing(_folder, seed: 7).ExistingAccount("gateway", address => address == known).Address);

@@ -50,7 +50,7 @@ public sealed class LedgerClientTests
     }
 
     [Fact]
-    public async Task Endless_response_is_cut_off()
+    public async Task An_endless_response_is_aborted_at_the_size_limit()
     {
         using EndlessStream endless = new();
         await Assert.ThrowsAsync<LedgerApiException>(() => Client(StubHandler.Body(() => endless)).GetBlockAsync(1));

@@ -17,7 +17,7 @@ public sealed class HostileGatewayTests
     private static readonly Ed25519Account Reader = Ed25519Account.FromSeed(new byte[32]);
 
     [Fact]
-    public async Task Read_fails_after_four_attempts_if_the_gateway_keeps_demanding_more()
+    public async Task Read_fails_after_four_attempts_if_the_gateway_keeps_demanding_more_payment()
     {
         ulong required = MiB;
         int reads = 0;
@@ -32,7 +32,7 @@ public sealed class HostileGatewayTests
     }
 
     [Fact]
-    public async Task Invalid_terms_fail_the_read()
+    public async Task Read_fails_if_the_payment_terms_are_invalid()
     {
         ReadPayer payer = Payer(limit: 50, static _ => Json(HttpStatusCode.PaymentRequired,
             new ErrorEnvelope(ErrorStatus.PaymentRequired, Reason.EVoucherShrunken, ErrorDomains.Daemon, "more").ToJsonUtf8()));

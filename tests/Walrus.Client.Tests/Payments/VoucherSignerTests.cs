@@ -18,7 +18,7 @@ public sealed class VoucherSignerTests
     private static readonly PaymentTerms Terms = new(default, Price, new Epoch(2), 0, null);
 
     [Fact]
-    public void Promised_total_grows_only_by_the_bytes_that_a_voucher_newly_covers()
+    public void A_voucher_increases_the_promised_total_only_by_the_cost_of_its_new_bytes()
     {
         VoucherSigner signer = new(Reader, limit: 50);
         Assert.Equal(MiB, Sign(signer, At(0, 0), MiB).Voucher.CumulativeBytes);

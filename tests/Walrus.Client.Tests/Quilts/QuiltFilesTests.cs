@@ -93,7 +93,7 @@ public sealed class QuiltFilesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task With_six_nodes_down_a_read_downloads_only_the_size_of_its_columns()
+    public async Task Reading_a_file_with_six_nodes_down_downloads_only_about_as_much_as_its_columns()
     {
         QuiltIndex index = await ListAsync();
         _network.Break(NodeFault.Refuse, 0, 1, 3, 4, 6, 8);
@@ -112,7 +112,7 @@ public sealed class QuiltFilesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Columns_without_a_file_and_blobs_that_are_not_quilts_are_rejected()
+    public async Task Reading_an_invalid_column_range_or_a_blob_that_is_not_a_quilt_fails()
     {
         await Assert.ThrowsAsync<InvalidQuiltException>(
             () => _files.OpenAsync(_quilt.Metadata, _network.Committee, new QuiltColumns(new(0), new(1)), Test));

@@ -34,7 +34,7 @@ public sealed class HedgedRequestsTests
     };
 
     [Fact]
-    public async Task Gathering_sends_only_as_many_requests_as_needed()
+    public async Task Only_the_required_number_of_requests_is_sent()
     {
         Assert.Equal([1, 2], (await HedgedRequests(2, 5).RunAsync([Answer(1), Answer(2), Answer(3)], Test))!.Order());
         Assert.Equal(2, _asked);
@@ -50,7 +50,7 @@ public sealed class HedgedRequestsTests
     }
 
     [Fact]
-    public async Task Gathering_returns_null_when_too_few_requests_succeed()
+    public async Task The_result_is_null_when_too_few_requests_succeed()
     {
         Assert.Null(await HedgedRequests(2, 2).RunAsync([Failure(), Answer(1), Failure()], Test));
         Assert.Equal([1], _discarded);

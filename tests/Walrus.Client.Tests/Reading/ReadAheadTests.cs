@@ -75,7 +75,7 @@ public sealed class ReadAheadTests : ReadingNetwork
     }
 
     [Fact]
-    public async Task Failing_destination_stops_the_prefetching()
+    public async Task Prefetching_stops_when_a_write_to_the_destination_fails()
     {
         (EncodedBlob blob, BlobRead read) = await StartAsync();
         await using (read)

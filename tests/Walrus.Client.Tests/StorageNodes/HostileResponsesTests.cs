@@ -22,7 +22,7 @@ public sealed class HostileResponsesTests
         new(new HttpClient(handler) { BaseAddress = new Uri("http://node/"), Timeout = Timeout.InfiniteTimeSpan }, Parameters, _time);
 
     [Fact]
-    public async Task Endless_sliver_is_cut_off_just_above_its_expected_length()
+    public async Task An_endless_sliver_response_is_aborted_once_it_exceeds_the_expected_length()
     {
         EndlessStream endless = new();
         StorageNodeClient client = Client(StubHandler.Body(() => endless));
@@ -43,7 +43,7 @@ public sealed class HostileResponsesTests
     [Theory]
     [InlineData(HttpStatusCode.OK)]
     [InlineData(HttpStatusCode.InternalServerError)]
-    public async Task Endless_JSON_and_error_bodies_are_cut_off(HttpStatusCode status)
+    public async Task Endless_JSON_and_error_responses_are_aborted(HttpStatusCode status)
     {
         EndlessStream endless = new();
         StorageNodeClient client = Client(StubHandler.Body(() => endless, status: status));

@@ -34,7 +34,7 @@ public sealed class HostileShardsTests
     }
 
     [Fact]
-    public async Task Valid_response_is_accepted_and_any_truncation_is_a_broken_connection()
+    public async Task A_valid_response_is_accepted_and_a_truncated_one_is_reported_as_a_broken_connection()
     {
         byte[] good = [0, 1, .. Entry];
         Assert.Equal(1, await SyncAsync(good));

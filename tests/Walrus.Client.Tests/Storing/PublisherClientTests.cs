@@ -34,7 +34,7 @@ public sealed class PublisherClientTests
     }
 
     [Fact]
-    public async Task Default_store_requests_one_week_and_sends_the_token_only_with_the_upload()
+    public async Task An_upload_defaults_to_one_week_and_only_the_upload_request_carries_the_token()
     {
         const string Info = """
             {"networkId":"0x1","epoch":3,"epochState":"ChangeDone","epochDurationMs":86400000,"nShards":7,"maxEpochsAhead":53,

@@ -38,7 +38,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     [InlineData(1)]
     [InlineData(20_000)]
     [InlineData(300_001)]
-    public async Task Every_node_gets_exactly_its_slivers_and_confirms(int length)
+    public async Task Every_node_receives_exactly_its_own_slivers_and_returns_a_confirmation(int length)
     {
         EncodedBlob blob = Blob(length);
         UploadResult result = await UploadAsync(blob);

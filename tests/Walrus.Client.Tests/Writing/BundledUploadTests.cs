@@ -131,7 +131,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_in_process_upload_starts_a_spare_node_after_the_first_response()
+    public async Task An_in_process_upload_contacts_nodes_beyond_the_quorum_only_after_the_first_response()
     {
         RefusingNode[] nodes = [new(), new(), new(), new()];
         _network.InProcess = nodes;

@@ -27,7 +27,7 @@ public sealed class ProposerRotationTests
     }
 
     [Fact]
-    public void The_proposer_role_advances_by_one_turn_after_four_or_more_seconds()
+    public void The_proposer_changes_once_when_four_or_more_seconds_have_passed()
     {
         ProposerRotation first = ProposerRotation.Start(Committee(1, 1, 1, 1), 0);
         Assert.Equal(first.ProposerOf(0), Decide(first, 0, 3999).ProposerOf(0));

@@ -58,7 +58,7 @@ public sealed class MessageIntakeTests
     }
 
     [Fact]
-    public void A_flood_of_messages_from_one_member_causes_only_two_stored_rounds_and_one_report()
+    public void A_message_flood_from_one_member_stores_only_two_rounds_and_is_reported_once()
     {
         for (int i = 0; i < 4000; i++)
         {

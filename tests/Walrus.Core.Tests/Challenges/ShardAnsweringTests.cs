@@ -53,7 +53,7 @@ public sealed class ShardAnsweringTests
     }
 
     [Fact]
-    public void A_challenge_without_blobs_is_answered_with_the_hash_of_no_values()
+    public void The_answer_to_an_empty_challenge_is_the_hash_of_an_empty_value_list()
     {
         AnsweredBlobs none = new(4, Seed, []);
         Assert.Equal(AnswerFormat.Answer(Seed, new ShardIndex(0), new ShardIndex(3), []), none.Answer(0)[new ShardIndex(3)]);

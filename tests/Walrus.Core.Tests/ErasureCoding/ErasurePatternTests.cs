@@ -7,7 +7,7 @@ public sealed class ErasurePatternTests
     private static readonly CodeShape Shape = new(4, 6);
 
     [Fact]
-    public void An_erasure_pattern_requires_exactly_as_many_distinct_symbols_as_source_symbols()
+    public void An_erasure_pattern_requires_exactly_k_distinct_symbols()
     {
         Assert.Throws<ArgumentOutOfRangeException>(() => new ErasurePattern(Shape, [0, 1, 2], TransformEngine.Best));
         Assert.Throws<ArgumentOutOfRangeException>(() => new ErasurePattern(Shape, [0, 1, 2, 3, 4], TransformEngine.Best));

@@ -7,7 +7,7 @@ namespace Walrus.Core.Tests.Quilts;
 public sealed class QuiltPackingTests
 {
     [Fact]
-    public void The_symbol_size_is_the_smallest_with_which_everything_fits() =>
+    public void Packing_chooses_the_smallest_symbol_size_that_fits_all_files() =>
         Gen.Select(Gen.Int[4, 31], Gen.Int[6, 3000], Gen.Long[7, 20_000].Array[0, 21]).ForAll(
             (shards, indexSize, sizes) =>
             {
@@ -45,7 +45,7 @@ public sealed class QuiltPackingTests
     [InlineData(4, 2)]
     [InlineData(7, 4)]
     [InlineData(1000, 666)]
-    public void A_quilt_holds_at_most_one_patch_fewer_than_it_has_columns(int shards, int most)
+    public void The_patch_count_is_limited_to_the_column_count_minus_one(int shards, int most)
     {
         Assert.True(QuiltPacking.SymbolSize(new(shards), 6, [.. Enumerable.Repeat(7L, most)]) > 0);
         Assert.Equal(

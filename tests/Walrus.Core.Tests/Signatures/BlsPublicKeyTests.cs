@@ -31,7 +31,7 @@ public sealed class BlsPublicKeyTests
     }
 
     [Fact]
-    public void The_BCS_encoding_is_the_48_compressed_bytes()
+    public void The_BCS_encoding_is_the_48_byte_compressed_point()
     {
         byte[] bytes = BcsFormat.ToBytes(Key);
         Assert.Equal(Key.Bytes.ToArray(), bytes);

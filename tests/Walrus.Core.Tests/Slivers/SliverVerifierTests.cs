@@ -50,7 +50,7 @@ public sealed class SliverVerifierTests
     [InlineData(13, 91)]
     [InlineData(13, 200_000)]
     [InlineData(100, 4557)]
-    public void Checking_many_slivers_at_once_reports_the_fault_of_each(int shards, int size)
+    public void Batch_verification_reports_a_separate_result_for_each_sliver(int shards, int size)
     {
         EncodedBlob blob = new(shards, new byte[size]);
         List<Sliver> slivers = [];

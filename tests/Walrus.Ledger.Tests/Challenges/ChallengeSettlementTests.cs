@@ -98,7 +98,7 @@ public sealed class ChallengeSettlementTests
     }
 
     [Fact]
-    public void A_settlement_is_reported_for_an_unopened_round_but_not_without_a_round()
+    public void A_settlement_is_reported_only_if_a_round_was_started_even_if_it_never_opened()
     {
         _bench.PauseFor(0);
         Assert.False(_bench.Settle()!.Applied);

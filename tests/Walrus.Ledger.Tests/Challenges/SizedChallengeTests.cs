@@ -78,7 +78,7 @@ public sealed class SizedChallengeTests
     }
 
     [Fact]
-    public void A_genesis_can_lower_the_disk_speed_without_breaking_old_clients()
+    public void A_genesis_can_lower_the_assumed_disk_speed_without_breaking_old_clients()
     {
         Genesis genesis = Old.WithNewRules().WithNodesPerDisk(4);
         ChallengeBench bench = new(genesis);

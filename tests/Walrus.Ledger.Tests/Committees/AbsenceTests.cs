@@ -135,7 +135,7 @@ public sealed class AbsenceTests
     }
 
     [Fact]
-    public void A_node_dropped_for_failed_challenges_stays_out_after_the_network_is_opened()
+    public void A_node_dropped_for_failed_challenges_stays_excluded_after_OpenNetwork_is_activated()
     {
         ChallengeBench bench = new();
         TestLedger ledger = bench.Ledger;

@@ -108,7 +108,7 @@ public sealed class DeclaredRepairTests
     [InlineData(1, 3, true)]
     [InlineData(4, 7, false)]
     [InlineData(4, 8, true)]
-    public void The_repair_time_limit_resets_only_after_a_long_enough_pause(int epochs, int pause, bool isNew)
+    public void The_repair_time_limit_resets_only_after_the_waiting_period(int epochs, int pause, bool isNew)
     {
         Epoch first = Machine.Epoch;
         Repair(epochs);

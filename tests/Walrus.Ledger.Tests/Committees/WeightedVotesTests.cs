@@ -18,7 +18,7 @@ public sealed class WeightedVotesTests
     public static TheoryData<string> SystemCapacities => Vectors.Ids(Topic, "systemCapacity");
 
     [Theory, MemberData(nameof(Prices))]
-    public void The_price_is_the_lowest_that_a_quorum_accepts(string id)
+    public void The_selected_price_is_the_lowest_price_that_a_quorum_accepts(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         Assert.Equal(vector.Expect.U64("value"), WeightedVotes.Price(Votes(vector), vector.Given.Int("n")));
@@ -26,7 +26,7 @@ public sealed class WeightedVotesTests
     }
 
     [Theory, MemberData(nameof(Capacities))]
-    public void The_capacity_is_the_highest_that_a_quorum_offers(string id)
+    public void The_selected_capacity_is_the_highest_capacity_that_a_quorum_offers(string id)
     {
         VectorCase vector = Vectors.Case(Topic, id);
         Assert.Equal(vector.Expect.U64("value"), WeightedVotes.Capacity(Votes(vector), vector.Given.Int("n")));

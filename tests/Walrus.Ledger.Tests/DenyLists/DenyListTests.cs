@@ -85,7 +85,7 @@ public sealed class DenyListTests
     }
 
     [Fact]
-    public void A_protocol_version_is_announced_by_a_member_with_a_quorum()
+    public void A_member_can_announce_a_certified_protocol_version()
     {
         _ledger.NextEpoch();
         LedgerEvent announced = Assert.Single(_ledger.Ok(_ledger.NodeAccounts[0], Version(start: 2)).Events);

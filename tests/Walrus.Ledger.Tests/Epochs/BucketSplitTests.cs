@@ -18,7 +18,7 @@ public sealed class BucketSplitTests
     public static TheoryData<string> Burns => Vectors.Ids("token", "epochBurn");
 
     [Theory, MemberData(nameof(Splits))]
-    public void A_bucket_is_split_into_the_burn_the_rewards_and_the_remainder(string id)
+    public void Epoch_payments_are_split_into_burned_rewarded_and_carried_over_amounts(string id)
     {
         VectorCase vector = Vectors.Case("reward-split", id);
         BucketSplit split = BucketSplit.Of(
@@ -66,7 +66,7 @@ public sealed class BucketSplitTests
     }
 
     [Theory, MemberData(nameof(Burns))]
-    public void Three_percent_of_a_bucket_is_burned(string id)
+    public void Three_percent_of_epoch_payments_are_burned(string id)
     {
         VectorCase vector = Vectors.Case("token", id);
         ulong bucket = vector.Given.U64("bucket");

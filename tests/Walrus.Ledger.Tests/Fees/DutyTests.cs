@@ -16,7 +16,7 @@ namespace Walrus.Ledger.Tests.Fees;
 public sealed class DutyTests
 {
     [Fact]
-    public void Accounts_without_WAL_can_perform_all_duties_while_an_attacker_raises_the_price()
+    public void Accounts_without_WAL_can_send_duty_transactions_while_an_attacker_raises_fees()
     {
         ChallengeBench bench = Challenged();
         TestLedger ledger = bench.Ledger;
@@ -39,7 +39,7 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void A_duty_is_included_in_a_block_that_is_full_of_paid_transactions()
+    public void A_duty_transaction_is_included_even_if_paid_transactions_fill_the_block()
     {
         TestLedger ledger = FeeBench.Open();
         SignedTransaction duty = SyncDone(ledger);
@@ -50,7 +50,7 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void A_duplicate_duty_is_omitted_without_a_fee()
+    public void A_duplicate_duty_transaction_is_omitted_without_a_fee()
     {
         TestLedger ledger = FeeBench.Open();
         ledger.Produce(SyncDone(ledger));
@@ -78,7 +78,7 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void A_network_wide_step_uses_the_duty_lane_only_when_it_is_due()
+    public void Ending_the_vote_uses_the_duty_lane_only_when_it_is_due()
     {
         TestLedger ledger = FeeBench.Open();
         ledger.Sync();
@@ -107,7 +107,7 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void Repeatable_or_unauthorized_transactions_are_not_duties()
+    public void Repeatable_or_unauthorized_transactions_cannot_use_the_duty_lane()
     {
         ChallengeBench bench = Challenged();
         (TestLedger ledger, ObjectId node) = (bench.Ledger, bench.Ledger.NodeId(0));
@@ -129,7 +129,7 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void Duties_are_limited_by_their_own_budget()
+    public void Duty_transactions_are_limited_by_a_separate_budget()
     {
         TestLedger ledger = new(Make.Genesis(nodes: 40, shards: 40) with { Parameters = [FeeBench.ByCommittee] });
         ledger.SwitchOnOpenNetwork();
@@ -144,7 +144,7 @@ public sealed class DutyTests
     }
 
     [Fact]
-    public void Duties_are_identified_even_when_fees_are_disabled()
+    public void Duty_transactions_are_identified_even_when_fees_are_disabled()
     {
         TestLedger ledger = new();
 

@@ -34,7 +34,7 @@ public sealed class GrowthTests
     [InlineData(Flood.Attributes)]
     [InlineData(Flood.Nodes)]
     [InlineData(Flood.Mixed)]
-    public void Journal_and_state_grow_by_at_most_twice_the_lowest_targets(Flood flood) => Gen.Int.ForAll(
+    public void Journal_and_state_growth_stays_within_twice_the_minimum_targets(Flood flood) => Gen.Int.ForAll(
         seed =>
         {
             TestLedger ledger = FeeBench.Open();
@@ -47,7 +47,7 @@ public sealed class GrowthTests
     [Suite(Suite.Simulations)]
     [InlineData(Flood.Junk)]
     [InlineData(Flood.Mixed)]
-    public void Journal_and_state_grow_by_at_most_twice_the_default_targets(Flood flood) =>
+    public void Journal_and_state_growth_stays_within_twice_the_default_targets(Flood flood) =>
         Gen.Int.ForAll(seed => RunDay(FeeBench.Open(), flood, new Random(seed), longestPauseMs: 8000), iter: 1);
 
     private static void RunDay(TestLedger ledger, Flood flood, Random random, int longestPauseMs)

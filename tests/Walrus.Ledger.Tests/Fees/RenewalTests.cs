@@ -77,7 +77,7 @@ public sealed class RenewalTests
     }
 
     [Fact]
-    public void An_extension_beyond_the_capacity_is_not_a_renewal()
+    public void An_extension_that_exceeds_the_capacity_cannot_use_the_renewal_lane()
     {
         TestLedger ledger = FeeBench.Open();
         BlobObject blob = ledger.Store(ledger.Developer, root: 1, epochs: 1);
@@ -105,7 +105,7 @@ public sealed class RenewalTests
     }
 
     [Fact]
-    public void A_shared_blob_pays_the_fee_for_its_single_renewal()
+    public void A_shared_blob_is_renewed_only_once_and_pays_the_fee_from_its_funds()
     {
         TestLedger ledger = FeeBench.Open();
         ObjectId shared = ledger.Ok(ledger.Developer, new ShareBlob(ledger.Store(ledger.Developer, root: 1, epochs: 1).Id)).Created[0];
@@ -123,7 +123,7 @@ public sealed class RenewalTests
     }
 
     [Fact]
-    public void Renewals_have_a_budget_and_do_not_pay_for_copies()
+    public void Renewals_are_limited_by_a_budget_and_are_not_charged_for_other_copies_of_a_blob()
     {
         TestLedger ledger = FeeBench.Closed();
         List<ObjectId> copies = ledger.StoreAll(Enumerable.Repeat(1UL, 800), epochs: 3);

@@ -21,7 +21,7 @@ public sealed class FeatureSwitchTests
     private LedgerMachine Machine => _ledger.Machine;
 
     [Fact]
-    public void Denying_a_blob_ends_it_only_after_the_feature_is_activated()
+    public void A_denied_blob_is_removed_only_after_the_feature_is_activated()
     {
         BlobObject before = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 1, epochs: 9));
         BlobObject after = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 2, epochs: 9));

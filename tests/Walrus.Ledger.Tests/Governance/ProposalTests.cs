@@ -143,7 +143,7 @@ public sealed class ProposalTests
     }
 
     [Fact]
-    public void Proposals_are_rejected_if_they_are_unknown_out_of_range_or_too_many()
+    public void Unknown_out_of_range_and_excess_proposals_are_rejected()
     {
         Refused(Reason.EUnknownParameter, new GovernedChange.SetParameter((GovernedParameter)999, 1));
         Refused(Reason.EInvalidParameterValue, new GovernedChange.SetParameter(GovernedParameter.ChallengeWindows, 15));

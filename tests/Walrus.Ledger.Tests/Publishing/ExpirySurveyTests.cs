@@ -14,7 +14,7 @@ public sealed class ExpirySurveyTests
     private LedgerMachine Machine => _ledger.Machine;
 
     [Fact]
-    public void Sites_and_kept_collections_are_ordered_by_when_their_funds_run_out()
+    public void Sites_and_auto_renewed_collections_are_ordered_by_when_their_funds_run_out()
     {
         ObjectId kept = Keep(Publish(epochs: 2), fundedEpochs: 100);
         BlobObject shown = Publish(epochs: 3);

@@ -12,7 +12,7 @@ public sealed class OwnedReservationsTests
     private readonly TestLedger _ledger = new();
 
     [Fact]
-    public void A_reservation_is_not_listed_while_a_blob_uses_it_and_returns_on_deletion()
+    public void A_reservation_is_unlisted_while_a_blob_uses_it_and_listed_again_after_deletion()
     {
         BlobObject blob = _ledger.Register(_ledger.Developer, root: 1, deletable: true);
         Assert.Empty(Of(_ledger.Developer));

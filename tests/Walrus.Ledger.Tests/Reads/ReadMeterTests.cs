@@ -116,7 +116,7 @@ public sealed class ReadMeterTests
     }
 
     [Fact]
-    public void A_gateway_never_loses_more_than_one_batch() =>
+    public void A_gateway_never_delivers_more_than_one_unpaid_batch() =>
         Gen.Select(Gen.Int[0, 3], Gen.ULong[0, 6 * MiB]).Array[1, 40].ForAll(steps =>
         {
             ReadChannel channel = Channel with { Balance = 1_000_000 };

@@ -90,7 +90,7 @@ public sealed class BatchTests
     }
 
     [Fact]
-    public void A_one_epoch_extension_by_another_account_does_not_use_up_the_renewal()
+    public void A_one_epoch_extension_by_another_account_does_not_prevent_a_renewal()
     {
         ObjectId shared = _ledger.Share(root: 1, epochs: 1, Funds);
         _ledger.Ok(_ledger.Treasury, new ExtendSharedBlob(shared, 1));

@@ -90,7 +90,7 @@ public sealed class CapacityTests
     }
 
     [Fact]
-    public void Live_blobs_never_take_more_than_the_highest_voted_capacity() => Gen.Int.ForAll(
+    public void Live_blobs_never_exceed_the_highest_voted_capacity() => Gen.Int.ForAll(
         seed =>
         {
             Random random = new(seed);

@@ -57,7 +57,7 @@ public sealed class PriceSpikeTests
     }
 
     [Fact]
-    public void A_sender_may_spend_its_own_money_at_any_price()
+    public void The_price_spike_limit_does_not_apply_to_funds_that_the_sender_provides()
     {
         ObjectId shared = _ledger.Share(root: 1, epochs: 20, Funds);
         _ledger.VotePrice(5000);

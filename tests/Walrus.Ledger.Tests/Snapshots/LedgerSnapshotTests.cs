@@ -70,7 +70,7 @@ public sealed class LedgerSnapshotTests
     }
 
     [Fact]
-    public void Changes_made_while_a_snapshot_is_open_reach_the_ledger_but_not_the_snapshot()
+    public void Changes_made_during_a_snapshot_are_applied_to_the_ledger_but_not_to_the_snapshot()
     {
         Fill();
         LedgerMachine twin = Replayed();

@@ -100,7 +100,7 @@ public sealed class StoreFailureTests
     }
 
     [Fact]
-    public void A_snapshot_with_a_wrong_hash_leaves_a_store_that_does_not_open()
+    public void A_store_cannot_be_opened_after_restoring_a_snapshot_with_a_wrong_hash()
     {
         MemoryStateStore store = new();
         ReadOnlyMemory<byte>[] frames = [.. StoreComparison.TakeSnapshot(_ledger.Machine)[..^1], new byte[32]];

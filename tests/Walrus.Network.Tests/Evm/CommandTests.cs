@@ -13,7 +13,7 @@ public sealed class CommandTests
 {
     [Fact]
     [Needs(Tool.Anvil)]
-    public async Task A_user_without_WAL_can_order_endow_and_get_a_refund()
+    public async Task A_user_without_WAL_can_place_an_order_create_an_endowment_and_get_a_refund()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(more: ["--dashboard-port", $"{DashboardPort}"]);
         await File.WriteAllTextAsync(rig.PathOf("a"), "first");

@@ -27,7 +27,7 @@ public sealed class CreditTests
     [InlineData(8, 300, 1000, 100, null)]
     [InlineData(15, 0, 1000, 100, null)]
     [InlineData(15, 300, 1000, 90, null)]
-    public void Credit_depends_on_the_endowments_balance_rate_and_paid_date_and_on_the_limit(
+    public void Credit_depends_on_the_balance_rate_paid_until_date_and_credit_limit(
         int rate, int balance, int limit, int storedUntil, int? expected)
     {
         Endowment terms = new(default, default, default, default, Size: 1, rate, Notice: Day, PaidUntil: 100 * Day, balance);
@@ -42,7 +42,7 @@ public sealed class CreditTests
     [InlineData(15, 3, null, null)]
     [InlineData(15, 11, 0, null)]
     [InlineData(11, 3, 0, null)]
-    public void The_last_days_of_a_balance_are_funded_by_the_keepers_recent_margin(int rate, int days, int? paidFrom, int? expected)
+    public void The_keeper_pays_for_the_last_days_of_an_endowment_from_its_recent_profit(int rate, int days, int? paidFrom, int? expected)
     {
         Endowment terms = new(default, default, default, default, Size: 1, rate, Notice: Day, PaidUntil: 100 * Day, days * rate);
         Credit credit = new(terms, Day * 1000, StorageCost: 10, FeeCost: 0, Limit: 30, MinEpochs: 0)
@@ -125,7 +125,7 @@ public sealed class CreditTests
     }
 
     [Fact]
-    public void An_active_paid_endowment_gets_the_minimum_epochs_even_above_the_credit_limit()
+    public void A_paying_endowment_is_renewed_for_the_minimum_period_even_above_the_credit_limit()
     {
         Endowment terms = new(default, default, default, default, Size: 1, RatePerDay: 15, Day, PaidUntil: 100 * Day, Balance: 9000);
         Credit credit = new(terms, EpochMs: Day * 1000, StorageCost: 10, FeeCost: 0, Limit: 1, MinEpochs: 14);
@@ -136,7 +136,7 @@ public sealed class CreditTests
     }
 
     [Fact, Suite(Suite.Contracts), Needs(Tool.Anvil)]
-    public async Task Blobs_last_until_the_reported_date_while_gas_is_expensive_and_claims_resume_afterwards()
+    public async Task Blobs_survive_high_gas_prices_until_the_reported_date_and_claims_then_resume()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(period: "5d");
         byte[] brief = [1], lasting = [2];

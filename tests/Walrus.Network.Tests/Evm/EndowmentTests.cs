@@ -58,7 +58,7 @@ public sealed class EndowmentTests
     }
 
     [Fact]
-    public async Task The_keeper_extends_blobs_for_a_third_party_claim_but_not_for_an_unpaid_date()
+    public async Task The_keeper_extends_blobs_after_a_third_party_claim_but_not_for_unpaid_time()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         byte[] claimed = [1], unpaid = [2];
@@ -122,7 +122,7 @@ public sealed class EndowmentTests
     }
 
     [Fact]
-    public async Task The_keeper_does_not_buy_storage_for_time_paid_at_a_tiny_rate_after_a_rate_increase()
+    public async Task A_rate_increase_does_not_make_the_keeper_buy_storage_for_underpaid_time()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         byte[] blob = [1];

@@ -53,7 +53,7 @@ public sealed class OwnerCommandTests
     }
 
     [Fact, Suite(Suite.Contracts)]
-    public async Task Status_reports_an_early_end_for_a_low_rate_and_raising_the_rate_keeps_the_blob()
+    public async Task Status_warns_of_early_expiry_at_a_low_rate_and_raising_the_rate_prevents_it()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync(period: "5d");
         byte[] saved = [4], lost = [5];

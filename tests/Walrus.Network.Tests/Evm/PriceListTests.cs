@@ -15,7 +15,7 @@ public sealed class PriceListTests
     [Theory]
     [InlineData($"native=2000000000000000000,{Token}=6", 3)]
     [InlineData($"{Token}=6:5", 5)]
-    public void A_tokens_gas_price_is_explicit_or_derived_from_the_native_price(string text, int perCoin)
+    public void The_gas_price_in_a_token_is_configured_or_derived_from_the_native_price(string text, int perCoin)
     {
         TokenPrice price = PriceList.TryParse(text)!.Find(EvmAddress.Parse(Token))!;
         Assert.Equal(6 + perCoin, price.Of(frost: 1_000_000_000, wei: TokenPrice.WeiPerCoin));

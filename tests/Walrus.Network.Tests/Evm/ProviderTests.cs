@@ -159,7 +159,7 @@ public sealed class ProviderTests
     }
 
     [Fact]
-    public async Task The_first_quote_covers_expensive_precompiles_and_a_rollups_data_fee()
+    public async Task The_first_quote_includes_expensive_precompiles_and_the_rollup_data_fee()
     {
         const string Oracle = "0x420000000000000000000000000000000000000f";
         BigInteger dataFee = BigInteger.Pow(10, 16);

@@ -46,7 +46,7 @@ public sealed class SenderTests : IAsyncLifetime
     [InlineData(Fault.LatestLags)]
     [InlineData(Fault.RateLimit)]
     [InlineData(Fault.NoPendingState)]
-    public async Task A_payment_is_made_once_and_is_visible_on_return_despite_provider_faults(Fault fault)
+    public async Task A_payment_is_sent_once_and_confirmed_before_returning_despite_provider_faults(Fault fault)
     {
         Proxy.Faults.Chances[fault] = 1;
         Task<Receipt> paying = PayAsync(Payment);

@@ -37,7 +37,7 @@ public sealed class SharedServiceTests
         };
 
     [Fact]
-    public async Task A_process_has_one_quilt_budget_of_512_MiB_and_one_node_reputation()
+    public async Task All_roles_share_one_512_MiB_quilt_budget_and_one_node_reputation_tracker()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 7 });
         IServiceProvider process = network.Services(0);
@@ -57,7 +57,7 @@ public sealed class SharedServiceTests
     }
 
     [Fact]
-    public async Task The_keepers_extensions_use_the_renewal_lane()
+    public async Task Extensions_by_the_keeper_use_the_renewal_lane()
     {
         await using WalrusNetwork network =
             await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Operators = 4, OpenNetwork = true });

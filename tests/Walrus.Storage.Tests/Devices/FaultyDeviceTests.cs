@@ -51,7 +51,7 @@ public sealed class FaultyDeviceTests
     }
 
     [Fact]
-    public void Every_operation_can_fail()
+    public void A_fault_can_be_injected_into_every_operation()
     {
         var device = new FaultyDevice(_disk, _ => _fault);
         device.Create("file").Dispose();

@@ -93,7 +93,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_failed_sync_fails_the_flush_and_loses_only_that_disks_blobs()
+    public async Task A_failed_sync_fails_the_flush_and_loses_only_the_blobs_on_that_disk()
     {
         await using MultiDiskStore store = new([await _a.OpenAsync(), await _b.OpenAsync()]);
         Guid before = store.StoreId;
@@ -172,7 +172,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task Duplicates_on_a_returning_disk_are_merged_using_the_later_end_epoch()
+    public async Task Duplicates_on_a_reconnected_disk_are_merged_using_the_later_end_epoch()
     {
         await FillAloneAsync(_a);
         DiskRoster without;
@@ -195,7 +195,7 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_recovered_copy_is_preferred_to_a_damaged_copy_on_a_returning_disk()
+    public async Task A_recovered_copy_is_preferred_to_a_damaged_copy_on_a_reconnected_disk()
     {
         await FillAloneAsync(_a);
         await FillAloneAsync(_b);

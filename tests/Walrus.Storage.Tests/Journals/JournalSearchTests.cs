@@ -15,7 +15,7 @@ public sealed class JournalSearchTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_search_returns_a_point_shortly_before_the_requested_record()
+    public async Task A_search_returns_a_position_shortly_before_the_requested_record()
     {
         await WriteAsync();
         LocalDevice device = new(_folder.Path);

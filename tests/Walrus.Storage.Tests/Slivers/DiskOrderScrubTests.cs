@@ -23,7 +23,7 @@ public sealed class DiskOrderScrubTests
     [InlineData(300)]
     [InlineData(40_000)]
     [InlineData(2_500_000)]
-    public async Task The_scrub_reaches_most_of_a_hard_disks_sequential_speed(int sliverBytes)
+    public async Task The_scrub_reaches_most_of_the_sequential_speed_of_a_hard_disk(int sliverBytes)
     {
         HardDisk disk = new();
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk.Mount(), null, cancellationToken: Cancel);

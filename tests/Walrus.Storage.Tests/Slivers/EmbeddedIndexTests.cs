@@ -55,7 +55,7 @@ public sealed class EmbeddedIndexTests : IDisposable
     }
 
     [Fact]
-    public async Task After_a_kill_the_index_catches_up_with_the_log()
+    public async Task The_index_catches_up_with_the_log_after_a_process_kill()
     {
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(Store, Options, Cancel);
         for (byte number = 0; number < Count; number++)

@@ -18,7 +18,7 @@ public sealed class EmbeddedStoreBundleTests
     [InlineData(200, 100, 1, 1)]
     [InlineData(2000, 100, 4, 1)]
     [InlineData(9, 1 << 20, 3, 9)]
-    public async Task A_blob_takes_one_write_and_one_read_unless_it_is_large(int count, int length, int writes, int reads)
+    public async Task A_blob_needs_only_one_disk_write_and_one_disk_read_unless_it_is_large(int count, int length, int writes, int reads)
     {
         using TemporaryFolder folder = TemporaryFolder.InMemory();
         List<DeviceOperationKind> seen = [];

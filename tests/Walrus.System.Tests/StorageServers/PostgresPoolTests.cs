@@ -45,7 +45,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
     }
 
     [Fact]
-    public async Task The_server_ends_every_session_of_a_vanished_machine_within_15_s()
+    public async Task The_server_closes_all_sessions_of_a_dead_client_within_15_seconds()
     {
         const string Seconds = """
             SELECT greatest(
@@ -84,7 +84,7 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
     }
 
     [Fact]
-    public async Task The_error_for_a_full_server_suggests_a_remedy()
+    public async Task The_connection_limit_error_suggests_a_fix()
     {
         string database = await server.CreateDatabaseAsync();
         using (PostgresPool owner = PostgresPool.Acquire(database))

@@ -67,7 +67,7 @@ public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Stopped_hosts_and_loopback_hosts_do_not_become_founders()
+    public async Task Stopped_hosts_and_loopback_hosts_are_excluded_from_the_genesis()
     {
         await _registry.AnnounceAsync(Host(1), Cancellation);
         await StopAllHostsAsync();
@@ -94,7 +94,7 @@ public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_host_that_joins_later_gets_the_next_name_unless_it_reuses_a_nodes_address()
+    public async Task A_host_that_joins_later_gets_the_next_name_unless_it_reuses_a_node_address()
     {
         await _registry.AnnounceAsync(Host(1), Cancellation);
         await RefusedAsync("conflicts with node-0", () => _registry.AnnounceAsync(Host(2) with { Name = "node-0" }, Cancellation));

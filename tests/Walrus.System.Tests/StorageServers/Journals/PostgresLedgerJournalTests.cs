@@ -63,7 +63,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
 
     /// <summary>Simulates a frozen writer, whose connection stays open, with a link that discards all traffic.</summary>
     [Fact]
-    public async Task A_silent_writer_is_replaced_and_cannot_append_when_it_returns()
+    public async Task An_unresponsive_writer_is_replaced_and_cannot_append_when_it_resumes()
     {
         NpgsqlConnectionStringBuilder connection = new(_connectionString);
         await using TestLink link = new(connection.Port);
@@ -171,7 +171,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     /// Checks the server's TCP keepalives, which release the lock of a machine that lost power without closing its connections.
     /// </summary>
     [Fact]
-    public async Task Keepalive_settings_detect_a_vanished_writer_within_seconds()
+    public async Task Keepalive_settings_detect_a_dead_writer_within_seconds()
     {
         await using NpgsqlDataSource source = NpgsqlDataSource.Create(_connectionString);
         await using NpgsqlConnection session = await source.OpenConnectionAsync(Cancel);

@@ -11,7 +11,7 @@ public sealed class BundleFormatTests
     private static readonly BundleName Name = new(Store, Generation: 10, Number: 11, Bytes.Blob(0xcd));
 
     [Fact]
-    public void A_bundles_name_and_table_match_the_specification()
+    public void The_bundle_name_and_table_match_the_specification()
     {
         Assert.Equal($"00112233445566778899aabbccddeeff/bundle/0000000a/0000000b-cd{new string('0', 62)}", Name.Path);
         Assert.Equal(Name, BundleName.TryParse(Name.Path));

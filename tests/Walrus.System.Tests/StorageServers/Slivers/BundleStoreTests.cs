@@ -29,7 +29,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     public ValueTask DisposeAsync() => _bench.DisposeAsync();
 
     [Fact]
-    public async Task A_renewal_survives_a_kill_without_any_request_to_Azure()
+    public async Task A_renewal_survives_a_process_kill_without_any_request_to_Azure()
     {
         Assert.Empty(await _bench.Traffic.RecordAsync(async () =>
         {
@@ -240,7 +240,7 @@ public sealed class BundleStoreTests(AzuriteServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_slow_upload_that_spans_two_store_generations_survives_a_kill()
+    public async Task A_slow_upload_that_spans_two_store_generations_survives_a_process_kill()
     {
         InterruptNext(HttpMethod.Put, async () =>
         {
