@@ -36,7 +36,6 @@ public static class DashboardApp
     /// <summary>Adds the dashboard's services.</summary>
     /// <param name="services">The services of the web application.</param>
     /// <param name="process">The services of the process, which include the ledger replica and the grains.</param>
-    /// <param name="options">The dashboard's options.</param>
     public static IServiceCollection AddWalrusDashboard(
         this IServiceCollection services, IServiceProvider process, DashboardOptions options)
     {

@@ -15,7 +15,7 @@ public sealed record DashboardOptions(int? GatewayPort)
     /// <summary>The gateway's URL for browsers, or null to use the dashboard's host with the gateway's port.</summary>
     public Uri? Gateway { get; init; }
 
-    /// <summary>Whether stores may need a token.</summary>
+    /// <summary>Whether uploads may require a token.</summary>
     public bool TakesToken { get; init; }
 
     /// <summary>The base path of the dashboard's pages, with leading and trailing slashes.</summary>

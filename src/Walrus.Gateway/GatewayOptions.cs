@@ -21,7 +21,7 @@ public record GatewaySettings
     /// <summary>Settings of the aggregator.</summary>
     public ReadingOptions Reading { get; init; } = new();
 
-    /// <summary>The options for upload tokens, or null if stores do not require a token.</summary>
+    /// <summary>The options for upload tokens, or null if uploads do not require a token.</summary>
     public TokenOptions? Tokens { get; init; }
 
     /// <summary>

@@ -48,7 +48,7 @@ internal static class StartBanner
     private static void PrintDashboard(TextWriter console, string url, SignInOptions? signIn)
     {
         console.WriteLine($"dashboard            {url}");
-        // The output may be a log, which must not hold a token that outlives the process.
+        // The output may be written to a log, so do not print a token that stays valid after the process exits.
         if (signIn is TokenSignIn token)
             console.WriteLine($"sign-in              {url}/sign-in#{(token.IsTemporary ? token.Token : "<your token>")}");
     }
@@ -74,7 +74,7 @@ internal static class StartBanner
         (S3Host host, BlobAccount account) = (services.GetRequiredService<S3Host>(), services.GetRequiredService<BlobAccount>());
         console.WriteLine($"s3                   {host.Url!.ToString().TrimEnd('/')}");
 
-        // Output that is redirected may be a log, which must not hold a key that outlives the process.
+        // Redirected output may be written to a log, so do not print a key that stays valid after the process exits.
         console.WriteLine(options is { Dev: true, S3Settings.RootKey: null } && (options.KeysFolder is null || !Console.IsOutputRedirected)
             ? $"s3 key               {Exports(host)}"
             : $"s3 key               {(s3.EnvironmentFile is { } file ? $"in {file}; " : "")}`walrus s3 env` prints the exports");
@@ -111,7 +111,7 @@ internal static class StartBanner
             console.WriteLine($"development account  {account.Address}{(account.KeyFile is { } file ? $", key in {file}" : "")}");
         console.WriteLine();
         console.WriteLine("try:");
-        // In Windows PowerShell, curl is another command, and > writes UTF-16.
+        // In Windows PowerShell, curl is an alias for a different command, and > writes UTF-16.
         (string curl, string write) = OperatingSystem.IsWindows()
             ? ("curl.exe", "Set-Content hello.txt 'hello, walrus';")
             : ("curl", "echo hello, walrus > hello.txt &&");

@@ -51,7 +51,7 @@ public static class WalrusHostingExtensions
         builder.Services.AddSingleton<IStorageNodeConnector>(parts.Transport);
         builder.Services.AddWalrusActors(parts.ToActorParts());
         ProcessProblems.Register(builder.Services, parts);
-        // The health board logs each problem once. The health checks would log it for every request.
+        // The health registry logs each problem once. The health checks would log it for every request.
         builder.Logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);
         builder.AddWalrusNodes(parts.Nodes, parts.NodeSettings);
         if (parts.Nodes.Count > 0)

@@ -26,7 +26,7 @@ public static class WalrusServer
     private const int Stopped = 0;
     private const int NeverStarts = 2;
 
-    /// <summary>The exit code of a process that may work when it is started again.</summary>
+    /// <summary>The exit code for a failure that a restart may fix.</summary>
     internal const int Failed = 1;
 
     // Requests in progress get this long to finish. StopRequest terminates the process if the whole shutdown takes too long.
@@ -43,9 +43,10 @@ public static class WalrusServer
     private const int ThreadsToSpare = 4;
 
     /// <summary>Runs until SIGTERM or Ctrl-C.</summary>
-    /// <param name="args">The command-line arguments.</param>
     /// <param name="configure">Lets a custom program add its own services to the host.</param>
-    /// <returns>0 when it was asked to stop, 2 when an option or a file keeps it from starting, 1 when another start may help.</returns>
+    /// <returns>
+    /// The exit code: 0 after a requested shutdown, 2 if an option or a file is invalid, or 1 for a failure that a restart may fix.
+    /// </returns>
     public static async Task<int> RunAsync(string[] args, Action<IHostApplicationBuilder>? configure = null)
     {
         if (OperatingSystem.IsWindows())
@@ -87,7 +88,7 @@ public static class WalrusServer
             }
             catch (StateStoreException failure) when (restarted is not { } last || time.GetElapsedTime(last) > RestartInterval)
             {
-                // The ledger must not be read while its store is rebuilt, which a restart ensures.
+                // Restart the host, so that nothing reads the ledger while its store is rebuilt.
                 await Console.Error.WriteLineAsync($"{ServerFailure.Explain(failure)} The server is restarting.");
                 (restarted, attempts) = (time.GetTimestamp(), 1);
             }

@@ -20,7 +20,9 @@ public interface IStorageNode
     RedStuffParameters Parameters { get; }
 
     /// <summary>Returns the blob id and metadata as a BCS-encoded BlobMetadataWithId.</summary>
-    /// <exception cref="StorageNodeRefusalException">MetadataNotFound (also: not registered, expired), ForbiddenBlob.</exception>
+    /// <exception cref="StorageNodeRefusalException">
+    /// MetadataNotFound (also for an unregistered or expired blob), ForbiddenBlob.
+    /// </exception>
     ValueTask<IMemoryOwner<byte>> GetMetadataAsync(BlobId blob, CancellationToken cancellation);
 
     /// <summary>Verifies the metadata against the blob id and stores it durably.</summary>
@@ -44,13 +46,13 @@ public interface IStorageNode
     ValueTask<IMemoryOwner<byte>> GetSliverAsync(BlobId blob, SliverPairIndex pair, Axis axis, CancellationToken cancellation);
 
     /// <summary>Verifies a sliver against the stored metadata and makes it durable.</summary>
-    /// <param name="blob">The blob it belongs to.</param>
     /// <param name="pair">The pair index from the request path.</param>
     /// <param name="axis">The axis from the request path.</param>
     /// <param name="sliver">The BCS-encoded SliverData.</param>
     /// <param name="cancellation">Cancels the call. Data that is already durable is kept.</param>
-    /// <exception cref="StorageNodeRefusalException">NotRegistered, MetadataNotFound, InvalidSliver (also: bytes that do not decode),
-    /// SliverIndexMismatch, ShardNotAssigned.</exception>
+    /// <exception cref="StorageNodeRefusalException">
+    /// NotRegistered, MetadataNotFound, InvalidSliver (also for malformed bytes), SliverIndexMismatch, ShardNotAssigned.
+    /// </exception>
     ValueTask<StoreOutcome> PutSliverAsync(
         BlobId blob, SliverPairIndex pair, Axis axis, ReadOnlyMemory<byte> sliver, CancellationToken cancellation);
 
@@ -61,16 +63,14 @@ public interface IStorageNode
         PutSliverAsync(blob, pair, axis, sliver, cancellation);
 
     /// <summary>Returns whether the node holds the sliver.</summary>
-    /// <exception cref="StorageNodeRefusalException">ShardNotAssigned.</exception>
+    /// <exception cref="StorageNodeRefusalException">The shard is not assigned to the node (ShardNotAssigned).</exception>
     ValueTask<StoredStatus> SliverStatusAsync(BlobId blob, SliverPairIndex pair, Axis axis, CancellationToken cancellation);
 
     /// <summary>Signs a confirmation that every shard of the node durably holds its sliver pair of the blob.</summary>
-    /// <param name="blob">The blob.</param>
-    /// <param name="persistence">Permanent, or the deletable blob object.</param>
+    /// <param name="persistence">Identifies the deletable blob object, or specifies a permanent blob.</param>
     /// <param name="wait">How long to wait for the registration, or zero not to wait.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusalException">
-    /// NotRegistered (also: the object is of another blob or kind), MissingSlivers.
+    /// NotRegistered (also if the object belongs to another blob or has another persistence type), MissingSlivers.
     /// </exception>
     ValueTask<SignedMessage> ConfirmAsync(BlobId blob, BlobPersistence persistence, TimeSpan wait, CancellationToken cancellation);
 
@@ -98,9 +98,7 @@ public interface IStorageNode
     ValueTask<SignedMessage> JudgeProofAsync(BlobId blob, Axis axis, ReadOnlyMemory<byte> proof, CancellationToken cancellation);
 
     /// <summary>Returns the slivers of a shard to its owner in the current committee.</summary>
-    /// <param name="request">The signed request.</param>
     /// <param name="sender">The public key that the sender claims to have signed with.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusalException">
     /// RequestUnauthorized, MessageVerificationFailed, InvalidEpoch, SliverCountExceedsLimit, ShardNotAssigned.
     /// </exception>
@@ -108,6 +106,5 @@ public interface IStorageNode
 
     /// <summary>Returns the node's health report.</summary>
     /// <param name="detailed">Whether to list the shards one by one.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     ValueTask<NodeHealth> HealthAsync(bool detailed, CancellationToken cancellation);
 }

@@ -18,7 +18,8 @@ namespace Walrus.Node;
 internal static class NodeServices
 {
     /// <summary>
-    /// Adds healing, shard transfers and challenge answers. <see cref="ActorExtensions.AddWalrusActors"/> calls this by name.
+    /// Adds healing, shard transfers and challenge answers. <see cref="ActorExtensions.AddWalrusActors"/> calls this method through
+    /// reflection.
     /// </summary>
     public static void Register(IServiceCollection services)
     {

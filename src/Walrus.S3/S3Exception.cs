@@ -1,6 +1,6 @@
 namespace Walrus.S3;
 
-/// <summary>Ends a request with one of S3's error codes. Throw it where the reason is known.</summary>
+/// <summary>Thrown to end a request with an S3 error code. Throw it from the code that knows the cause.</summary>
 internal sealed class S3Exception(int status, string code, string message) : Exception(message)
 {
     public int Status => status;

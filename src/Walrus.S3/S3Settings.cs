@@ -30,7 +30,7 @@ public sealed record S3Settings
     /// <summary>The access key with all permissions. If null, it is derived from <c>buckets.key</c>.</summary>
     public S3Credentials? RootKey { get; init; }
 
-    /// <summary>Buckets that are created at the start if they are missing, and given their declared settings.</summary>
+    /// <summary>The buckets to create at startup if they do not exist. Their declared settings are applied at every startup.</summary>
     internal IReadOnlyList<DeclaredBucket> Buckets { get; init; } = [];
 }
 
@@ -42,7 +42,9 @@ public sealed record S3Credentials(string AccessKey, string SecretKey)
     /// <summary>Returns only the key's id, so that the secret never appears in logs.</summary>
     public override string ToString() => AccessKey;
 
-    /// <summary>Turns 32 random bytes into a key with Amazon's lengths, and without characters that a shell or a URL must escape.</summary>
+    /// <summary>
+    /// Creates credentials from 32 random bytes. They have the same lengths as Amazon's, and need no escaping in a shell or a URL.
+    /// </summary>
     internal static S3Credentials FromRandom(byte[] random) =>
         new($"WK{Convert.ToHexString(random, 0, 9)}", Convert.ToHexStringLower(random, 12, 20));
 }
@@ -55,12 +57,12 @@ internal sealed class S3Setup
 
     public S3Settings Settings { get; init; } = new();
 
-    /// <summary>The gateway's limits and blocklist apply to S3 too.</summary>
+    /// <summary>The gateway's settings, whose limits and blocklist also apply to S3.</summary>
     public GatewaySettings Gateway { get; init; } = new();
 
     public required MasterKey Key { get; init; }
 
-    /// <summary>The folder of the SQLite database, which is used without <see cref="PostgresConnection"/>.</summary>
+    /// <summary>The folder of the SQLite database, which is used if <see cref="PostgresConnection"/> is not set.</summary>
     public required string Folder { get; init; }
 
     public string? PostgresConnection { get; init; }

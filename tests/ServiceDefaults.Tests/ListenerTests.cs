@@ -12,7 +12,7 @@ using OpenTelemetry.Exporter;
 
 namespace Walrus.ServiceDefaults.Tests;
 
-/// <summary>One generic host and two web applications in one process, as the server runs them.</summary>
+/// <summary>Tests one generic host and two web applications in one process, which is how the server runs them.</summary>
 public sealed class ListenerTests : IAsyncLifetime
 {
     private readonly IHost _host = CreateHost();

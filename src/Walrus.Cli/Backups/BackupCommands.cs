@@ -6,7 +6,7 @@ using Walrus.Cli.Output;
 namespace Walrus.Cli.Backups;
 
 /// <summary>
-/// Implements <c>walrus backup</c> and <c>walrus restore</c> by running the server executable, which has the code for the stores.
+/// Implements <c>walrus backup</c> and <c>walrus restore</c> by running the server executable, which contains the storage providers.
 /// </summary>
 internal static class BackupCommands
 {

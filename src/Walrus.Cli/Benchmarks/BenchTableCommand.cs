@@ -48,7 +48,6 @@ internal static class BenchTableCommand
 
 /// <summary>Formats goals as a table that can be pasted into a document.</summary>
 /// <param name="machine">A description of the machine that ran the benchmarks.</param>
-/// <param name="goals">The rows.</param>
 internal sealed class GoalTable(string machine, IReadOnlyList<Goal> goals) : IReport
 {
     /// <inheritdoc/>

@@ -4,7 +4,7 @@ namespace Walrus.Cli.Benchmarks;
 
 /// <summary>
 /// Measures the encoding and decoding goals at 1000 shards. Each time is the lowest CPU time of several runs, so that other load on the
-/// machine has little effect. The floors and aims are for one Zen 4 core at 3.4 GHz with AVX-512 and GFNI.
+/// machine has little effect. The required and target values are for one Zen 4 core at 3.4 GHz with AVX-512 and GFNI.
 /// </summary>
 /// <param name="runner">Runs the measurements.</param>
 /// <param name="smallFile">A file of 1 KB.</param>

@@ -128,7 +128,6 @@ internal sealed class DiscardingSliverSink : ISliverSink
 }
 
 /// <summary>Discards a decoded blob, and optionally compares it with the original first.</summary>
-/// <param name="source">The original blob.</param>
 internal sealed class DiscardingBlobTarget(IBlobSource source) : IBlobTarget
 {
     /// <summary>Whether written data is compared with the source.</summary>

@@ -5,7 +5,7 @@ using Walrus.Core.Platforms;
 
 namespace Walrus.Cli.Development;
 
-/// <summary>A server that runs as long as the command that started it.</summary>
+/// <summary>A server process that runs until the command that started it exits.</summary>
 internal sealed partial class ServerRun : IDisposable
 {
     private const int Terminate = 15;

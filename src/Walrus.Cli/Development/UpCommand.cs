@@ -55,7 +55,7 @@ internal static class UpCommand
     private static FieldReport Describe(ServerBanner banner) =>
         new FieldReport().Add("url", banner.Url).Add("dashboard", banner.DashboardUrl).Add("s3", banner.S3Url).Add("wallet", banner.Wallet);
 
-    // PowerShell also ends a string at typographic quotes. Doubling escapes them.
+    // PowerShell also treats typographic quotes as string delimiters. They are escaped by doubling.
     private static string QuoteForPowerShell(string text) =>
         $"'{string.Concat(text.Select(static c => c is '\'' or (>= '\u2018' and <= '\u201b') ? $"{c}{c}" : $"{c}"))}'";
 

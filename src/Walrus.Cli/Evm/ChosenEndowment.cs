@@ -12,7 +12,7 @@ internal sealed record ChosenEndowment(EscrowContract Escrow, BigInteger Id, End
 {
     public bool IsWithdrawable => IsFrozen || Terms.IsClosedAt(Now);
 
-    /// <summary>Whether the paid date has passed, so that the chain no longer shows that the blobs are stored.</summary>
+    /// <summary>Whether the paid-until date has passed, so that the chain no longer shows that the blobs are stored.</summary>
     public bool IsOverdue => Terms.PaidUntil < Now;
 
     private string State =>

@@ -4,15 +4,15 @@ using Walrus.Storage.Clusters;
 namespace Walrus.Cli.Founding;
 
 /// <summary>
-/// Connects to a cluster that has a secret, using the same two environment variables as its hosts. They are not command-line options,
-/// because other users can see a command line.
+/// Connects to a cluster that uses a cluster secret, using the same two environment variables as its hosts. They are not command-line
+/// options, because other users can see a command line.
 /// </summary>
 internal static class ClusterAccess
 {
     private const string DatabaseVariable = "ConnectionStrings__walrusdb";
     private const string Source = $"Export {ClusterSecret.Variable} and {DatabaseVariable} with the values that the cluster's hosts have.";
 
-    /// <summary>Whether the environment has a cluster's secret.</summary>
+    /// <summary>Whether the cluster secret is set in the environment.</summary>
     public static bool IsConfigured => Environment.GetEnvironmentVariable(ClusterSecret.Variable) is not null;
 
     /// <summary>

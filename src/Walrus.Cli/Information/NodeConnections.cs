@@ -11,7 +11,6 @@ internal sealed class NodeConnections : IDisposable
     private readonly IStorageNodeConnector _connector;
 
     /// <param name="console">The console, which may supply an HTTP handler to use instead of sockets.</param>
-    /// <param name="network">The nodes' network.</param>
     /// <param name="timeout">The timeout for a request to a node.</param>
     public NodeConnections(CommandConsole console, LedgerInfo network, TimeSpan timeout)
     {

@@ -8,7 +8,6 @@ namespace Walrus.Cli.Information;
 /// <summary>A storage node's health report, or the reason why there is none.</summary>
 /// <param name="Id">The node's id on the ledger, if known.</param>
 /// <param name="Name">The node's name, if known.</param>
-/// <param name="Url">The node's URL.</param>
 /// <param name="Health">The health that the node reported.</param>
 /// <param name="Failure">The reason why the request failed.</param>
 internal sealed record NodeHealthReport(string? Id, string? Name, Uri Url, NodeHealth? Health, string? Failure)

@@ -11,7 +11,7 @@ internal sealed class BlobReading(Gateway gateway, ReadPayer payer, CommandConso
     /// <exception cref="CommandFailedException">The blob has expired or was deleted.</exception>
     public async Task<ReadReceipt> ReadAsync(BlobId blob, Stream destination, CancellationToken cancellationToken)
     {
-        // A blob that is printed to a terminal must not mix with the progress line.
+        // Hide the progress line if the blob is printed to the terminal, so that the two are not interleaved.
         using Line? line = console.OutputIsTerminal && destination == console.Bytes ? null : new Line(console);
         try
         {

@@ -7,7 +7,6 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Cli.Network;
 
 /// <summary>A request to buy space and register a blob for an account.</summary>
-/// <param name="Blob">The blob id.</param>
 /// <param name="Root">The root of the Merkle tree over the sliver pairs.</param>
 /// <param name="Size">The unencoded size in bytes.</param>
 /// <param name="Epochs">The lifetime in epochs, including the current epoch.</param>

@@ -43,7 +43,7 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
     public string? Folder => folder;
 
     /// <summary>
-    /// The hosts that have announced a node to a cluster with a secret, whether or not the node is registered on the ledger.
+    /// The hosts that have announced a node in the cluster's registry, whether or not the node is registered on the ledger.
     /// </summary>
     public IReadOnlyList<AnnouncedNode> Announced { get; private init; } = [];
 

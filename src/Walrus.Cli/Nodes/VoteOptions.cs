@@ -19,7 +19,6 @@ internal sealed class VoteOptions
     private Option[] All => [_storage, _write, _read, _capacity];
 
     /// <summary>Adds the options to a command.</summary>
-    /// <param name="command">The command.</param>
     /// <param name="required">Whether at least one of the options must be specified.</param>
     public void AddTo(Command command, bool required)
     {

@@ -16,7 +16,7 @@ internal enum AccountUse
     /// <summary>The command needs an account only to pay for reads.</summary>
     Reads,
 
-    /// <summary>The command stores through the gateway, and the account owns the result if there is an account.</summary>
+    /// <summary>The command stores through the gateway. If an account is available, it owns the result.</summary>
     MayOwn,
 
     Signs,
@@ -51,7 +51,7 @@ internal sealed class ClientOptions(AccountUse use)
     /// <summary>Whether the command may store blobs, for which a gateway can require tokens.</summary>
     public bool Stores { get; init; }
 
-    /// <summary>The options that make an account required.</summary>
+    /// <summary>The options that require an account.</summary>
     public Option[] NeedAccount { get; init; } = [];
 
     public Command Runs(Command command, CommandConsole console, Func<ClientSession, ParseResult, CancellationToken, Task<IReport>> work)

@@ -56,8 +56,8 @@ internal sealed class KeepOption
     }
 
     /// <summary>
-    /// Rejects an implausibly distant date. Anyone can fund a small version for centuries, and that must not commit the owner to funding a
-    /// large version for as long.
+    /// Rejects an implausibly distant date. Anyone can cheaply fund a small version of a site for centuries, and the owner must not then
+    /// have to fund a large version for equally long.
     /// </summary>
     private static async Task RequirePlausibleAsync(ClientSession session, Epoch end, CancellationToken cancellationToken)
     {

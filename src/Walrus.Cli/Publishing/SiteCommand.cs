@@ -7,7 +7,7 @@ using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
-/// <summary><c>walrus site</c>: manages sites, which are stable addresses that the account moves from one collection to the next.</summary>
+/// <summary><c>walrus site</c>: manages sites, which are stable addresses that their owner can point at a different collection.</summary>
 internal static class SiteCommand
 {
     public const string NameOrId = $"a site's id, or a name of {SitePointer.NameForm}";

@@ -8,7 +8,6 @@ using Walrus.Core.Quilts;
 namespace Walrus.Cli.Quilts;
 
 /// <summary>A file that the user wants to pack into a quilt.</summary>
-/// <param name="Path">The file's path.</param>
 /// <param name="Identifier">The file's name in the quilt.</param>
 /// <param name="Given">The tags that the user specified.</param>
 internal sealed record QuiltEntry(string Path, string Identifier, QuiltTags Given)

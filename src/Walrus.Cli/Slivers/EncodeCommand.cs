@@ -47,7 +47,7 @@ internal static class EncodeCommand
         .Add("all_secondary_data_sha256", digests?.AllSecondaryData)
         .Add("all_pairs_bcs_sha256", digests?.AllPairsBcs);
 
-    /// <summary>The encoding of one file.</summary>
+    /// <summary>Encodes one file.</summary>
     private sealed record Encoding(BlobEncoder Encoder, IBlobSource Source, CommandConsole Console, CancellationToken CancellationToken)
     {
         public VerifiedBlobMetadata ToNowhere()

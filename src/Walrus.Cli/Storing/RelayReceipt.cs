@@ -12,7 +12,6 @@ namespace Walrus.Cli.Storing;
 internal static class RelayReceipt
 {
     /// <summary>Creates the receipt for a new blob object.</summary>
-    /// <param name="blob">The blob object.</param>
     /// <param name="shared">The shared object that wraps the blob object, if there is one.</param>
     /// <param name="cost">The amount that the account paid, in FROST.</param>
     /// <param name="epochs">The number of epochs that were bought, or null if the object was already registered.</param>
@@ -20,7 +19,7 @@ internal static class RelayReceipt
         blob.BlobId, blob.Id, shared, blob.Storage.End, cost,
         ToJson(new(NewlyCreated: new(BlobBody.Of(blob), OperationOf(blob.Storage.Size, epochs), cost, shared))));
 
-    /// <summary>Creates the receipt for a store that was skipped because an existing permanent copy lasts long enough.</summary>
+    /// <summary>Creates the receipt for an upload that was skipped because an existing permanent copy lasts long enough.</summary>
     public static StoreReceipt OfCopy(BlobId blob, BlobStatus.Permanent copy) => new(
         blob, null, null, copy.EndEpoch, 0,
         ToJson(new(AlreadyCertified: new(blob, null, new(copy.StatusEvent.TxDigest, copy.StatusEvent.EventSeq), copy.EndEpoch.Value))));

@@ -18,11 +18,9 @@ namespace Walrus.Cli.Storing;
 /// <summary>
 /// Stores blobs through an upload relay. The account registers and certifies each blob, and the relay sends it to the storage nodes.
 /// </summary>
-/// <param name="url">The relay's URL.</param>
 /// <param name="gateway">The gateway that submits the transactions.</param>
 /// <param name="account">The account that pays and signs. It is disposed with this object.</param>
 /// <param name="maxFee">The maximum fee for each transaction, or null to use the network's default.</param>
-/// <param name="network">The network's details.</param>
 /// <param name="console">The console that shows progress.</param>
 internal sealed class RelayStore(
     Uri url, Gateway gateway, Ed25519Account account, ulong? maxFee, NetworkDetails network, CommandConsole console) : IBlobStore

@@ -55,7 +55,7 @@ public abstract class S3Component : ComponentBase, IDisposable
         }
         catch (OperationCanceledException) when (_leaving.IsCancellationRequested)
         {
-            // The viewer has left the page.
+            // Ignore the failure, because the viewer has left the page.
         }
         finally
         {
@@ -75,7 +75,7 @@ public abstract class S3Component : ComponentBase, IDisposable
         }
         catch (Exception left) when (left is JSDisconnectedException or ObjectDisposedException)
         {
-            // The viewer has left the page.
+            // Ignore the failure, because the viewer has left the page.
         }
     }
 }

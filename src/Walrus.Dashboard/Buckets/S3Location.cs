@@ -16,7 +16,7 @@ internal sealed record S3Location(Uri? PublicUrl = null, string? Obstacle = null
 
     public Uri? Endpoint => FindLocal is null ? PublicUrl : FindLocal();
 
-    /// <summary>The reason why there is no endpoint.</summary>
+    /// <summary>The reason why no S3 endpoint is available.</summary>
     public string Absence => FindLocal is not null ? "S3 is starting. This page resumes automatically."
         : Obstacle is not null ? $"S3 is off: {Obstacle.TrimEnd('.')}."
         : "This process does not serve S3. Add s3 to its --roles, or name the server that does with --s3-url.";

@@ -47,7 +47,6 @@ internal sealed record Lifespan(uint? Ends, ulong? Funds, bool IsRunningLow)
 /// blobs.
 /// </summary>
 /// <param name="Object">The id of the site, or of the root's blob object.</param>
-/// <param name="Collection">The collection.</param>
 /// <param name="Name">The display name, if there is one.</param>
 /// <param name="Lifespan">How long the collection lasts.</param>
 internal sealed record CollectionView(ObjectId Object, BlobId Collection, string? Name, Lifespan Lifespan)

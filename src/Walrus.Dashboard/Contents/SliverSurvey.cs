@@ -41,7 +41,6 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
     /// <param name="known">The previous result.</param>
     /// <param name="isArriving">Whether slivers are still being uploaded to the nodes.</param>
     /// <param name="changed">A task that completes when the network changes.</param>
-    /// <param name="cancellation">Cancels the survey.</param>
     public async Task PauseAsync(IEnumerable<NodeSlivers> known, bool isArriving, Task changed, CancellationToken cancellation)
     {
         bool isRepaired = known.All(static node => node.Present is not { } present || present.Length == node.Shards.Length);

@@ -49,7 +49,6 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
     /// <param name="before">Only blobs that were certified before this event position are listed.</param>
     /// <param name="text">Part of a name or the beginning of an id, or an empty string to list all blobs.</param>
     /// <param name="count">The maximum number of blobs.</param>
-    /// <param name="cancellation">Cancels the operation.</param>
     public async Task<IReadOnlyList<StoredFile>> ListAsync(ulong before, string text, int count, CancellationToken cancellation) =>
         (await ListPageAsync(before, text, count, hiddenOwners: [], cancellation)).Files;
 

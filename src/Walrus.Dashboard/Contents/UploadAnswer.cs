@@ -4,17 +4,16 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Dashboard.Contents;
 
 /// <summary>The gateway's response to an upload.</summary>
-/// <param name="Blob">The id of the stored blob, or null if the store failed.</param>
+/// <param name="Blob">The id of the stored blob, or null if the upload failed.</param>
 /// <param name="WasKnown">Whether the network already had the blob.</param>
-/// <param name="Trouble">The gateway's error message if the store failed.</param>
+/// <param name="Trouble">The gateway's error message if the upload failed.</param>
 public sealed record UploadAnswer(BlobId? Blob, bool WasKnown, string? Trouble)
 {
-    /// <summary>The epoch at which the blob expires, or null if the store failed.</summary>
+    /// <summary>The epoch at which the blob expires, or null if the upload failed.</summary>
     public uint? Ends { get; private init; }
 
     /// <summary>Parses a response.</summary>
     /// <param name="status">The HTTP status code, or 0 if there was no response.</param>
-    /// <param name="body">The response body.</param>
     public static UploadAnswer Read(int status, string body)
     {
         if (status == 0)

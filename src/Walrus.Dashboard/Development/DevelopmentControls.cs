@@ -18,8 +18,6 @@ public sealed class DevelopmentControls(IGrainFactory grains, ClockDriver clock)
     public Task<string?> StartAsync(string node) => TryAsync(() => grains.GetGrain<INodeControlGrain>(node).StartAsync());
 
     /// <summary>Injects a fault into a node's storage or responses.</summary>
-    /// <param name="node">The node's name.</param>
-    /// <param name="fault">The fault to inject.</param>
     /// <param name="rate">The probability of the fault, from 0 to 1.</param>
     public Task<string?> InjectAsync(string node, Fault fault, double rate)
     {

@@ -15,8 +15,6 @@ public sealed record AccountRecord(
     Address Address, ulong Balance, ulong Transactions, ImmutableArray<LedgerObject> Objects, ObjectId? After)
 {
     /// <summary>Looks up an account, and returns null if nothing was ever sent to it. Call this under the replica's lock.</summary>
-    /// <param name="machine">The ledger.</param>
-    /// <param name="address">The account.</param>
     /// <param name="after">The last object of the previous page, or null for the first page.</param>
     /// <param name="count">The page size.</param>
     public static AccountRecord? Find(LedgerMachine machine, Address address, ObjectId? after, int count)

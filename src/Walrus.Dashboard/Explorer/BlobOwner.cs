@@ -4,7 +4,6 @@ using Walrus.Ledger;
 namespace Walrus.Dashboard.Explorer;
 
 /// <summary>One registration of a blob. Several accounts may each own one.</summary>
-/// <param name="Object">The blob object.</param>
 /// <param name="Account">The object's owner, or null if it is shared.</param>
 /// <param name="IsDeletable">Whether the owner may delete it before it expires.</param>
 /// <param name="IsPooled">Whether the blob is in a storage pool. The pool's owner then counts as the blob's owner.</param>

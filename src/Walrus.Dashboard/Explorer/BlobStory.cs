@@ -8,8 +8,6 @@ namespace Walrus.Dashboard.Explorer;
 public static class BlobStory
 {
     /// <summary>Returns a blob's latest events, oldest first. Call this under the replica's lock.</summary>
-    /// <param name="machine">The ledger.</param>
-    /// <param name="blob">The blob.</param>
     /// <param name="most">The maximum number of events.</param>
     public static IReadOnlyList<LedgerEvent> Of(LedgerMachine machine, BlobId blob, int most)
     {

@@ -45,9 +45,7 @@ internal sealed class BlockSearch(LedgerArchive archive)
 
     /// <summary>Returns a page of matching blocks, searching downwards from a height.</summary>
     /// <param name="newest">The first height to look at.</param>
-    /// <param name="matches">The condition.</param>
     /// <param name="known">An earlier result for the same condition. Its blocks are not read again.</param>
-    /// <param name="cancellationToken">Cancels the search.</param>
     public async Task<FoundBlocks> FindAsync(
         ulong newest, Func<Block, bool> matches, FoundBlocks? known, CancellationToken cancellationToken)
     {

@@ -221,7 +221,7 @@ internal sealed class SignInGate(SignInOptions options)
     private sealed record Session(string Id, DateTimeOffset End);
 }
 
-/// <summary>The reason why a viewer is back on the sign-in page.</summary>
+/// <summary>The reason why a viewer was sent back to the sign-in page.</summary>
 internal enum SignInError
 {
     WrongToken,

@@ -5,10 +5,9 @@ using Walrus.Ledger.Events;
 namespace Walrus.Dashboard.Views;
 
 /// <summary>The data of one chart.</summary>
-/// <param name="Title">The chart's heading.</param>
 /// <param name="Axis">The horizontal axis.</param>
 /// <param name="Format">Formats a value with its unit.</param>
-/// <param name="MinTop">The vertical axis reaches at least this value.</param>
+/// <param name="MinTop">The minimum upper bound of the vertical axis.</param>
 /// <param name="Lines">The data series.</param>
 internal sealed record Chart(string Title, ChartAxis Axis, Func<double, string> Format, double MinTop, params TrendLine[] Lines)
 {

@@ -4,7 +4,7 @@ using Walrus.Ledger.Blobs;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>The original file, as a blob's attributes describe it.</summary>
+/// <summary>The name and type of a blob's original file, from the blob's attributes.</summary>
 /// <param name="Name">The file name, or null if the attributes have none.</param>
 /// <param name="Type">The media type or "quilt", or null if the attributes have none.</param>
 public sealed record FileLabel(string? Name, string? Type)

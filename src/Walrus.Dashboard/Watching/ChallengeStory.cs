@@ -32,7 +32,6 @@ public sealed record ChallengeStory(uint Epoch)
     };
 
     /// <summary>Returns a copy that includes the next event.</summary>
-    /// <param name="body">The event.</param>
     /// <param name="height">The height of the event's block.</param>
     public ChallengeStory With(EventBody body, ulong height) => body switch
     {

@@ -4,7 +4,7 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>A figure that the ledger changes.</summary>
+/// <summary>A statistic whose value is changed by ledger events.</summary>
 public enum LedgerFigure
 {
     /// <summary>The WAL that has been burned, which also determines the supply.</summary>

@@ -15,7 +15,6 @@ internal sealed class HistoryWriter
         ImmutableDictionary.CreateBuilder<(LedgerFigure, ObjectId), ulong>();
 
     /// <summary>Processes the next event.</summary>
-    /// <param name="item">The event.</param>
     /// <param name="ended">The time of the event's block. It is needed only for events that end an epoch.</param>
     public void Take(LedgerEvent item, DateTimeOffset? ended)
     {

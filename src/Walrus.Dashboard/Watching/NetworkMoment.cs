@@ -48,7 +48,7 @@ public sealed record NetworkMoment
     /// <summary>The problems of the cluster's processes, named as in <c>/health</c>.</summary>
     internal string[] Problems { get; init; } = [];
 
-    /// <summary>How many more disks with slivers may fail; null if the disks are unknown.</summary>
+    /// <summary>The number of additional sliver disks that can fail, or null if the disks are unknown.</summary>
     internal ToleranceBody? DiskTolerance { get; init; }
 
     /// <summary>Every sample of the last hour, oldest first.</summary>

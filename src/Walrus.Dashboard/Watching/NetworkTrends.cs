@@ -11,7 +11,7 @@ namespace Walrus.Dashboard.Watching;
 /// <param name="Ended">The end of the interval, according to the machine's clock.</param>
 /// <param name="Length">The length of the interval.</param>
 /// <param name="Reads">The reads that the gateway completed.</param>
-/// <param name="Stores">The stores that the gateway completed.</param>
+/// <param name="Stores">The uploads that the gateway completed.</param>
 /// <param name="Stored">The number of encoded bytes that were paid for at the end of the interval.</param>
 public sealed record TrendPoint(DateTimeOffset Ended, TimeSpan Length, RequestTotal Reads, RequestTotal Stores, ulong Stored)
 {
@@ -103,7 +103,7 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // The server is stopping.
+            // The cancellation is expected, because the server is stopping.
         }
     }
 

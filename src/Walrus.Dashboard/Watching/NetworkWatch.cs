@@ -52,7 +52,7 @@ public sealed partial class NetworkWatch(
     /// <summary>The source of <see cref="NetworkMoment.Consensus"/>.</summary>
     internal ConsensusMonitor? Consensus { get; set; }
 
-    /// <summary>The health board to which failures to query the network are reported.</summary>
+    /// <summary>The health registry to which failures to query the network are reported.</summary>
     internal HealthRegistry? Board { get; set; }
 
     internal AccountNames? Names { get; set; }

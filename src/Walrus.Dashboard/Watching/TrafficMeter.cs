@@ -6,7 +6,7 @@ namespace Walrus.Dashboard.Watching;
 
 /// <summary>The rates at which this process reads and stores blobs and S3 objects.</summary>
 /// <param name="Reads">The number of reads per second.</param>
-/// <param name="Writes">The number of stores per second.</param>
+/// <param name="Writes">The number of uploads per second.</param>
 public sealed record Traffic(double Reads, double Writes);
 
 /// <summary>The count and total duration of successful requests.</summary>
@@ -65,7 +65,6 @@ public sealed class TrafficMeter : IDisposable
 
     /// <summary>Starts listening.</summary>
     /// <param name="meters">The process's meter factory, which distinguishes its instruments from those of other hosts.</param>
-    /// <param name="time">The clock.</param>
     public TrafficMeter(IMeterFactory meters, TimeProvider time)
     {
         _time = time;
@@ -87,7 +86,7 @@ public sealed class TrafficMeter : IDisposable
     /// <summary>Whether a gateway in this process publishes metrics.</summary>
     public bool HasGateway => _hasGateway;
 
-    /// <summary>The totals of all reads and stores since listening started.</summary>
+    /// <summary>The totals of all reads and uploads since listening started.</summary>
     public (RequestTotal Reads, RequestTotal Stores) Totals
     {
         get

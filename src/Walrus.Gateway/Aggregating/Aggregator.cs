@@ -139,7 +139,7 @@ internal sealed class Aggregator(
         }
     }
 
-    /// <summary>Returns whether so many nodes have blocked the blob that they must include at least one honest node.</summary>
+    /// <summary>Returns whether enough nodes have blocked the blob that at least one of them must be honest.</summary>
     private static bool IsBlocked(BlobUnavailableException refused, CommitteeSnapshot committee)
     {
         HashSet<Uri> blocking = [.. refused.NodesRefusing(StorageNodeReason.ForbiddenBlob)];

@@ -124,8 +124,6 @@ internal sealed class StreamEndpoint(Aggregator aggregator, BlobDelivery deliver
 internal sealed class BlobDelivery(Aggregator aggregator, ReadPayments payments)
 {
     /// <summary>Sends a blob, or a range of it. <c>HEAD</c> requests are free.</summary>
-    /// <param name="http">The request.</param>
-    /// <param name="metadata">The blob.</param>
     /// <param name="part">The range to send, or null for the whole blob.</param>
     /// <param name="check">The consistency check to apply when the whole blob is read.</param>
     /// <param name="announce">Sets the status and headers. It is called once the first bytes are ready to be sent.</param>

@@ -160,7 +160,9 @@ public sealed partial class Blocklist
     }
 }
 
-/// <summary>Reports a damaged blocklist in <c>/health</c>: something that the operator meant to block may still be served.</summary>
+/// <summary>
+/// Reports an invalid blocklist file in <c>/health</c>, because content that the operator meant to block may still be served.
+/// </summary>
 internal sealed class BlocklistCheck(Blocklist blocklist) : IJob
 {
     public JobOptions Options { get; } = new("blocklist") { NeedsLedger = false, MaxBackoffPeriods = 1 };
@@ -169,7 +171,7 @@ internal sealed class BlocklistCheck(Blocklist blocklist) : IJob
 
     public Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        // Anyone can read /health, so it does not quote the file.
+        // The message does not quote the file, because /health is public.
         const string Failure = "the file of --blocklist is unreadable or has an invalid line; the log has the cause";
         return Task.FromResult(StepResult.FailedIf(blocklist.FindFault() is null ? null : Failure));
     }

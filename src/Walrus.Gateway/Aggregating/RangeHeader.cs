@@ -15,7 +15,6 @@ internal static class RangeHeader
     private const string Unit = "bytes=";
 
     /// <summary>Reads the header of a request for a blob of <paramref name="size"/> bytes.</summary>
-    /// <param name="request">The request.</param>
     /// <param name="tag">The ETag that <c>If-Range</c> must match, if that header is present.</param>
     /// <param name="size">The size of the blob in bytes.</param>
     /// <param name="part">The requested range, which is never empty, or null for the whole blob.</param>

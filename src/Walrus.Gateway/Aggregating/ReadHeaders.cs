@@ -11,7 +11,6 @@ namespace Walrus.Gateway.Aggregating;
 internal static class ReadHeaders
 {
     /// <summary>Sets the headers that are common to 200, 206 and 304 responses.</summary>
-    /// <param name="response">The response.</param>
     /// <param name="tag">The ETag. It is sent without quotes, because existing clients compare it in that form.</param>
     /// <param name="takesRanges">Whether range requests are supported.</param>
     public static void SetValidators(HttpResponse response, string tag, bool takesRanges)

@@ -38,7 +38,7 @@ internal sealed class TokenGate(TokenOptions options, TimeProvider time)
     }
 }
 
-/// <summary>A token that is reserved for one store. Disposing it releases the token unless it has been spent.</summary>
+/// <summary>A token that is reserved for one upload. Disposing it releases the token unless it has been spent.</summary>
 internal sealed class AdmittedToken(UploadToken token, bool verifiesUpload, UsedTokens used) : IDisposable
 {
     private bool _isSpent;
@@ -63,7 +63,7 @@ internal sealed class AdmittedToken(UploadToken token, bool verifiesUpload, Used
             RequireSize(announced);
     }
 
-    /// <summary>Spends the token on a store of the given size.</summary>
+    /// <summary>Marks the token as used for an upload of the given size.</summary>
     /// <exception cref="RefusalException">The token does not allow this size.</exception>
     public void Spend(long bytes)
     {
@@ -84,7 +84,7 @@ internal sealed class AdmittedToken(UploadToken token, bool verifiesUpload, Used
     }
 }
 
-/// <summary>Remembers the ids of used tokens until they expire, because each token is valid for only one store.</summary>
+/// <summary>Remembers the ids of used tokens until they expire, because each token is valid for only one upload.</summary>
 internal sealed class UsedTokens
 {
     private const int MaxTokens = 10_000;
@@ -92,8 +92,7 @@ internal sealed class UsedTokens
     private readonly Lock _lock = new();
     private readonly Dictionary<string, ulong> _expiries = new(StringComparer.Ordinal);
 
-    /// <summary>Reserves a token for one store.</summary>
-    /// <param name="id">The token's id.</param>
+    /// <summary>Reserves a token for one upload.</summary>
     /// <param name="lastSecond">The last time at which the token is accepted, in Unix seconds.</param>
     /// <param name="now">The current time, in Unix seconds.</param>
     /// <exception cref="RefusalException">The token has already been used, or the set of used tokens is full.</exception>
@@ -111,7 +110,7 @@ internal sealed class UsedTokens
         }
     }
 
-    /// <summary>Releases a token after a rejected store, so that it can be used again.</summary>
+    /// <summary>Releases a token after a rejected upload, so that it can be used again.</summary>
     public void GiveBack(string id)
     {
         lock (_lock)

@@ -46,7 +46,7 @@ public sealed class TokenKey
         }
     }
 
-    /// <summary>Whether the holder of the key signed the bytes.</summary>
+    /// <summary>Returns whether the signature of the bytes is valid for this key.</summary>
     public bool IsSigned(byte[] bytes, byte[] signature) => _verify(bytes, signature);
 
     private static Func<byte[], byte[], bool> Shared(HashAlgorithmName hash, byte[] key) =>

@@ -1,6 +1,6 @@
 namespace Walrus.Gateway.Authentication;
 
-/// <summary>Options for validating the tokens that authorize stores through a publisher.</summary>
+/// <summary>Options for validating the tokens that authorize uploads through a publisher.</summary>
 public sealed record TokenOptions
 {
     /// <summary>The key that verifies signatures, or null to skip verification because a proxy in front of the gateway does it.</summary>

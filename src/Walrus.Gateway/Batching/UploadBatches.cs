@@ -10,7 +10,6 @@ namespace Walrus.Gateway.Batching;
 /// </summary>
 /// <param name="publisher">Stores the quilts.</param>
 /// <param name="wait">How long a batch waits for more files after the previous batch has been stored.</param>
-/// <param name="time">The clock.</param>
 internal sealed class UploadBatches(Publisher publisher, TimeSpan wait, TimeProvider time)
 {
     private readonly Lock _lock = new();
@@ -19,7 +18,7 @@ internal sealed class UploadBatches(Publisher publisher, TimeSpan wait, TimeProv
 
     /// <summary>Stores a file in a batch with other files that have the same store parameters.</summary>
     /// <param name="file">The file's content. It is in use until the task completes.</param>
-    /// <param name="request">The parameters of the store.</param>
+    /// <param name="request">The storage parameters.</param>
     /// <param name="arrival">When the request arrived.</param>
     /// <returns>The batch, and the file's name in it.</returns>
     public async Task<(StoredBatch Batch, string Name)> StoreAsync(IBlobSource file, StoreRequest request, Arrival arrival)
@@ -53,7 +52,7 @@ internal sealed class UploadBatches(Publisher publisher, TimeSpan wait, TimeProv
     private async Task<StoredBatch> StoreAsync(UploadBatch batch, StoreRequest request, Arrival arrival)
     {
         Quilt? quilt = null;
-        // Other requests wait for this store too, so it is not canceled when the first client disconnects.
+        // Other requests wait for this upload too, so it is not canceled when the first client disconnects.
         PublishOutcome outcome = await publisher.StoreAsync(PackAsync, request, arrival, CancellationToken.None);
         return new StoredBatch(outcome, quilt!.Index);
 

@@ -62,8 +62,8 @@ internal sealed class CollectionEndpoints
     private sealed record Resolved(Visit Visit, Manifest Collection, WebsiteRules Rules, WebsiteResponse<ManifestFile> Answer)
     {
         /// <summary>
-        /// Whether a newer version of the site might give a different result. This is the case if the file is missing, or if another file
-        /// would be served for a path that looks like a file name.
+        /// Whether a newer version of the site might give a different result. This is the case if the file is missing, or if a fallback
+        /// file would be served for a path that looks like a file name.
         /// </summary>
         public bool MayBeOutdated => Visit.Site is not null && Answer.File?.Path != Visit.Path
             && (Answer.Status == StatusCodes.Status404NotFound || Visit.Path.Contains('.', StringComparison.Ordinal));
@@ -133,7 +133,9 @@ internal sealed class CollectionEndpoints
             : ServeAsync(http, () => new Visit(http, new BlobId(id), Site: null, rest[1], IsOrigin: false), pass);
     }
 
-    /// <summary>Looks up the id as a site or, at an origin, also as a collection. Returns null if the replica has neither.</summary>
+    /// <summary>
+    /// Looks up the id as a site. For a request to a site origin, the id may also be a collection. Returns null if the replica has neither.
+    /// </summary>
     private Visit? Visiting(HttpContext http, Bytes32 id, string path, bool isOrigin)
     {
         Visit? visit = _replica.Read(machine =>

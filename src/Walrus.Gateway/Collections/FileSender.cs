@@ -19,8 +19,6 @@ internal sealed class FileSender(Aggregator aggregator, BlobPieces pieces, ReadP
     private const int FreeRuns = 16, MinBytesPerRun = 256 << 10;
 
     /// <summary>Sends a file. Range and conditional headers apply only if the status is 200.</summary>
-    /// <param name="http">The request.</param>
-    /// <param name="file">The file.</param>
     /// <param name="status">The status code for a complete response.</param>
     /// <param name="describe">Sets the content type and caching headers. It is called once the response is ready to start.</param>
     /// <param name="pass">The concurrency permit, which is released before the body is sent.</param>

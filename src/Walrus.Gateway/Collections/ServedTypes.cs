@@ -12,8 +12,8 @@ using Walrus.Gateway.Payments;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Corrects the content types that clients guess when they publish. The guessed types are part of a collection's id, so the clients' table
-/// cannot change. A type that differs from the guess was chosen by the publisher and is left unchanged.
+/// Corrects the content types that clients guess when they publish. The guessed types are part of a collection's id, so the clients'
+/// content type mappings cannot change. A type that differs from the guess was chosen by the publisher and is left unchanged.
 /// </summary>
 internal sealed partial class ServedTypes(BlobPieces pieces, ReadPayments payments)
 {
@@ -22,7 +22,7 @@ internal sealed partial class ServedTypes(BlobPieces pieces, ReadPayments paymen
     // Browsers scan this many bytes for a page's character set.
     private const int SampleBytes = 1024;
 
-    // ASP.NET Core's table, plus the types that are missing or outdated in it.
+    // ASP.NET Core's content type mappings, with additions and corrections.
     private static readonly FileExtensionContentTypeProvider Table = new()
     {
         Mappings =

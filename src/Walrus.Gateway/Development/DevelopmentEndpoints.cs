@@ -29,7 +29,7 @@ internal sealed class DevelopmentEndpoints(
     public void Map(IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapGroup("/dev/v1");
-        // The list contains no secrets, and Aspire's dashboard links to it.
+        // This route has a looser check, because the node list contains no secrets and Aspire's dashboard links to it.
         group.MapGet("/nodes", Guarded(ListAsync, static request => ServerOwner.IsConnected(request) && request.Headers.Origin.Count == 0));
         group.MapPost("/nodes/{index:int}/stop", Guarded(http => SwitchAsync(http, nodes.StopAsync)));
         group.MapPost("/nodes/{index:int}/start", Guarded(http => SwitchAsync(http, nodes.StartAsync)));

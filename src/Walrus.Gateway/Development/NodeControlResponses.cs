@@ -13,7 +13,6 @@ internal static class NodeControlResponses
         http.RecordAsync(new NodeListBody([.. nodes.Select(ToBody)]));
 
     /// <summary>Runs an operation on the node whose index is in the path.</summary>
-    /// <param name="http">The request.</param>
     /// <param name="control">The operation. It returns false if there is no such node.</param>
     /// <param name="refusal">The error reason to return if the node does not support the operation.</param>
     /// <param name="answer">Writes the success response. If it is null, an empty object is returned.</param>

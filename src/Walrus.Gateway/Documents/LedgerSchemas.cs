@@ -97,7 +97,7 @@ internal static class RecordSchema
 
     private static JsonObject OfValue(Type type) => Type.GetTypeCode(type) switch
     {
-        // The ledger may hold values of a later version, which are written as numbers.
+        // The ledger may contain enum values from a later release, which are written as numbers.
         _ when type.IsEnum => new JsonObject
         {
             ["type"] = "string",

@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Http.Extensions;
 namespace Walrus.Gateway.Http;
 
 /// <summary>
-/// Middleware that finishes error responses. Errors are never cached, because missing content may appear a moment later. A request that
-/// matches no route gets a one-line explanation with the correct call. Clients can read the error even while still sending a body.
+/// Middleware that post-processes error responses. Errors are never cached, because missing content may appear a moment later. A request
+/// that matches no route gets a one-line explanation with the correct call. Clients can read the error even while still sending a body.
 /// </summary>
 public static class ErrorAdvice
 {

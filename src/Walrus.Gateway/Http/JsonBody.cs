@@ -18,7 +18,7 @@ internal static class JsonBody
         if (!request.HasJsonContentType())
             throw new RefusalException(
                 StatusCodes.Status415UnsupportedMediaType, "the body must be JSON, with Content-Type: application/json");
-        // Lift the server's limit, because the check below returns a more helpful error.
+        // Remove the server's limit, because the check below returns a more helpful error.
         ServerBodyLimit.Lift(request.HttpContext);
         using MemoryStream body = new();
         byte[] piece = new byte[16 << 10];

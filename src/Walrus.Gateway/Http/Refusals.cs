@@ -29,7 +29,6 @@ internal static class Refusals
         new(status, reason, message, ErrorDomains.Ledger);
 
     /// <summary>Wraps a handler so that any refusal that it throws is sent as an error response.</summary>
-    /// <param name="handler">The handler.</param>
     /// <param name="envelopeDomain">The error domain for malformed requests, on routes that never respond in plain text.</param>
     public static RequestDelegate Guard(RequestDelegate handler, string? envelopeDomain = null) => async http =>
     {

@@ -19,10 +19,7 @@ internal sealed class RequestTally
     private readonly Histogram<double> _duration;
 
     /// <summary>Creates the counter and a duration histogram.</summary>
-    /// <param name="meters">The meter factory.</param>
-    /// <param name="name">The name of the counter.</param>
     /// <param name="unit">The counter's unit, in braces.</param>
-    /// <param name="description">The counter's description.</param>
     public RequestTally(IMeterFactory meters, string name, string unit, string description)
     {
         _counter = meters.Create(WalrusTelemetry.Name).CreateCounter<long>(name, unit, description);

@@ -144,7 +144,7 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
         return WantsBcs(http.Request) ? http.OctetsAsync(BcsFormat.ToBytes(value)) : http.RecordAsync(toRecord(value));
     }
 
-    /// <summary>Whether the client wants BCS rather than JSON.</summary>
+    /// <summary>Returns whether the client requested BCS rather than JSON.</summary>
     public static bool WantsBcs(HttpRequest request) =>
         request.Headers.Accept.ToString().Contains(WalrusJson.BcsMediaType, StringComparison.OrdinalIgnoreCase);
 

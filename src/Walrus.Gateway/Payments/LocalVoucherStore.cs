@@ -4,8 +4,8 @@ using Walrus.Storage.Devices;
 namespace Walrus.Gateway.Payments;
 
 /// <summary>
-/// Stores one file per reader. A file is replaced atomically by writing a new file, flushing it and renaming it, so a crash cannot corrupt
-/// it. A file that is damaged anyway is ignored, and its unsettled payment is lost.
+/// Stores vouchers on disk, in one file per reader. A file is replaced atomically by writing a new file, flushing it and renaming it, so a
+/// crash cannot corrupt it. A file that is damaged anyway is ignored, and its unsettled payment is lost.
 /// </summary>
 public sealed class LocalVoucherStore : IVoucherStore
 {

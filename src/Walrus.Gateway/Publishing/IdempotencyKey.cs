@@ -10,7 +10,7 @@ using Walrus.Ledger.Objects;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>
-/// The <c>Idempotency-Key</c> header. A store that is repeated with the same key and content is not paid for again. A hash of the key is
+/// The <c>Idempotency-Key</c> header. An upload that is repeated with the same key and content is not paid for again. A hash of the key is
 /// stored on the blob object, so every gateway in the network recognizes it, even after a restart.
 /// </summary>
 /// <param name="Hash">The hash that is stored on the blob object.</param>

@@ -8,7 +8,7 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Gateway.Publishing;
 
-/// <summary>The result of a store (HTTP API 5.1). Each case corresponds to one key of the JSON response.</summary>
+/// <summary>The result of storing a blob (HTTP API 5.1). Each case corresponds to one key of the JSON response.</summary>
 internal abstract record PublishOutcome
 {
     private PublishOutcome() { }

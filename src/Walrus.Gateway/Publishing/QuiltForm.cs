@@ -148,7 +148,7 @@ internal sealed class QuiltFormTags
 
     private static KeyValuePair<string, string> ReadTag(JsonProperty tag)
     {
-        // A value that is not a string is kept as its JSON.
+        // A value that is not a string is stored as raw JSON text.
         string? value = tag.Value.ValueKind == JsonValueKind.String
             ? tag.Value.Text()
             : Encoding.UTF8.GetString(WalrusJson.ToUtf8(tag.Value.WriteTo));

@@ -11,13 +11,13 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Publishing;
 
-/// <summary>Converts the exceptions of stores to error responses (HTTP API 2, 5).</summary>
+/// <summary>Converts the exceptions of store operations to error responses (HTTP API 2, 5).</summary>
 internal sealed partial class StoreGuard(ILogger logger)
 {
     // A full disk is logged once, not for every upload.
     private bool _isDiskFull;
 
-    /// <summary>Runs a store, and sends an error response if it fails.</summary>
+    /// <summary>Runs a store operation, and sends an error response if it fails.</summary>
     public async Task RunAsync(HttpContext http, Func<Task> store)
     {
         try

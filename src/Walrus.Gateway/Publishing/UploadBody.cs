@@ -36,7 +36,6 @@ internal sealed class UploadBody
     /// <param name="length">The number of bytes that were received in earlier parts.</param>
     /// <param name="limit">The maximum size of the whole body.</param>
     /// <param name="silence">How long the client may be idle.</param>
-    /// <param name="time">The clock.</param>
     public async Task CopyToAsync(
         Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> write, long length, BodyLimit limit, TimeSpan silence, TimeProvider time)
     {

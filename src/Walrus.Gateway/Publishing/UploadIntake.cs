@@ -15,8 +15,6 @@ internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, Concurrenc
     public long MaxBytes => limit.Bytes;
 
     /// <summary>Receives the whole request body.</summary>
-    /// <param name="http">The request.</param>
-    /// <param name="body">The request's body.</param>
     /// <param name="admit">A check that can throw to reject the request. It runs after admission and before the body is read.</param>
     /// <exception cref="RefusalException">The body is too large or too slow, or there are too many uploads.</exception>
     /// <exception cref="SpoolFullException">The spool has no room for the body.</exception>
@@ -41,7 +39,6 @@ internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, Concurrenc
     }
 
     /// <summary>Receives one part of a body.</summary>
-    /// <param name="body">The part.</param>
     /// <param name="write">Stores the bytes.</param>
     /// <param name="length">The number of bytes that were received in earlier parts.</param>
     /// <exception cref="RefusalException">The whole body is too large, the part is too slow, or there are too many uploads.</exception>

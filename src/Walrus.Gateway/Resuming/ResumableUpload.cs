@@ -111,7 +111,7 @@ internal sealed record UploadRecord
     /// <summary>The file name and content type from that request, as attributes of the blob object.</summary>
     public KeyValuePair<string, string>[] Attributes { get; init; } = [];
 
-    /// <summary>The idempotency key, which makes all attempts to store this upload count as one store.</summary>
+    /// <summary>The idempotency key, which makes all attempts to store this upload count as one operation.</summary>
     public required string Key { get; init; }
 
     /// <summary>The total size of the body, if the client has declared it.</summary>
@@ -123,17 +123,16 @@ internal sealed record UploadRecord
     /// <summary>The time of the client's last activity.</summary>
     public DateTimeOffset LastUsed { get; init; }
 
-    /// <summary>The status code of the store's response, or null until the store has completed.</summary>
+    /// <summary>The status code of the final response, or null until the store operation has completed.</summary>
     public int? Status { get; init; }
 
-    /// <summary>The body of the store's response.</summary>
+    /// <summary>The body of the final response.</summary>
     public string? Answer { get; init; }
 }
 
 /// <summary>
 /// One request's exclusive access to an upload, for appending or reading its content. Dispose it to let the next request proceed.
 /// </summary>
-/// <param name="upload">The upload.</param>
 /// <param name="body">The file that contains the upload's content.</param>
 /// <param name="space">The disk quota that the content counts against.</param>
 /// <param name="ended">A token that is canceled when the client disconnects or reconnects.</param>
@@ -182,7 +181,7 @@ internal sealed class UploadLock(ResumableUpload upload, SafeFileHandle body, Sp
         upload.Save(upload.Record with { Received = Length });
     }
 
-    /// <summary>Saves the store's response and discards the content.</summary>
+    /// <summary>Saves the final response and discards the content.</summary>
     public void End(int status, string answer)
     {
         upload.Save(upload.Record with { Received = Length, Status = status, Answer = answer });

@@ -20,7 +20,6 @@ internal sealed class ResumableUploads
     /// <param name="folder">The folder in which uploads are stored.</param>
     /// <param name="gateway">The name of this gateway, which is the prefix of upload ids.</param>
     /// <param name="space">The disk quota that uploads count against.</param>
-    /// <param name="time">The clock.</param>
     public ResumableUploads(string folder, string gateway, SpoolSpace space, TimeProvider time)
     {
         (_files, _gateway, _space, _time) = (new UploadFiles(folder), gateway, space, time);
@@ -62,6 +61,6 @@ internal sealed class ResumableUploads
         }
     }
 
-    /// <summary>Returns an upload's size on disk, which is zero once the store has completed.</summary>
+    /// <summary>Returns an upload's size on disk, which is zero once the store operation has completed.</summary>
     private static long BytesOf(UploadRecord record) => record.Status is null ? record.Received : 0;
 }

@@ -10,8 +10,8 @@ namespace Walrus.Gateway.Resuming;
 internal delegate void TrustGateways(SocketsHttpHandler handler);
 
 /// <summary>
-/// Forwards a request to the gateway that has the upload.
-/// The bytes stay where the first part arrived, but a load balancer may send later parts anywhere.
+/// Forwards a request to the gateway that has the upload. An upload stays on the gateway that received its first part, but a load balancer
+/// may send later parts to any gateway.
 /// </summary>
 /// <param name="self">The name of this gateway.</param>
 /// <param name="find">Finds the other gateways.</param>

@@ -38,7 +38,7 @@ internal static class UploadHeaders
     public static void SetLimit(HttpResponse answer, long maxSize, TimeSpan maxAge) =>
         answer.Headers[Limit] = string.Create(CultureInfo.InvariantCulture, $"max-size={maxSize}, max-age={(long)maxAge.TotalSeconds}");
 
-    /// <summary>Sets the header that indicates whether this is the store's final response.</summary>
+    /// <summary>Sets the header that indicates whether this is the upload's final response.</summary>
     public static void SetComplete(HttpResponse answer, bool isComplete) => answer.Headers[Complete] = isComplete ? Yes : No;
 
     /// <summary>Sets the header that reports the number of bytes received.</summary>
@@ -54,7 +54,7 @@ internal static class UploadHeaders
             answer.Headers[TotalLength] = Text(length);
     }
 
-    /// <summary>The item of a structured field, without its parameters.</summary>
+    /// <summary>Returns the value of a structured header field, without its parameters.</summary>
     private static string? Item(HttpRequest request, string name) =>
         request.Headers[name] is { Count: 1 } value ? value.ToString().Split(';')[0].Trim() : null;
 

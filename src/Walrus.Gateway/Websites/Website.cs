@@ -16,7 +16,7 @@ internal sealed record WebsiteRules
     /// <summary>The file that is sent with status 404, if it exists.</summary>
     public string? ErrorPage { get; init; }
 
-    /// <summary>Whether <c>/about</c> finds <c>about.html</c>, and <c>/about/</c> redirects there.</summary>
+    /// <summary>Whether <c>/about</c> serves <c>about.html</c>, and <c>/about/</c> redirects to <c>/about</c>.</summary>
     public bool AddsHtml { get; init; }
 
     public bool ListsFolders { get; init; }
@@ -52,7 +52,7 @@ internal readonly record struct WebsiteResponse<TFile>(int Status, TFile? File =
     public bool IsForced { get; init; }
 }
 
-/// <summary>Resolves a path to a file, a redirect or a listing (collections 6). Sites and S3's buckets share it.</summary>
+/// <summary>Resolves a path to a file, a redirect or a listing (collections 6). It is used for both sites and S3 buckets.</summary>
 internal sealed class Website<TFile>(WebsiteRules rules, IWebsiteFiles<TFile> files) where TFile : class
 {
     private const int Ok = 200, Found = 302, NotFound = 404;

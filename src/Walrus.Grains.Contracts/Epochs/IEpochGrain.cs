@@ -7,7 +7,7 @@ namespace Walrus.Grains.Contracts.Epochs;
 [Alias("walrus.epoch")]
 public interface IEpochGrain : IGrainWithIntegerKey
 {
-    /// <summary>Reads the ledger and submits any step that is due. It is safe to call at any time and from any process.</summary>
+    /// <summary>Reads the ledger and submits any step that is due. This method is safe to call at any time and from any process.</summary>
     [Alias("wake")]
     Task<EpochReport> WakeAsync();
 }
@@ -27,10 +27,10 @@ public enum EpochStage
     /// <summary>Shards are being transferred, and each node reports when it has received its shards.</summary>
     Syncing,
 
-    /// <summary>The epoch is stable, and the next committee has not been selected yet (ChangeDone).</summary>
+    /// <summary>The epoch is stable, and the next committee has not been selected yet (the ledger's ChangeDone state).</summary>
     Open,
 
-    /// <summary>The next committee has been selected (NextSelected).</summary>
+    /// <summary>The next committee has been selected (the ledger's NextSelected state).</summary>
     Closing,
 
     /// <summary>The epoch has ended.</summary>

@@ -50,7 +50,7 @@ public enum ConfirmationRefusal
     /// <summary>The confirmation was signed.</summary>
     None,
 
-    /// <summary>The node knows of no live registration for this blob and kind.</summary>
+    /// <summary>The node has no active registration for this blob with the requested persistence type.</summary>
     NotRegistered,
 
     /// <summary>The metadata or a sliver of some shard is missing.</summary>

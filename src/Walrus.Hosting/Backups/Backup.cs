@@ -22,8 +22,8 @@ namespace Walrus.Hosting.Backups;
 internal sealed record BackupResult(BackupManifest Manifest, string? Gap, bool IsFaulty);
 
 /// <summary>
-/// Writes all data that cannot be rebuilt into one archive while the servers run. S3's names are read first, in one transaction, so that
-/// the saved ledger contains every blob that they refer to. Decision 0054 explains why packed files are copied or held.
+/// Writes all data that cannot be rebuilt into one archive while the servers run. S3's catalog is read first, in one transaction, so that
+/// the saved ledger contains every blob that the catalog refers to. Decision 0054 explains why packed files are copied or held.
 /// </summary>
 internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressLog progress)
 {

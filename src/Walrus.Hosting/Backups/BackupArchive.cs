@@ -8,7 +8,7 @@ using Walrus.Core.Files;
 
 namespace Walrus.Hosting.Backups;
 
-/// <summary>A backup or restore was refused or has failed. The message is for the user.</summary>
+/// <summary>Thrown when a backup or restore is rejected or fails. The message is shown to the user.</summary>
 internal sealed class BackupException(string message, Exception? cause = null) : Exception(message, cause);
 
 /// <summary>The contents of a backup. <c>Ledger</c> is null for a process that follows the ledger of another cluster.</summary>
@@ -17,7 +17,10 @@ internal sealed record BackupManifest(
 
 internal sealed record SavedLedger(long Records, ulong Block, uint Epoch);
 
-/// <summary><c>PackedFiles</c> and <c>MissingFiles</c> count the files in quilts whose bytes are and are not in the backup.</summary>
+/// <summary>
+/// Describes the saved S3 catalog. <c>PackedFiles</c> is the number of packed files whose content is in the backup, and <c>MissingFiles</c>
+/// is the number whose content is not.
+/// </summary>
 internal sealed record SavedNames(string Owner, long Version, long Buckets, long Objects, long PackedFiles, long MissingFiles)
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -160,7 +163,7 @@ internal sealed class BackupArchive : IDisposable
             CompressionLevel level = name is Ledger or HeldFiles ? CompressionLevel.Fastest : CompressionLevel.NoCompression;
             ZipArchiveEntry entry = _zip.CreateEntry(name, level);
 
-            // An extracted key is as private as the original.
+            // Restrict the entry's permissions, so that only the owner can read an extracted key.
             entry.ExternalAttributes = (int)OwnerOnly << 16;
             using SHA256 hash = SHA256.Create();
             T result;

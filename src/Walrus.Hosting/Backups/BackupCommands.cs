@@ -14,7 +14,7 @@ using Walrus.Hosting.Process;
 namespace Walrus.Hosting.Backups;
 
 /// <summary>
-/// <c>Walrus.Server backup</c> and <c>restore</c>, which <c>walrus</c> runs under the same names. They read the options and the
+/// Implements <c>Walrus.Server backup</c> and <c>restore</c>, which <c>walrus</c> runs under the same names. They read the options and the
 /// configuration as the server does, so they find the same stores.
 /// </summary>
 internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<IConfigurationBuilder> configure)
@@ -174,8 +174,8 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
     }
 
     /// <summary>
-    /// Runs the restore. When root runs it, the new files are given to the folder's owner, even after a failure, so that the service can
-    /// open them.
+    /// Runs the restore. When root runs it, the folder's owner is made the owner of the new files, even after a failure, so that the
+    /// service can open them.
     /// </summary>
     private async Task<RestoreResult> RunForOwnerAsync(Restore restore, ServerOptions options, CancellationToken cancellationToken)
     {

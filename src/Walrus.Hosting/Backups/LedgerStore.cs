@@ -17,7 +17,7 @@ internal abstract class LedgerStore(ServerOptions options)
 {
     protected const string Unfinished = "unfinished";
 
-    /// <summary>Names the store in messages.</summary>
+    /// <summary>A description of the store for use in messages.</summary>
     public abstract string Place { get; }
 
     /// <summary>Returns the ledger's store, or null if the ledger is in memory or belongs to another cluster.</summary>
@@ -65,7 +65,7 @@ internal abstract class LedgerStore(ServerOptions options)
         }
         catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
         {
-            // The lock is taken before the journal is checked.
+            // The lock is acquired before the journal is validated, so this failure means that no other process holds the lock.
             return null;
         }
     }
@@ -101,7 +101,7 @@ internal sealed class LocalLedgerStore(ServerOptions options) : LedgerStore(opti
     private IEnumerable<string> JournalFiles =>
         Directory.EnumerateFiles(Place).Where(static file => Path.GetFileName(file) is not (Note or Lock));
 
-    // Opening a journal would create its folder.
+    // Check without opening the journal, because opening it would create its folder.
     public override Task<bool> HasJournalAsync(CancellationToken cancellationToken) =>
         Task.FromResult(Directory.Exists(Place) && JournalFiles.Any());
 

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Walrus.Hosting.Backups;
 
 /// <summary>
-/// Prints the latest report every few seconds, so that a step that cannot count its work still shows that it is running. A report is
-/// also the point at which the work can be cancelled.
+/// Prints the latest progress report every few seconds, so that even a step without measurable progress shows that it is running. Each
+/// report also checks for cancellation.
 /// </summary>
 internal sealed class ProgressLog : IAsyncDisposable
 {

@@ -129,7 +129,9 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         return parts;
     }
 
-    /// <summary>Opens the sealed genesis and imported keys of a cluster with a secret. Returns null for a network with key files.</summary>
+    /// <summary>
+    /// Decrypts the genesis and imported keys of a cluster that uses a cluster secret. Returns null for a network with key files.
+    /// </summary>
     private async Task<SealedFounding?> OpenFoundingAsync(CancellationToken cancellationToken)
     {
         if (options.ClusterSecret is not { } secret)
@@ -152,7 +154,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         foreach (LedgerTrace trace in traces)
             RequireSameNetwork(trace.Last?.Network, trace.Data);
 
-        // A missing key can be put back while the other roles of a server run.
+        // A missing key can be restored while the server's other roles are running.
         (bool hasLedger, bool hasNames) = parts == BackupParts.Keys ? default : await CheckStoresAsync(parts, catalog, cancellationToken);
         if (parts != BackupParts.Keys)
             await CheckTakeoverAsync(traces, parts, hasLedger, catalog, cancellationToken);
@@ -259,7 +261,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
 
     private string KeyFile(string name) => Path.Combine(options.KeysFolder!, name);
 
-    /// <summary>Returns the number of keys that were missing or different.</summary>
+    /// <summary>Restores the keys, and returns how many were missing or different.</summary>
     private int RestoreKeys(List<string> otherKeys)
     {
         foreach (string file in otherKeys.Select(KeyFile))

@@ -18,11 +18,11 @@ internal sealed class Takeover(ServerOptions options)
 
     private string? NamesFile => options.DataFolder is { } data ? Path.Combine(data, "restored-names") : null;
 
-    /// <summary>The PostgreSQL database of S3's names; null if they are in the data folder.</summary>
+    /// <summary>The PostgreSQL database that holds S3's catalog, or null if the catalog is in the data folder.</summary>
     private string? NamesDatabase => S3Parts.PostgresOf(options) is null ? null : S3Parts.OpenCatalog(options)!.Place;
 
     /// <summary>
-    /// Whether this process opens the slivers that it can see. In a shared account, a process may also see those of other processes.
+    /// Whether this process opens all slivers that it finds. A shared storage account may also contain the slivers of other processes.
     /// </summary>
     public bool OpensSlivers => options.Roles.HasFlag(ServerRoles.Node) && (options.ClusterSecret is null || options.HostsOneNode);
 
@@ -74,7 +74,7 @@ internal sealed class Takeover(ServerOptions options)
             File.Delete(ConsentFile);
     }
 
-    /// <summary>Records in a new data folder which database the restore uses for S3's names.</summary>
+    /// <summary>Records in a new data folder which database the restore uses for S3's catalog.</summary>
     public void RememberNames()
     {
         if (NamesFile is { } file && (IsNewFolder || File.Exists(file)))

@@ -10,7 +10,7 @@ internal enum PostgresAuth
     Entra,
 }
 
-/// <summary>The operator's choices for Azure, besides the shared storage account.</summary>
+/// <summary>The Azure settings, other than the shared storage account.</summary>
 internal sealed record AzureSettings
 {
     private const string AccountPrefix = ServerOptions.AzureName + "_";

@@ -75,7 +75,7 @@ internal sealed class InUseMarks(BlobContainerClient container, string prefix)
             }
             catch (Exception failure) when (AzureErrors.IsFailure(failure) || failure is AggregateException or OperationCanceledException)
             {
-                // The store reports outages. The next heartbeat tries again, and a mark that is left behind expires.
+                // Ignore the failure, because the store reports outages. The next heartbeat retries, and a stale marker expires.
             }
         }
     }

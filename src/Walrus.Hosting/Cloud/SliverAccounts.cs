@@ -32,7 +32,7 @@ internal sealed class SliverAccounts(ServerOptions options)
     public ILedgerBookmark CreateBookmark(string node) => new AzureLedgerBookmark(ContainerOf(node), node + "/");
 
     /// <summary>
-    /// Requires that the slivers were copied to the node's own account. If all nodes got empty accounts at once, none could rebuild its
+    /// Verifies that the slivers were copied to the node's own account. If all nodes got empty accounts at once, none could rebuild its
     /// data.
     /// </summary>
     private async Task RequireMovedAsync(string node, BlobContainerClient shared, CancellationToken cancellationToken)

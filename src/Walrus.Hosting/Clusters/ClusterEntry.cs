@@ -13,8 +13,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Clusters;
 
 /// <summary>
-/// Joins a process to a cluster with a secret. It determines the process's address and node name, imports any key files, announces the
-/// node, and waits for the genesis. With <c>--nodes</c>, it writes the genesis itself once that many nodes are waiting.
+/// Joins a process to a cluster that uses a cluster secret. It determines the process's address and node name, imports any key files,
+/// announces the node, and waits for the genesis. With <c>--nodes</c>, it writes the genesis itself once that many nodes are waiting.
 /// </summary>
 internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, TextWriter console)
 {
@@ -37,8 +37,7 @@ internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, Tex
     }
 
     /// <summary>Returns the options completed with the discovered values, and the cluster's genesis and keys.</summary>
-    /// <param name="given">The content of <c>--genesis</c>, which a network with key files has.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <param name="given">The content of the <c>--genesis</c> file, for a network that uses key files.</param>
     public async Task<(ServerOptions Options, SealedFounding Founding)> EnterAsync(Genesis? given, CancellationToken cancellationToken)
     {
         await using ClusterRegistry registry = new(options.RegistryConnection!, options.ClusterSecret!);
@@ -76,7 +75,7 @@ internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, Tex
         ClusterRegistry registry, ServerOptions found, IPAddress address, CancellationToken cancellationToken)
     {
         int port = PortOf(options);
-        // A node that cannot listen must not become a founder.
+        // Check the port first, so that a node that cannot listen does not become a founding member.
         LocalPorts.RequireFree(new IPEndPoint(found.Bind, port), $"--node-port {port}");
         string name = options.NodeName ?? (options.NodeIndex is { } index ? NetworkFounder.NodeName(index) : "");
         Uri url = options.PublicUrl ?? new Uri($"http://{new IPEndPoint(address, port)}");

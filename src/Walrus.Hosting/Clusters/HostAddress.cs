@@ -14,8 +14,7 @@ internal static class HostAddress
     /// <param name="databaseHosts">
     /// The value of Host in a connection string: names, addresses or socket folders, with optional ports.
     /// </param>
-    /// <param name="cancellationToken">Cancels the name lookup.</param>
-    /// <exception cref="IOException">No host has a route.</exception>
+    /// <exception cref="IOException">There is no route to any of the hosts.</exception>
     public static async Task<IPAddress> GuessAsync(string databaseHosts, CancellationToken cancellationToken)
     {
         SocketException? failure = null;

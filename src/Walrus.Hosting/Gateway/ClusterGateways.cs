@@ -7,8 +7,8 @@ using Walrus.Hosting.Tls;
 namespace Walrus.Hosting.Gateway;
 
 /// <summary>
-/// Finds the gateways of a cluster. Each process puts its gateway's name and address into its silo's metadata, and with TLS the fingerprint
-/// of its <see cref="InternalTls"/>.
+/// Finds the gateways of a cluster. Each process publishes its gateway's name and address in its silo's metadata, along with the
+/// fingerprint of its <see cref="InternalTls"/> certificate if TLS is enabled.
 /// </summary>
 internal static class ClusterGateways
 {

@@ -30,10 +30,10 @@ public interface IGatewayListener
 /// <summary>Configures the gateway to listen on a socket.</summary>
 public sealed class SocketGatewayListener(IPEndPoint endpoint) : IGatewayListener
 {
-    // Requests to the ledger API are far shorter; uploads have a limit of their own.
+    // This limit is far above the size of ledger API requests. Uploads have a separate limit.
     private const long OtherBodies = 1 << 20;
 
-    // Headers are a few hundred bytes and sent at once.
+    // This timeout can be short, because headers are only a few hundred bytes and are sent together.
     private static readonly TimeSpan Headers = TimeSpan.FromSeconds(30);
 
     // Slivers stay in memory until the client has read them. This rate still allows a pause of a few minutes, which is how long it takes to

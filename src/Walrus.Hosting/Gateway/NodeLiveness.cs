@@ -67,7 +67,7 @@ internal sealed class NodeLiveness(
 
     private async Task QueryAllAsync()
     {
-        // Probes are not worth tracing.
+        // Suppress tracing for probes.
         using IDisposable quiet = SuppressInstrumentationScope.Begin();
         using CancellationTokenSource limit = new(ProbeTimeout, clock.Underlying);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stopping.Token);

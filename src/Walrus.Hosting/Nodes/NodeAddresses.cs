@@ -37,7 +37,7 @@ internal sealed class NodeAddresses(
             await Task.WhenAny(_recorded.Task, ExecuteTask!, Task.Delay(StartWait, clock.Underlying, cancellationToken));
     }
 
-    /// <summary>Checks the other nodes once the ledger knows them. A node may be registered long after its start.</summary>
+    /// <summary>Checks the remaining nodes once they are registered on the ledger, which can be long after they start.</summary>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         if (_later.Length == 0)
@@ -98,7 +98,7 @@ internal sealed class NodeAddresses(
         }
     }
 
-    /// <exception cref="TimeoutException">Another attempt may succeed.</exception>
+    /// <exception cref="TimeoutException">The failure is transient.</exception>
     /// <exception cref="OptionException">The failure is permanent.</exception>
     private async Task RegisterAsync(HostedNode hosted, CancellationToken cancellationToken)
     {

@@ -6,7 +6,7 @@ using Walrus.Grains.Placement;
 
 namespace Walrus.Hosting.Nodes;
 
-/// <summary>The controls of a storage node in the process that hosts it.</summary>
+/// <summary>Controls a storage node from the process that hosts it.</summary>
 [NodePinned]
 internal sealed class NodeControlGrain(
     IEnumerable<StorageNodeHost> hosts, NodeScrubs scrubs, ChallengeMembers challenges,

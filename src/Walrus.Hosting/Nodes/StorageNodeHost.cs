@@ -53,7 +53,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         await OpenAsync(cancellationToken);
     }
 
-    /// <summary>Serves reads while the process cannot join the cluster. Reads need the ledger, but no actor.</summary>
+    /// <summary>Serves reads while the process cannot join the cluster. Reads need the ledger but do not call any grains.</summary>
     public async Task ServeReadsAsync(CancellationToken cancellationToken)
     {
         LedgerReplica replica = services.GetRequiredService<LedgerReplica>();

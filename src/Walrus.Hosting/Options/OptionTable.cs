@@ -34,7 +34,7 @@ internal static class OptionTable
     private static readonly GatewaySettings GatewayDefaults = new();
     private static readonly S3Settings S3Defaults = new();
 
-    // S3's region and key id become fields of the Authorization header.
+    // S3's region and key id must be valid as fields of the Authorization header.
     private static readonly ValueFormat<string?> HeaderWord = Text.Where(
         "ASCII without spaces, commas and slashes", static text => !text.Any(static letter => letter is <= ' ' or > '~' or '/' or ','));
 
@@ -299,7 +299,9 @@ internal static class OptionTable
     private static TypedOption<T> Add<T>(string name, ValueFormat<T?> format, T fallback, string help) where T : class =>
         new(Register(name, format, format.Format(fallback), help), text => format.Parse(name, text)!, fallback);
 
-    /// <summary>Declares an option that is null unless given. <paramref name="otherwise"/> tells users what happens then.</summary>
+    /// <summary>
+    /// Declares an option whose default is null. <paramref name="otherwise"/> describes the behavior when the option is not set.
+    /// </summary>
     private static TypedOption<T> Optional<T>(string name, ValueFormat<T> format, string otherwise, string help) =>
         new(Register(name, format, otherwise, help), text => format.Parse(name, text), default!);
 

@@ -46,7 +46,7 @@ internal sealed class ServerArguments
 
     private readonly Dictionary<Option<string?>, ServerOption> _options = [];
 
-    /// <summary>Adds all options to the command. Its help lists those that <paramref name="isShown"/> selects.</summary>
+    /// <summary>Adds all options to the command. The help text lists only the options that <paramref name="isShown"/> selects.</summary>
     public ServerArguments(Command command, Func<ServerOption, bool> isShown)
     {
         foreach (ServerOption option in ServerOption.All)
@@ -87,7 +87,8 @@ internal sealed class ServerArguments
     }
 
     /// <summary>
-    /// Rejects a value that is an option. After an empty shell variable, the parser consumes the next option, and an error would print it.
+    /// Rejects a value that looks like an option. If a shell variable is empty, the parser takes the next option as the value, and a later
+    /// error message would print it.
     /// </summary>
     private static void RequireValue(OptionResult result)
     {

@@ -21,7 +21,7 @@ public sealed record ServerOption(string Name, string Default, string Meaning)
     internal string Values { get; init; } = "";
 }
 
-/// <summary>An option with the type of its value. <see cref="OptionTable"/> declares them all.</summary>
+/// <summary>A server option with a typed value. All options are declared in <see cref="OptionTable"/>.</summary>
 internal sealed record TypedOption<T>(ServerOption Option, Func<string, T> Parse, T Default)
 {
     /// <summary>

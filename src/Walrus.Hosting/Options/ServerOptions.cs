@@ -22,13 +22,13 @@ public enum ServerRoles
     /// <summary>Hosts storage nodes.</summary>
     Node = 1,
 
-    /// <summary>Serves publisher, aggregator and ledger API.</summary>
+    /// <summary>Serves the publisher, the aggregator and the ledger API.</summary>
     Gateway = 2,
 
     /// <summary>Serves the dashboard.</summary>
     Dashboard = 4,
 
-    /// <summary>Serves S3, and keeps the blobs of its buckets alive.</summary>
+    /// <summary>Serves the S3 API, and renews the blobs of its buckets.</summary>
     S3 = 8,
 
     /// <summary>Runs all roles in one process.</summary>
@@ -157,7 +157,7 @@ public sealed record ServerOptions
     /// <summary>The approximate maximum size of the ledger's event log in bytes, or null to keep all events.</summary>
     internal long? EventLogSize { get; init; }
 
-    /// <summary>Whether a follower accepts the ledger's time as it is at this start.</summary>
+    /// <summary>Whether a follower accepts the ledger's current time at this startup.</summary>
     internal bool ClockCatchUp { get; init; }
 
     /// <summary>The node's public URL, or null to derive it from the bind address and port.</summary>
@@ -169,13 +169,18 @@ public sealed record ServerOptions
     /// <summary>The secret from which all keys of the cluster derive; null when keys are files.</summary>
     internal ClusterSecret? ClusterSecret { get; init; }
 
-    /// <summary>The address at which the other processes of a cluster with a secret reach this one, or null until it is detected.</summary>
+    /// <summary>The address at which other processes reach this one when a cluster secret is used, or null until it is detected.</summary>
     internal IPAddress? ClusterAddress { get; init; }
 
-    /// <summary>Whether the operator chose <see cref="Bind"/>. If not, a process with a secret listens on its cluster address.</summary>
+    /// <summary>
+    /// Whether <see cref="Bind"/> was set explicitly. If not, a process that uses a cluster secret listens on its cluster address.
+    /// </summary>
     internal bool IsBindGiven { get; init; }
 
-    /// <summary>The database in which the hosts of a cluster with a secret register. A cluster on Azure has only S3's database.</summary>
+    /// <summary>
+    /// The database in which hosts register when a cluster secret is used. On Azure, this is S3's database, because the cluster has no
+    /// other.
+    /// </summary>
     internal string? RegistryConnection => PostgresConnection ?? S3Connection;
 
     /// <summary>The capacity of each node in encoded bytes, or null to use most of the free space.</summary>
@@ -209,10 +214,10 @@ public sealed record ServerOptions
     /// <summary>The full paths of the folders for local slivers, or null to use the data folder.</summary>
     internal IReadOnlyList<string>? Disks { get; init; }
 
-    /// <summary>Whether to start with the disks as they are, although that may leave blobs unreadable.</summary>
+    /// <summary>Whether to accept the current disks at startup, even if that leaves some blobs unreadable.</summary>
     internal bool DisksWereReplaced { get; init; }
 
-    /// <summary>How the process reaches <see cref="Disks"/>. Tests replace it with disks that can fail.</summary>
+    /// <summary>Provides access to <see cref="Disks"/>. Tests replace it to simulate disk failures.</summary>
     internal IDiskHardware Hardware { get; init; } = LocalHardware.Instance;
 
     /// <summary>The value of <c>ConnectionStrings:walrusdb</c>, or null if it is not set.</summary>
@@ -223,7 +228,7 @@ public sealed record ServerOptions
 
     internal AzureSettings AzureSettings { get; init; } = new();
 
-    /// <summary>Unencoded bytes that readers may owe the gateway before it settles.</summary>
+    /// <summary>The number of unpaid, unencoded bytes that the gateway may serve before it settles its readers' vouchers.</summary>
     public required long ReadBatch { get; init; }
 
     /// <summary>The file that contains the admin API's token, or null to disable that API.</summary>
@@ -253,7 +258,7 @@ public sealed record ServerOptions
     /// <summary>The public URL of S3, or null to use the address on which it listens.</summary>
     public Uri? S3Url { get; init; }
 
-    /// <summary>The database of S3's names, from <c>ConnectionStrings:s3db</c>; null when there is none.</summary>
+    /// <summary>The connection string of S3's catalog, from <c>ConnectionStrings:s3db</c>, or null if it is not set.</summary>
     public string? S3Connection { get; init; }
 
     /// <summary>Settings of the keeper; null if there is none.</summary>
@@ -262,7 +267,9 @@ public sealed record ServerOptions
     /// <summary>The WAL that this process may spend on high fees in a day.</summary>
     internal int FeeBudget { get; init; } = SpendingDependencies.DefaultFeeWalPerDay;
 
-    /// <summary>The WAL that may go from the treasury to S3's account in a year; null for the default.</summary>
+    /// <summary>
+    /// The maximum amount of WAL that is transferred from the treasury to S3's account per year, or null for the default.
+    /// </summary>
     internal int? S3Refill { get; init; }
 
     // The shorthand properties below exist for compatibility. New settings do not need one.

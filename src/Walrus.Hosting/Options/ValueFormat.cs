@@ -6,9 +6,9 @@ namespace Walrus.Hosting.Options;
 
 /// <summary>The syntax and range of an option's value.</summary>
 /// <typeparam name="T">A nullable type.</typeparam>
-/// <param name="Expected">The valid values in words, for help and errors.</param>
+/// <param name="Expected">A description of the valid values, for help text and error messages.</param>
 /// <param name="TryParse">Returns null for an invalid value.</param>
-/// <param name="Show">Writes a default as a user would type it.</param>
+/// <param name="Show">Formats a default value as a user would type it.</param>
 internal sealed record ValueFormat<T>(string Expected, Func<string, T> TryParse, Func<T, string>? Show = null)
 {
     /// <summary>Whether error messages omit the value.</summary>
@@ -95,7 +95,7 @@ internal static class ValueFormats
     /// <summary>Parses the members of an enumeration by name, ignoring case.</summary>
     public static ValueFormat<T?> OneOf<T>(params T[] choices) where T : struct, Enum
     {
-        // Acronyms keep their capitals.
+        // Acronyms stay uppercase.
         static string Word(T? choice) => $"{choice}".Count(char.IsUpper) > 1 ? $"{choice}" : $"{choice}".ToLowerInvariant();
         T?[] all = [.. choices.Cast<T?>()];
         return new(
@@ -104,7 +104,7 @@ internal static class ValueFormats
             Word);
     }
 
-    /// <summary>Narrows a format to the values that pass a test.</summary>
+    /// <summary>Restricts a format to the values that satisfy a predicate.</summary>
     public static ValueFormat<T?> Where<T>(this ValueFormat<T?> format, string expected, Func<T, bool> isValid) where T : class =>
         format with { Expected = expected, TryParse = text => format.TryParse(text) is { } value && isValid(value) ? value : null };
 

@@ -7,7 +7,7 @@ using Walrus.Grains.Jobs;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// Declares processes dead that have definitely exited (interfaces 7.4). A running machine refuses connections to a port without a
+/// Declares a process dead if it has definitely exited (interfaces 7.4). A running machine refuses connections to a port without a
 /// listener, which never happens for a process that is merely slow. Unresponsive machines are left to Orleans' slower probes. A firewall
 /// also refuses connections, so two machines must agree if the cluster has that many.
 /// </summary>

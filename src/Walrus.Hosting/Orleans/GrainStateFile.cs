@@ -39,13 +39,13 @@ internal sealed class GrainStateFile(string path)
         using (SqliteConnection pooled = new(ConnectionString))
             SqliteConnection.ClearPool(pooled);
         PortableFile.Move(path, path + Aside, overwrite: true);
-        // The companion files belong to the old database, and would corrupt the new one.
+        // Remove the companion files, which belong to the old database and would corrupt the new one.
         foreach (string companion in Companions)
             File.Delete(path + companion);
         OrleansSqliteSchema.Apply(ConnectionString);
     }
 
-    /// <summary>Whether the file itself is at fault, and not the disk or another process.</summary>
+    /// <summary>Returns whether the failure is caused by a damaged file, rather than by the disk or another process.</summary>
     public static bool IsDamage(Exception failure) => failure.GetBaseException() switch
     {
         SqliteException error => error.SqliteErrorCode is Error or Corrupt or NotADatabase,

@@ -40,7 +40,7 @@ internal sealed partial class MembershipMonitor(
             return StepResult.Done;
         }
 
-        // If the same database holds the ledger, its outage is in the log already.
+        // If the ledger uses the same database, the outage has already been logged.
         if (++_failures >= FailuresToSay && !_isLogged && replica.Trouble is null)
         {
             Log.Away(logger, trouble.TrimEnd('.'));

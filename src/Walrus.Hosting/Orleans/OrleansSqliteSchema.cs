@@ -13,7 +13,7 @@ public static class OrleansSqliteSchema
     /// <summary>Version of the tables, kept in the file's <c>user_version</c>.</summary>
     public const int Version = 1;
 
-    /// <summary>Marks the file as one of ours, in its <c>application_id</c>: "WLRS".</summary>
+    /// <summary>The <c>application_id</c> that identifies a Walrus file: "WLRS".</summary>
     private const int ApplicationId = 0x57_4C_52_53;
 
     private static readonly OrleansScripts Scripts = new("Sqlite");
@@ -48,7 +48,7 @@ public static class OrleansSqliteSchema
         transaction.Commit();
     }
 
-    /// <summary>Returns the version of the tables in the file, 0 when there are none yet.</summary>
+    /// <summary>Returns the file's schema version, or 0 if it has no tables yet.</summary>
     private static int CheckFormat(SqliteConnection connection)
     {
         long version = ReadNumber(connection, "PRAGMA user_version");

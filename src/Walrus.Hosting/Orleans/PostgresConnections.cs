@@ -53,7 +53,8 @@ internal sealed class PostgresConnections(ServerOptions options) : IDisposable
 
     private PostgresPool Acquire(string connectionString)
     {
-        // Orleans alone gains little from prepared statements, and works behind any pooler without them.
+        // Use prepared statements only if S3 shares this database. Orleans gains little from them, and some connection poolers do not
+        // support them.
         bool prepares = connectionString == (options.S3Connection ?? options.PostgresConnection) && options.Roles.HasFlag(ServerRoles.S3);
         lock (_pools)
         {

@@ -10,8 +10,8 @@ using Walrus.Core.Signatures;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// Mutual TLS between the silos of a cluster with a secret. All silos derive the same key, and accept only peers that have it. A process
-/// without the secret can therefore neither call an actor nor impersonate one.
+/// Mutual TLS between the silos of a cluster that uses a cluster secret. All silos derive the same key, and accept only peers that have it.
+/// A process without the secret can therefore neither call an actor nor impersonate one.
 /// </summary>
 internal sealed partial class SiloTls(ClusterSecret secret)
 {

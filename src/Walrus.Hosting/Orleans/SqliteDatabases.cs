@@ -16,7 +16,7 @@ internal static class SqliteDatabases
     private static readonly OrleansScripts Scripts = new("Sqlite");
 
     /// <summary>Creates or upgrades the SQLite files of these sections.</summary>
-    /// <exception cref="GrainStateFormatException">A file is of a newer version, or holds something else.</exception>
+    /// <exception cref="GrainStateFormatException">A file has a newer schema version, or is not a grain state file.</exception>
     /// <exception cref="OptionException">A connection string names no file.</exception>
     /// <exception cref="IOException">A file cannot be written.</exception>
     public static void Prepare(

@@ -17,7 +17,7 @@ namespace Walrus.Hosting;
 /// </summary>
 internal sealed class SqliteGrainStorageProvider : IProviderBuilder<ISiloBuilder>
 {
-    /// <summary>The name in the configuration.</summary>
+    /// <summary>The provider's name in the configuration.</summary>
     public const string ProviderType = "Sqlite";
 
     /// <summary>The name of SQLite in Orleans' ADO.NET providers; they load Microsoft.Data.Sqlite.</summary>

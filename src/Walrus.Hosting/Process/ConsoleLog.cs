@@ -26,14 +26,14 @@ internal sealed class ConsoleLog
         "Microsoft.AspNetCore.Antiforgery",
         // DeadSilos, MembershipMonitor and GivenUpProcess report membership changes once. Orleans logs a stack trace for each attempt.
         "Orleans.Runtime.MembershipService",
-        // Each probe of DeadSilos is a failed handshake. SiloTls reports a wrong certificate.
+        // Each DeadSilos probe appears as a failed handshake, and SiloTls already reports invalid certificates.
         "Orleans.Connections.Security",
         // These log a stack trace for each call to a dead process. The caller gets the same failure, and DeadSilos names the process.
         "Orleans.Messaging",
         "Orleans.Runtime.GrainCallCancellationManager",
         // Orleans retries the placement of such calls.
         "Polly",
-        // No actor has reminders.
+        // No grain uses reminders.
         "Orleans.Runtime.ReminderService",
     ];
 

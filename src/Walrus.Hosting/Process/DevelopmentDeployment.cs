@@ -16,7 +16,8 @@ namespace Walrus.Hosting.Process;
 /// </summary>
 internal static class DevelopmentDeployment
 {
-    // A development network may stay off for long, and its clock jumps. Neither should freeze the light client.
+    // The trusting period is long, so that the light client does not freeze when a development network is offline for a long time or its
+    // clock is advanced.
     private const ulong TrustingPeriod = 3650 * 24 * 60 * 60, MaxProofAge = 60 * 60;
 
     public static Command CreateCommand()

@@ -28,8 +28,8 @@ internal static class FileDescriptors
     /// <summary>Counts the files that the process has open.</summary>
     public static int Count() => Directory.Exists(Descriptors) ? Directory.EnumerateFileSystemEntries(Descriptors).Count() : 0;
 
-    /// <summary>Reports before the start if there are too few descriptors, or barely enough.</summary>
-    /// <exception cref="OptionException">The server cannot run with so few.</exception>
+    /// <summary>Checks at startup that enough file descriptors are available, and warns if the limit is low.</summary>
+    /// <exception cref="OptionException">The limit is too low for the server to run.</exception>
     public static void Require(long limit, int nodes, Action<string> warn)
     {
         int needed = OfProgram + OfNode * nodes;

@@ -11,7 +11,6 @@ internal sealed class GenesisSource(ServerOptions options, KeyRing keys)
 {
     /// <param name="journal">The journal that this process's cluster writes.</param>
     /// <param name="given">The content of the genesis file, if there is one.</param>
-    /// <param name="cancellationToken">Cancels the startup.</param>
     /// <exception cref="OptionException">The options contradict the journal, or cannot found a network.</exception>
     public async Task<Genesis> ResolveAsync(ILedgerJournal journal, Genesis? given, CancellationToken cancellationToken)
     {
@@ -27,7 +26,7 @@ internal sealed class GenesisSource(ServerOptions options, KeyRing keys)
         TimeSpan epoch = TimeSpan.FromMilliseconds(found.EpochDurationMs);
         Require(given is null || NetworkId.Of(given) == NetworkId.Of(found), "--genesis", "another network's genesis");
         Require(options.Shards is null || options.Shards == found.Shards, "--shards", $"{found.Shards} shards");
-        // With a secret, --nodes only says when to found the cluster, which may have grown since.
+        // With a cluster secret, --nodes only sets the number of nodes needed to found the cluster, which may have grown since.
         Require(options.Nodes is null || options.Nodes == found.Nodes.Length || options.ClusterSecret is not null,
             "--nodes", $"{found.Nodes.Length} nodes");
         Require(options.Epoch is null || options.Epoch == epoch, "--epoch", $"epochs of {found.EpochDurationMs} ms");

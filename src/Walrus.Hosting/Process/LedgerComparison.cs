@@ -13,8 +13,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// Compares the configured ledger with the one that this process's data followed, before anything is opened for writing. With the wrong
-/// ledger, the nodes would delete all slivers, and a newly founded network would not know any of the blobs.
+/// Compares the configured ledger with the ledger that this process's data belongs to, before anything is opened for writing. With the
+/// wrong ledger, the nodes would delete all slivers, and a newly founded network would not know any of the blobs.
 /// </summary>
 internal sealed class LedgerComparison(ServerOptions options)
 {
@@ -23,15 +23,18 @@ internal sealed class LedgerComparison(ServerOptions options)
     private readonly Takeover _takeover = new(options);
 
     /// <summary>
-    /// The ledger's last block, the data that is ahead of it, and the time of a restore that this process has not seen yet.
+    /// The result of the comparison: the ledger's last block, any data that refers to later blocks, and the time of a restore that this
+    /// process has not handled yet.
     /// </summary>
     private sealed record Outcome(BlockHeader? End, List<LedgerTrace> Ahead, DateTimeOffset? NewRestore)
     {
-        /// <summary>The data that has not followed this ledger since it was restored. Empty if the ledger was never restored.</summary>
+        /// <summary>The data that was last updated before the ledger was restored. Empty if the ledger was never restored.</summary>
         public List<LedgerTrace> FromBeforeRestore { get; init; } = [];
     }
 
-    /// <summary>Returns whether the process continues with a restored ledger, which lacks blocks that its data followed.</summary>
+    /// <summary>
+    /// Returns whether the process continues with a restored ledger, which is missing blocks that the process had already applied.
+    /// </summary>
     /// <exception cref="OptionException">The data belongs to a different ledger. Nothing was changed.</exception>
     /// <exception cref="IOException">The ledger cannot be read.</exception>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
@@ -48,12 +51,12 @@ internal sealed class LedgerComparison(ServerOptions options)
         return outcome.Ahead.Count > 0;
     }
 
-    /// <summary>Throws as <see cref="RunAsync"/> does, but changes nothing.</summary>
+    /// <summary>Performs the same checks as <see cref="RunAsync"/> without changing anything.</summary>
     public Task CheckAsync(CancellationToken cancellationToken) => CompareAsync(recovers: false, cancellationToken);
 
     private async Task<Outcome> CompareAsync(bool recovers, CancellationToken cancellationToken)
     {
-        // Read the data first, so that a growing ledger contains at least the blocks that the data has followed.
+        // Read the data before the ledger, so that the data cannot appear to be ahead of a ledger that is still growing.
         IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(options).ReadAsync(cancellationToken);
         await using ILedgerJournal? journal = OpenJournal();
         Genesis? genesis = journal is null ? null : await LedgerFounding.FindAsync(journal, cancellationToken);
@@ -157,7 +160,7 @@ internal sealed class LedgerComparison(ServerOptions options)
         return genesis?.Parameters.Contains(new GenesisParameter(GovernedParameter.CommitteeOrdering, 1)) == true ? height : null;
     }
 
-    /// <summary>Whether this process has not started since the <c>walrus restore</c> at that time.</summary>
+    /// <summary>Returns whether this is the first startup since the <c>walrus restore</c> at the given time.</summary>
     private async Task<bool> IsNewRestoreAsync(DateTimeOffset restored, CancellationToken cancellationToken)
     {
         string? text = File.Exists(LastRestoreFile) ? await File.ReadAllTextAsync(LastRestoreFile, cancellationToken) : null;
@@ -178,7 +181,7 @@ internal sealed class LedgerComparison(ServerOptions options)
     private ILedgerJournal? OpenJournal() => options.Journal switch
     {
         StorageKind.Memory => null,
-        // Opening a folder creates it, and `mv` would then put the restored one inside it.
+        // Opening the journal would create its folder, and a later `mv` would then move the restored folder inside it.
         StorageKind.Local when !Directory.Exists(StorageFactory.JournalFolder(options)) => null,
         _ => new StorageFactory(options).CreateJournal(),
     };

@@ -11,8 +11,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// Reads the whole journal once a day, in the process that writes it, because a writer checks only the journal's end. A restart resumes the
-/// pass or the pause. Damage cannot be repaired here: the process reports it and continues with the state that it has.
+/// Reads the whole journal once a day, in the process that writes it, because a writer verifies only the end of the journal. The position
+/// and the schedule survive a restart. Damage cannot be repaired here: the process reports it and continues with the state that it has.
 /// </summary>
 internal sealed partial class LedgerScrub(
     ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthRegistry registry, ILogger<LedgerScrub> logger,

@@ -10,13 +10,13 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Process;
 
-/// <summary>Reads the evidence of which ledger a process's data has followed. It changes nothing.</summary>
+/// <summary>Finds out which ledger a process's data belongs to, without changing anything.</summary>
 internal sealed class LedgerTraces(ServerOptions options)
 {
     private const string SegmentPattern = "*.slivers", LockFile = "lock";
     private const int SegmentHeaderLength = 64;
 
-    /// <summary>Returns a trace for all data that has followed a ledger or shows that one existed.</summary>
+    /// <summary>Returns a trace for each piece of data that belongs to a ledger or shows that a ledger existed.</summary>
     public async Task<IReadOnlyList<LedgerTrace>> ReadAsync(CancellationToken cancellationToken)
     {
         List<LedgerTrace> traces = options.Slivers == StorageKind.Azure
@@ -128,13 +128,15 @@ internal sealed class LedgerTraces(ServerOptions options)
 
 /// <summary>Evidence of the ledger to which some of this process's data belongs.</summary>
 /// <param name="Data">A description of the data for use within a sentence, such as "the slivers in …".</param>
-/// <param name="Last">The last block that the data is known to have followed, or null if its release did not record that.</param>
+/// <param name="Last">
+/// The last block that is known to have been applied to the data, or null if the release that wrote the data did not record it.
+/// </param>
 /// <param name="Bookmark">The bookmark that records that block, or null if it comes from a signed checkpoint.</param>
 internal sealed record LedgerTrace(string Data, BlockHeader? Last, ILedgerBookmark? Bookmark = null)
 {
-    /// <summary>The store's folder, if the data are slivers on a disk.</summary>
+    /// <summary>The store's folder, for slivers on a disk.</summary>
     public string? Folder { get; init; }
 
-    /// <summary>The node's name, if the data are slivers in Azure.</summary>
+    /// <summary>The node's name, for slivers in Azure.</summary>
     public string? AzureNode { get; init; }
 }

@@ -6,8 +6,8 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// Records a restore from the time that the bookmarks are rewound until the nodes have saved their grace period. Without this marker, a
-/// start that fails in between would leave no sign of the restore.
+/// A marker that records a restore until the nodes have saved their grace period. Without it, a startup that fails after rewinding the
+/// bookmarks would leave no sign of the restore.
 /// </summary>
 internal sealed class PendingGrace(ServerOptions options)
 {

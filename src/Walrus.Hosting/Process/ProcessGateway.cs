@@ -21,7 +21,7 @@ internal sealed class ProcessGateway(ServerOptions options, MemberKeys keys)
     public Ed25519Account OpenAccount()
     {
         bool isFounder = options.Ledger is null && options.Account == NetworkFounder.GatewayAccount;
-        // A key that derives from the cluster's secret cannot get lost.
+        // A key that is derived from the cluster secret cannot be lost.
         return keys.Account(options.Account, joins: !isFounder && (options.ClusterSecret is not null || !Directory.Exists(VoucherFolder)));
     }
 
@@ -38,7 +38,7 @@ internal sealed class ProcessGateway(ServerOptions options, MemberKeys keys)
     public KeeperDependencies? OpenKeeper() =>
         options.Keeper is { } keeper ? new KeeperDependencies(keeper, Path.Combine(options.DataFolder ?? SpoolFolder, "keeper")) : null;
 
-    /// <summary>Deletes the bodies that a killed process was receiving.</summary>
+    /// <summary>Deletes the partial uploads that a killed process left in the spool.</summary>
     public void SweepSpool()
     {
         if (!Directory.Exists(SpoolFolder))

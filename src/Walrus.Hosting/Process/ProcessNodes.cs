@@ -15,10 +15,10 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Hosting.Process;
 
-/// <summary>A storage node that a process is to host.</summary>
-/// <param name="Index">Its position in the genesis; beyond the end for a node that joined later.</param>
-/// <param name="Name">Its name on the ledger.</param>
-/// <param name="Url">Its public URL.</param>
+/// <summary>A storage node that a process will host.</summary>
+/// <param name="Index">The node's index in the genesis. A node that joined later has an index after the last genesis node.</param>
+/// <param name="Name">The node's name on the ledger.</param>
+/// <param name="Url">The node's public URL.</param>
 internal sealed record PlannedNode(int Index, string Name, Uri Url);
 
 /// <summary>Decides which storage nodes a process hosts, and opens and closes their stores.</summary>
@@ -31,7 +31,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     private readonly ConcurrentBag<ISliverStore> _stores = [];
     private readonly List<string> _faults = [];
 
-    /// <summary>One sentence for each node that could not be opened.</summary>
+    /// <summary>An error message for each node that could not be opened.</summary>
     public IReadOnlyList<string> Faults => _faults;
 
     /// <summary>The disks of the nodes, or null if <c>--disks</c> is not set or the process hosts no nodes.</summary>
@@ -46,8 +46,8 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
 
     /// <summary>
     /// Returns the total capacity of the given number of nodes: the configured value, or else 90% of the free disk space or half of the
-    /// memory. Azure is unlimited. So is development mode, where many small blobs, each charged for all its shards, would exhaust the
-    /// capacity long before the disk is full.
+    /// memory. The capacity is unlimited on Azure. It is also unlimited in development mode, where many small blobs, each charged for all
+    /// its shards, would exhaust the capacity long before the disk is full.
     /// </summary>
     public static long FindCapacity(ServerOptions options, int nodes = 1)
     {
@@ -85,7 +85,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         if (planned.Count > 0 && options.Slivers == StorageKind.Local)
             AssignDisks(planned);
         Task<HostedNode>[] openings = [.. planned.Select(node => OpenAsync(node, cancellationToken))];
-        // A failure must not leave a store that opens later and is never closed.
+        // Wait for all stores even after a failure, so that none finishes opening later and is never closed.
         await Task.WhenAll((Task[])openings).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         List<HostedNode> nodes = [];
         foreach ((PlannedNode node, Task<HostedNode> opening) in planned.Zip(openings))

@@ -30,8 +30,8 @@ namespace Walrus.Hosting.Process;
 public sealed record ProcessParts
 {
     /// <summary>
-    /// The actors' dependencies. The properties with the same names read and write this record, and the required properties replace its
-    /// nulls. <see cref="ToActorParts"/> adds the nodes and the spool folder.
+    /// The grains' dependencies. Properties of the same name on this type forward to this record, and the required properties fill in its
+    /// null values. <see cref="ToActorParts"/> adds the nodes and the spool folder.
     /// </summary>
     internal ActorParts Actors { get; init; } = new()
     {
@@ -53,16 +53,19 @@ public sealed record ProcessParts
     /// <summary>A gateway of the cluster that orders the ledger, or null if this cluster orders it.</summary>
     public LedgerClient? RemoteLedger { get => Actors.RemoteLedger; init => Actors = Actors with { RemoteLedger = value }; }
 
-    /// <summary>Set if another operator orders the ledger, whose blocks are then copied into <see cref="Journal"/>.</summary>
+    /// <summary>
+    /// The settings for following another operator's ledger, whose blocks are copied into <see cref="Journal"/>. Null if this process does
+    /// not follow one.
+    /// </summary>
     internal FollowSettings? Following { get => Actors.Following; init => Actors = Actors with { Following = value }; }
 
-    /// <summary>The store of ledger snapshots, which spare a start from replaying the whole history, or null to keep none.</summary>
+    /// <summary>The store for ledger snapshots, which avoid replaying the whole history at startup, or null to disable snapshots.</summary>
     public ILedgerSnapshots? Snapshots { get => Actors.Snapshots; init => Actors = Actors with { Snapshots = value }; }
 
     /// <summary>The log that keeps the ledger's events, so that old events can be read. The caller closes it.</summary>
     public ILedgerEventLog Events { get => Actors.Events; init => Actors = Actors with { Events = value }; }
 
-    /// <summary>Where the committee's signatures are kept. The caller closes it.</summary>
+    /// <summary>The store for the committee's signatures. The caller must close it.</summary>
     public required ICheckpointStore Checkpoints { get => Actors.Checkpoints; init => Actors = Actors with { Checkpoints = value }; }
 
     /// <summary>The network's time.</summary>
@@ -74,13 +77,13 @@ public sealed record ProcessParts
     /// <summary>Storage nodes that this process hosts. The caller closes their stores.</summary>
     public required IReadOnlyList<HostedNode> Nodes { get; init; }
 
-    /// <summary>The disks of these nodes; null without <c>--disks</c>.</summary>
+    /// <summary>The disks of this process's nodes, or null if <c>--disks</c> is not set.</summary>
     internal ProcessDisks? Disks { get; init; }
 
-    /// <summary>One sentence for each part that could not be opened. The process serves without these parts.</summary>
+    /// <summary>An error message for each component that could not be opened. The process runs without these components.</summary>
     public IReadOnlyList<string> Faults { get; init; } = [];
 
-    /// <summary>Settings of these nodes.</summary>
+    /// <summary>The settings of this process's nodes.</summary>
     public NodeSettings NodeSettings { get; init; } = new();
 
     /// <inheritdoc cref="NodeSettings.Scrub"/>
@@ -89,10 +92,12 @@ public sealed record ProcessParts
     /// <inheritdoc cref="NodeSettings.Pending"/>
     public PendingUploadOptions Pending { get => NodeSettings.Pending; init => NodeSettings = NodeSettings with { Pending = value }; }
 
-    /// <summary>Whether these nodes may be stopped and damaged by the development controls of any gateway of the cluster.</summary>
+    /// <summary>
+    /// Whether any gateway in the cluster may use its development controls to stop this process's nodes or inject faults into them.
+    /// </summary>
     public bool TakesDevelopmentControls { get; init; }
 
-    /// <summary>Whether these nodes state their release on the ledger.</summary>
+    /// <summary>Whether this process's nodes record their release on the ledger.</summary>
     internal bool StatesRelease { get; init; } = true;
 
     /// <summary>The account that pays for this process's transactions: storing blobs, and the permissionless epoch steps.</summary>
@@ -113,7 +118,7 @@ public sealed record ProcessParts
     /// <summary>The dependencies for ordering the ledger by committee consensus.</summary>
     internal ConsensusDependencies Consensus { get => Actors.Consensus; init => Actors = Actors with { Consensus = value }; }
 
-    /// <summary>Why S3 is off although the operator expects it to run; null otherwise.</summary>
+    /// <summary>The reason why S3 is not running although it is configured, or null if there is no problem.</summary>
     internal string? S3Fault { get; init; }
 
     internal ActorParts ToActorParts() => Actors with
@@ -132,17 +137,17 @@ public sealed record DashboardParts(IPEndPoint Endpoint, bool IsPortGiven, int? 
     /// <summary>The dashboard's public URL, or null to use the address on which it listens.</summary>
     public Uri? PublicUrl { get; init; }
 
-    /// <summary>Settings of its pages.</summary>
+    /// <summary>The dashboard's settings.</summary>
     public DashboardOptions Options { get; init; } = new(GatewayPort);
 }
 
 /// <summary>A gateway's settings, with the folders, stores and keys that were opened for it.</summary>
 public sealed record GatewayParts : GatewaySettings
 {
-    /// <summary>Starts from the default settings.</summary>
+    /// <summary>Creates an instance with the default settings.</summary>
     public GatewayParts() { }
 
-    /// <summary>Starts from the given settings.</summary>
+    /// <summary>Creates an instance with the given settings.</summary>
     public GatewayParts(GatewaySettings settings) : base(settings) { }
 
     /// <summary>Where uploads are spooled.</summary>
@@ -151,7 +156,7 @@ public sealed record GatewayParts : GatewaySettings
     /// <summary>The folder for transcripts of storage challenges, or null to use a subfolder of the spool folder.</summary>
     public string? ChallengeFolder { get; init; }
 
-    /// <summary>Where vouchers of readers are kept until they are settled.</summary>
+    /// <summary>The store for readers' unsettled vouchers.</summary>
     public required IVoucherStore Vouchers { get; init; }
 
     /// <summary>Controls when vouchers are settled.</summary>

@@ -30,7 +30,7 @@ internal static class ProcessSpending
         {
             if (options.S3Refill is not null)
                 throw new OptionException($"--s3-refill needs the treasury's key: {cause.Message}");
-            // Only the founder has this key, and may well keep it offline.
+            // Only the network's founder has this key, and may keep it offline.
             bool hasFile = File.Exists(keys.AccountFile(NetworkFounder.TreasuryAccount));
             return parts with { TreasuryFault = hasFile ? $"The S3 account cannot be refilled: {cause.Message}" : null };
         }

@@ -6,9 +6,9 @@ using Walrus.Ledger.Blocks;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// Records in the data folder which bookmarks restores have rewound. A disk that was read-only or absent during a restore still names a
-/// lost block, which is then treated as the last block of the restored ledger. The same applies to the bookmark of a node that another
-/// process hosts.
+/// Records, in the data folder, the bookmarks that were rewound by a restore. The bookmark on a disk that was read-only or missing during
+/// the restore still refers to a lost block, which is then treated as the last block of the restored ledger. The same applies to the
+/// bookmark of a node that another process hosts.
 /// </summary>
 internal sealed class RewoundBookmarks
 {

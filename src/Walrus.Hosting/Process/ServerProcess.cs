@@ -59,7 +59,7 @@ public sealed class ServerProcess : IAsyncDisposable
     /// <summary>The development account, or null if there is none.</summary>
     public DevelopmentAccountNote? Development { get; private set; }
 
-    /// <summary>The options, including the address and node name that a cluster with a secret determines at startup.</summary>
+    /// <summary>The options, including the address and node name that are detected at startup when a cluster secret is used.</summary>
     internal ServerOptions Options => _options;
 
     /// <summary>The reason why S3 does not run although the roles include it.</summary>
@@ -68,7 +68,7 @@ public sealed class ServerProcess : IAsyncDisposable
     /// <summary>The failure of the ledger's store, if that has stopped the host.</summary>
     internal Exception? StateFailure => _state?.Failure;
 
-    /// <summary>Opens everything the options name.</summary>
+    /// <summary>Opens all resources that the options specify.</summary>
     /// <exception cref="OptionException">The options do not match the existing data.</exception>
     public static async Task<ServerProcess> OpenAsync(ServerOptions options, TimeProvider time, CancellationToken cancellation)
     {
@@ -227,7 +227,7 @@ public sealed class ServerProcess : IAsyncDisposable
         Ed25519Account? sponsor = _options.Dev ? members.Development() : null;
         (S3Parts? s3, S3Obstacle? obstacle) = S3Parts.Open(_options, _keys, spoolFolder, sponsor);
         S3Obstacle = obstacle?.Reason;
-        // The default roles include S3 even where it was never set up. A lost key is a fault with any roles.
+        // The default roles include S3, so it is not an error if S3 was never set up. A lost key is always an error.
         bool isFault = obstacle is { IsKeyLost: true } || _options.Roles != ServerRoles.All;
         Parts = Parts with { S3 = s3, S3Fault = isFault ? S3Obstacle : null };
     }

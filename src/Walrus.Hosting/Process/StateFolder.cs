@@ -21,7 +21,6 @@ internal sealed class StateFolder : IStateFolder, IDisposable
     private bool _isNew;
 
     /// <summary>Opens the store, or an empty one if it is missing or damaged.</summary>
-    /// <param name="folder">The folder.</param>
     /// <param name="isExpected">Whether the process has run before.</param>
     public StateFolder(string folder, bool isExpected)
     {
@@ -53,7 +52,10 @@ internal sealed class StateFolder : IStateFolder, IDisposable
 
     private string StorePath => Path.Combine(_device.Location, "store");
 
-    /// <summary>Returns the folder, or the reason why the state has to be in memory. A small server thus starts on a full disk.</summary>
+    /// <summary>
+    /// Opens the folder, or returns the reason why the state must be kept in memory. This lets a server with a small state start on a full
+    /// disk.
+    /// </summary>
     /// <exception cref="StateStoreException">The store cannot be opened, and the state is too large for memory.</exception>
     public static (StateFolder? Folder, string? Obstacle) TryOpen(string folder, bool isExpected)
     {
@@ -69,7 +71,7 @@ internal sealed class StateFolder : IStateFolder, IDisposable
         }
     }
 
-    /// <summary>Describes a disk that has room for the store's changes, but not for merging its files; null if all is well.</summary>
+    /// <summary>Returns a warning if the disk has enough space for the store's writes but not for compaction, or null otherwise.</summary>
     public string? FindLackOfSpace()
     {
         try

@@ -6,7 +6,7 @@ namespace Walrus.Hosting.Process;
 
 /// <summary>
 /// Handles Ctrl-C and SIGTERM from the very start of the process. If shutdown takes too long, the process exits immediately. That is safe
-/// because all acknowledged data is already on disk, as it must be to survive a kill.
+/// because all acknowledged data is already on disk.
 /// </summary>
 internal sealed class StopRequest : IHostLifetime, IDisposable
 {

@@ -17,7 +17,7 @@ namespace Walrus.Hosting.Process;
 /// </summary>
 internal static class WarmUp
 {
-    /// <summary>Serves one request in memory. It must end before the host starts, whose metrics would otherwise include it.</summary>
+    /// <summary>Serves one request in memory. It must finish before the host starts, whose metrics would otherwise include it.</summary>
     public static async Task HttpAsync(IHostLifetime lifetime)
     {
         MemoryListeners memory = new();

@@ -36,7 +36,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
     /// <summary>The address for clients.</summary>
     public Uri? Url { get; private set; } = parts.PublicUrl;
 
-    /// <summary>The variables that SDKs and tools read.</summary>
+    /// <summary>The environment variables that S3 SDKs and tools read.</summary>
     public IReadOnlyList<(string Name, string Value)> Variables =>
     [
         ("AWS_ENDPOINT_URL", Url!.GetLeftPart(UriPartial.Authority)),
@@ -117,7 +117,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
             // A queued request buffers this much of its body. The default is 1 MiB.
             sockets.MaxReadBufferSize = 256 << 10;
 
-            // Room for two flushes, so that one is decrypted while the other is sent. The default is 64 KiB.
+            // Allow two flushes, so that one can be decrypted while the other is sent. The default is 64 KiB.
             sockets.MaxWriteBufferSize = 1 << 20;
         });
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(ConnectionMemory.OfProcess);
@@ -128,7 +128,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
             kestrel.Limits.MaxRequestBodySize = null;
             kestrel.RequestHeaderEncodingSelector = kestrel.ResponseHeaderEncodingSelector = static _ => HeaderBytes.Instance;
 
-            // A listing names up to three keys, in which every byte may be escaped.
+            // A list request contains up to three keys, in which every byte may be escaped.
             kestrel.Limits.MaxRequestLineSize = 32 << 10;
             kestrel.Limits.MaxRequestHeaderCount = 500;
         });
@@ -142,7 +142,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
                 configureBranchedPipeline: null, optionsName: null);
         }
 
-        // S3's services are created by the first request, not during the start.
+        // S3's services are created by the first request, not at startup.
         HealthAnswer health = new ProcessHealth(services.GetRequiredService<HealthRegistry>(), ListenerRoles.S3).AnswerAsync;
         application.Run(http =>
         {

@@ -11,7 +11,7 @@ using Walrus.S3.Model;
 namespace Walrus.Hosting.S3;
 
 /// <summary>Why S3 cannot run.</summary>
-/// <param name="Reason">One line for the operator.</param>
+/// <param name="Reason">A one-line message for the operator.</param>
 /// <param name="IsKeyLost">Whether the file with the buckets' key is missing or unusable. Otherwise S3 was never set up.</param>
 internal sealed record S3Obstacle(string Reason, bool IsKeyLost);
 
@@ -27,7 +27,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
     /// <summary>The file from which <c>walrus s3</c> takes the address and the root key.</summary>
     public string? EnvironmentFile { get; init; }
 
-    /// <summary>Whether S3's names are discarded when the process exits, because its ledger is in memory.</summary>
+    /// <summary>Whether S3's catalog is discarded when the process exits, because its ledger is in memory.</summary>
     public bool IsTemporary { get; init; }
 
     /// <summary>Whether S3 serves the metrics, because the process has no other listener.</summary>
@@ -87,7 +87,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
             : (null, new S3Obstacle(reason, isKeyLost));
     }
 
-    /// <summary>Opens the database of S3's names for a backup or a restore. Returns null if no database is configured.</summary>
+    /// <summary>Opens S3's catalog for a backup or a restore. Returns null if no database is configured.</summary>
     public static CatalogBackup? OpenCatalog(ServerOptions options) => PostgresOf(options) switch
     {
         { } postgres => CatalogBackup.ForPostgres(postgres),

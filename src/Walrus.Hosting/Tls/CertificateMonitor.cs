@@ -11,7 +11,7 @@ internal sealed class CertificateMonitor(ListenerTls tls, HealthRegistry health,
 {
     private static readonly TimeSpan MaxNotice = TimeSpan.FromDays(14);
 
-    // The two files are not replaced at the same instant.
+    // A grace period is needed, because the certificate and key files are not replaced at the same time.
     private static readonly Problem ReloadFailed = new("certificate_reload_failed") { Grace = TimeSpan.FromSeconds(3) };
     private static readonly Problem Expiring = new("certificate_expiring");
     private static readonly Problem Expired = new("certificate_expired");
@@ -26,7 +26,7 @@ internal sealed class CertificateMonitor(ListenerTls tls, HealthRegistry health,
 
         X509Certificate2 certificate = tls.Certificate;
         TimeSpan left = certificate.NotAfter.ToUniversalTime() - time.GetUtcNow().UtcDateTime;
-        // Tools renew when a third of the lifetime is left, so short-lived certificates need a shorter notice.
+        // Tools renew a certificate when a third of its lifetime is left, so short-lived certificates need a shorter warning period.
         TimeSpan sixth = (certificate.NotAfter - certificate.NotBefore) / 6;
         bool isExpired = left < TimeSpan.Zero, isDue = !isExpired && left < sixth && left < MaxNotice;
         string when = $"on {PemCertificate.Show(certificate.NotAfter)}. Renew {tls.Files.Certificate}; the server reloads it by itself.";

@@ -28,7 +28,9 @@ internal sealed class InternalTls
 
     public string Fingerprint { get; }
 
-    /// <summary>Makes a handler accept an https server only if <paramref name="isTrusted"/> knows its fingerprint.</summary>
+    /// <summary>
+    /// Makes a handler accept an https server only if <paramref name="isTrusted"/> accepts its certificate's fingerprint.
+    /// </summary>
     public static Action<SocketsHttpHandler> Pin(Predicate<string> isTrusted) =>
         handler => handler.ConnectCallback = (to, cancellationToken) => ConnectAsync(to, isTrusted, cancellationToken);
 
@@ -40,7 +42,7 @@ internal sealed class InternalTls
         {
             await socket.ConnectAsync(to.DnsEndPoint, cancellationToken);
             NetworkStream stream = new(socket, ownsSocket: true);
-            // A handler that gets an SslStream does no handshake of its own.
+            // The handler skips its own TLS handshake if the callback returns an SslStream.
             bool isSecure = to.InitialRequestMessage.RequestUri!.Scheme == Uri.UriSchemeHttps;
             return isSecure ? await AuthenticateAsync(stream, isTrusted, cancellationToken) : stream;
         }

@@ -32,7 +32,7 @@ internal sealed class ListenerTls(PemFiles files, TimeProvider time)
     /// <summary>The certificate that new connections get.</summary>
     public X509Certificate2 Certificate => _current.Leaf;
 
-    /// <summary>The certificate for calls from this process and the others of its cluster.</summary>
+    /// <summary>The certificate for calls from this process and from other processes in the cluster.</summary>
     public InternalTls Internal { get; } = new();
 
     /// <summary>Reloads the certificate if its files have changed.</summary>

@@ -28,11 +28,11 @@ internal sealed class PemCertificate
 
     public X509Certificate2 Leaf => Context.TargetCertificate;
 
-    /// <summary>Reads the files. Returns <paramref name="known"/> if they still have its content.</summary>
-    /// <exception cref="OptionException">Clients would not accept the result, or a file is unusable.</exception>
+    /// <summary>Reads the files. Returns <paramref name="known"/> if their content has not changed.</summary>
+    /// <exception cref="OptionException">A file is unusable, or clients would reject the certificate.</exception>
     public static PemCertificate Read(PemFiles files, DateTimeOffset now, PemCertificate? known = null)
     {
-        // Contents are compared, because a swapped symbolic link need not change any time stamp that we could see.
+        // Compare the contents, because replacing a symbolic link may not change any visible timestamp.
         (string Certificate, string Key) pem = (ReadFile("--tls-cert", files.Certificate), ReadFile("--tls-key", files.Key));
         if (known is not null && known._pem == pem)
             return known;

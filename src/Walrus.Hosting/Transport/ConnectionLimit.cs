@@ -5,8 +5,8 @@ using Walrus.Hosting.Process;
 namespace Walrus.Hosting.Transport;
 
 /// <summary>
-/// Prevents connections from using up the process's file descriptors, which would make stores fail and the runtime abort. At the limit, the
-/// oldest connection is closed to admit a new one: immediately if it is idle, otherwise after its current request. All listeners of a
+/// Prevents connections from using up the process's file descriptors, which would make uploads fail and the runtime abort. At the limit,
+/// the oldest connection is closed to admit a new one: immediately if it is idle, otherwise after its current request. All listeners of a
 /// process share one instance.
 /// </summary>
 /// <param name="limit">The maximum number of open files.</param>

@@ -38,7 +38,7 @@ internal sealed class ConnectionMemory : MemoryPool<byte>, IMemoryPoolFactory<by
 
     private void Return(Block block)
     {
-        // Any excess goes to the garbage collector.
+        // Blocks beyond the pool's limit are left to the garbage collector.
         if (_idle.Count < IdleBlocks)
             _idle.Enqueue(block);
     }

@@ -12,7 +12,7 @@ public sealed record HostedNode(LocalNode Node, IPEndPoint Endpoint)
     /// <summary>Whether the node's URL was configured for this start, in which case the ledger must be updated to match.</summary>
     public bool IsUrlGiven { get; init; }
 
-    /// <summary>The key of its TLS certificate; null if it listens in cleartext.</summary>
+    /// <summary>The key of the node's TLS certificate, or null if the node does not use TLS.</summary>
     internal NetworkKey? NetworkKey { get; init; }
 
     /// <summary>Whether the operator has explicitly turned TLS off. Merely omitting the option must not remove the key.</summary>

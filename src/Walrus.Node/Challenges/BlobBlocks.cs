@@ -28,7 +28,7 @@ internal sealed class BlobBlocks : IDisposable
 
     public ChallengedBlob Blob { get; }
 
-    /// <summary>The primary and the secondary sliver of each shard in turn.</summary>
+    /// <summary>The slivers, ordered by shard, with each shard's primary sliver before its secondary sliver.</summary>
     public SliverBlocks[] Slivers { get; }
 
     /// <summary>Returns the number of symbols that the given number of shards hold for one blob.</summary>

@@ -15,12 +15,12 @@ internal sealed class BlockReader(ISliverStore store, RedStuffParameters paramet
     private const int MinLongSymbolBytes = 16 << 10;
     private const int SparseReadsAtOnce = 4;
 
-    // The minimum that a disk reads for a block.
+    // The minimum number of bytes that a disk reads for one block.
     private const int PageSize = 4 << 10;
 
     /// <summary>
-    /// Whether slivers with long symbols are read whole too. Reading only their blocks is faster on an SSD, but on a busy hard disk it
-    /// takes a seek for each.
+    /// Whether slivers with large symbols are also read in full. Reading only the challenged blocks is faster on an SSD, but needs one seek
+    /// per block on a busy hard disk.
     /// </summary>
     public bool ReadsWholeSlivers { get; init; }
 

@@ -15,12 +15,11 @@ namespace Walrus.Grains.Challenges;
 /// challenged blobs.
 /// </summary>
 /// <param name="store">The node's slivers.</param>
-/// <param name="parameters">The network's parameters.</param>
 /// <param name="work">The pool that runs the computation.</param>
 /// <param name="pace">Limits the read rate. By default, computing answers is not throttled.</param>
 public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters parameters, BoundedWork work, ScrubOptions? pace = null)
 {
-    // Reads for values are throttled, because anyone can request them and they have no tight deadline.
+    // Reads that serve requests for challenge values are throttled, because anyone can send such requests and they have no tight deadline.
     private static readonly ScrubOptions ValuesPace = new() { BytesPerSecond = 256 << 20 };
 
     /// <summary>Creates the question for a seed. Symbol sizes are taken from the slivers in the store.</summary>
@@ -31,13 +30,10 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
         new(parameters, seed, challenged.Select(blob => (blob, FindSymbolSize(blob) ?? parameters.SymbolSize(findLength(blob)))));
 
     /// <summary>Computes the answers of the given shards. A shard that lacks a sliver is omitted.</summary>
-    /// <param name="question">The challenge to answer.</param>
-    /// <param name="shards">The node's shards.</param>
     /// <param name="isExcused">
     /// Returns whether a blob's missing slivers count as zeros. This applies to blobs that are on the node's certified deny list or cannot
     /// be recovered.
     /// </param>
-    /// <param name="cancellation">Stops reading and computing.</param>
     public Task<NodeAnswers> AnswerAsync(
         ChallengeQuestion question, IReadOnlyList<ShardIndex> shards, Func<BlobId, bool> isExcused, CancellationToken cancellation) =>
         AnswerAsync(question, shards, isExcused, readsWholeSlivers: false, cancellation);
@@ -50,7 +46,10 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
         return new NodeAnswering(question, shards, isExcused, reader, work).RunAsync(sink: null, cancellationToken);
     }
 
-    /// <summary>Writes a shard's values for every shard to <paramref name="sink"/>. Returns null if the shard lacks a sliver.</summary>
+    /// <summary>
+    /// Writes the values that one shard computes for each shard of the network to <paramref name="sink"/>. Returns null if the shard is
+    /// missing a sliver.
+    /// </summary>
     internal async Task<ShardAnswers?> WriteValuesAsync(
         ChallengeQuestion question, ShardIndex shard, Func<BlobId, bool> isExcused,
         IPairValuesSink sink, CancellationToken cancellationToken)

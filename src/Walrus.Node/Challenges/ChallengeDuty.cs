@@ -22,9 +22,6 @@ internal enum ChallengeStep
 }
 
 /// <summary>A member's next task, according to the ledger and its clock (proof of storage 2 and 4).</summary>
-/// <param name="Step">The step to take.</param>
-/// <param name="Epoch">The epoch.</param>
-/// <param name="Member">The member.</param>
 /// <param name="Schedule">The times of the epoch's rounds.</param>
 internal sealed record ChallengeDuty(ChallengeStep Step, Epoch Epoch, CommitteeMember Member, ChallengeSchedule Schedule)
 {

@@ -88,7 +88,7 @@ public sealed partial class ChallengeMember(
             }
             catch (Exception failure)
             {
-                // The loop must reach the idle state, because only then does the next wake start it again.
+                // Catch the failure so that the loop becomes idle. Otherwise, the next wake-up could not restart it.
                 Log.Interrupted(logger, node.Name, failure);
             }
         }

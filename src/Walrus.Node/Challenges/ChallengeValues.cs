@@ -19,7 +19,9 @@ public sealed class ChallengeValues(
     private readonly ConcurrentDictionary<ShardIndex, Lazy<Task<SafeFileHandle?>>> _files = new();
     private readonly CancellationTokenSource _disposing = new();
 
-    /// <summary>Returns the values of one of the node's shards for another shard, or null if the node's shard lacks a sliver.</summary>
+    /// <summary>
+    /// Returns the values that one of the node's shards computed for another shard, or null if the node's shard is missing a sliver.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such shard.</exception>
     /// <exception cref="IOException">The file cannot be written or read; a later request tries again.</exception>
     public async ValueTask<byte[]?> FindAsync(ShardIndex own, ShardIndex other, CancellationToken cancellation)

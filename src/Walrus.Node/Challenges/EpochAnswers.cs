@@ -50,7 +50,9 @@ public sealed class EpochAnswers(
         }
     }
 
-    /// <summary>Answers a random seed as if a round had just opened. Nothing is committed, and reads are not paused.</summary>
+    /// <summary>
+    /// Computes the answers for a random seed, as if a round had just opened. Nothing is committed, and reads are not paused.
+    /// </summary>
     public async Task<RehearsalReport> RehearseAsync(CancellationToken cancellation)
     {
         long started = Time.GetTimestamp();
@@ -123,7 +125,10 @@ public sealed class EpochAnswers(
         bool IsOvertaken(LedgerMachine machine) => machine.Epoch != epoch || machine.RunningRound?.Number > round;
     }
 
-    /// <summary>Computes the answers. Large slivers are read whole only in sized challenges, which allow enough time for that.</summary>
+    /// <summary>
+    /// Computes the answers. Large slivers are read in full only if the SizedChallenges feature is active, because it allows enough time
+    /// for that.
+    /// </summary>
     private Task<NodeAnswers> AnswerAsync(ChallengeQuestion question, ImmutableArray<ShardIndex> shards, CancellationToken stopping)
     {
         bool readsWholeSlivers = replica.Read(static machine => machine.IsActive(Feature.SizedChallenges));
@@ -170,7 +175,7 @@ internal sealed record RoundQuestion(ChallengeQuestion Question, NodeAnswers Fou
 /// <summary>The time that a node needed for a sample, and the time that the ledger allows.</summary>
 internal sealed record ChallengeTiming(int Blobs, TimeSpan Needed, TimeSpan Allowed)
 {
-    /// <summary>Whether the epoch was too short for the usual minimum number of windows.</summary>
+    /// <summary>Whether the epoch was too short to fit the usual minimum number of challenge windows.</summary>
     public bool IsCutShort { get; init; }
 }
 

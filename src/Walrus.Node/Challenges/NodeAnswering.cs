@@ -35,7 +35,7 @@ internal sealed class NodeAnswering(
         }
     }
 
-    /// <summary>Splits the blobs into batches that fit both one run of the erasure code and the memory limit.</summary>
+    /// <summary>Splits the blobs into batches that fit the memory limit and can each be encoded in a single call.</summary>
     private IEnumerable<List<ChallengedBlob>> ListBatches()
     {
         long capacity = Math.Min(ChallengeBlockBatch.Capacity, MaxBatchBytes / BlobBlocks.CountSymbols(question.Parameters, shards.Count));

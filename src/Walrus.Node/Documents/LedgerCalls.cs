@@ -4,7 +4,7 @@ using static Walrus.Node.Documents.Calls;
 
 namespace Walrus.Node.Documents;
 
-/// <summary>The part of a gateway's ledger API that a node serves too.</summary>
+/// <summary>Describes the operations of the gateway's ledger API that storage nodes also serve.</summary>
 internal static class LedgerCalls
 {
     private static readonly Parameter MinHeight = Number("minHeight", "Minimum ledger height; waits a few seconds for it.");

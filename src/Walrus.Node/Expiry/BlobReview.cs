@@ -7,7 +7,7 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Expiry;
 
 /// <summary>
-/// Decides whether to delete candidate blobs (control plane 5.6). The index, events and the audit only nominate candidates, and each
+/// Decides whether to delete candidate blobs (control plane 5.6). The index, events and the audit only suggest candidates, and each
 /// deletion is confirmed against an up-to-date ledger. A blob that is unknown to the ledger is kept for two epochs, because a newer ledger
 /// that contains it may be restored.
 /// </summary>
@@ -38,12 +38,12 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
     /// <summary>Whether a full or read-only disk has refused a change, which was skipped.</summary>
     public bool HasSkipped { get; set; }
 
-    /// <summary>Whether so many blobs are awaiting deletion that no more should be nominated.</summary>
+    /// <summary>Whether so many blobs are awaiting deletion that no more candidates should be added.</summary>
     public bool IsFull => node.Ended.Count >= MaxWaiting;
 
-    /// <summary>Deletes the nominated blobs that have ended, and corrects the recorded end epochs of the others.</summary>
+    /// <summary>Deletes the candidate blobs that are no longer live, and corrects the recorded end epochs of the others.</summary>
     /// <param name="store">The node's store, or the part of it that holds the blobs.</param>
-    /// <param name="blobs">The nominated blobs.</param>
+    /// <param name="blobs">The candidates for deletion.</param>
     /// <param name="wereClosed">Whether the blobs come from events, which proves that the ledger once contained them.</param>
     /// <param name="cancellationToken">Stops waiting for the ledger.</param>
     /// <exception cref="LedgerBehindException">Nothing was deleted.</exception>
@@ -145,7 +145,8 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
         }
         catch (StoreUnwritableException)
         {
-            // The health check reports the disk. Other disks still work, and a later deletion may make room on this one.
+            // Skip the change, because the health check reports the disk's failure. Other disks still work, and a later deletion may free
+            // space on this one.
             HasSkipped = true;
         }
     }

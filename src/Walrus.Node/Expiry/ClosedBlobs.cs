@@ -6,7 +6,7 @@ using Walrus.Ledger.Events;
 namespace Walrus.Node.Expiry;
 
 /// <summary>
-/// Nominates blobs for deletion when their owners delete them, the ledger declares them invalid (control plane 6.3), or they are denied
+/// Selects blobs for deletion when their owners delete them, the ledger declares them invalid (control plane 6.3), or they are denied
 /// network-wide (1.10). They are only candidates, because others may still pay for the same blob or may have registered it again.
 /// </summary>
 internal sealed class ClosedBlobs(LocalNode node, LedgerReplica replica, LedgerHistory history, BlobReview review, StoreAudit audit)

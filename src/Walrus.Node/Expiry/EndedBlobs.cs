@@ -8,12 +8,12 @@ namespace Walrus.Node.Expiry;
 
 /// <summary>
 /// The only place where a node deletes a blob. Deletion is deferred while a storage challenge may still need the blob and, if other
-/// operators order the ledger, until <see cref="LedgerRetention"/> allows it. The queue is kept in memory, so after a restart the index
-/// nominates the blobs again.
+/// operators order the ledger, until <see cref="LedgerRetention"/> allows it. The queue is kept in memory, so after a restart the blobs are
+/// found again through the index.
 /// </summary>
 internal static class EndedBlobs
 {
-    /// <summary>Deletes a blob that has ended, now or later. The caller flushes the store.</summary>
+    /// <summary>Deletes a blob that is no longer live, or queues it for later deletion. The caller must flush the store.</summary>
     public static async ValueTask DropAsync(this LocalNode node, LedgerReplica replica, BlobId blob)
     {
         if (replica.Retention is null && !replica.Read(machine => machine.IsShown(blob)))

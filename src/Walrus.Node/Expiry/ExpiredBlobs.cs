@@ -6,8 +6,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Expiry;
 
 /// <summary>
-/// Nominates the blobs whose recorded end epoch has been reached, once per epoch for each disk. It needs no saved cursor, because a
-/// reviewed blob is either deleted or given a later end epoch.
+/// Selects for review the blobs whose recorded end epoch has been reached, once per epoch for each disk. It needs no saved cursor, because
+/// a reviewed blob is either deleted or given a later end epoch.
 /// </summary>
 internal sealed class ExpiredBlobs(LocalNode node, LedgerReplica replica, BlobReview review)
 {

@@ -6,7 +6,7 @@ namespace Walrus.Grains.Nodes;
 
 /// <summary>
 /// Handles blobs that end or are declared invalid during a write. Every write checks the ledger again when it completes. If the blob has
-/// ended, it is deleted. Otherwise its end epoch is recorded, so that the index nominates it in that epoch.
+/// ended, it is deleted. Otherwise its end epoch is recorded, so that the blob is reviewed for deletion in that epoch.
 /// </summary>
 public static class LateWrites
 {

@@ -5,7 +5,10 @@ using Walrus.Grains.Time;
 
 namespace Walrus.Node.Expiry;
 
-/// <summary>Deletes the ended blobs of this process's nodes. It pauses half of the time to leave capacity for user requests.</summary>
+/// <summary>
+/// Deletes the blobs that this process's nodes no longer have to store. The job pauses half of the time to leave capacity for user
+/// requests.
+/// </summary>
 internal sealed class ExpiryJob(NodeMaintenanceRegistry maintainers, NetworkClock clock) : IJob
 {
     public JobOptions Options { get; } = new("node_expiry");
@@ -24,7 +27,7 @@ internal sealed class ExpiryJob(NodeMaintenanceRegistry maintainers, NetworkCloc
     }
 }
 
-/// <summary>Paces the audits, and wakes any node that must save a cursor or check a changed disk.</summary>
+/// <summary>Runs the audits at a limited rate, and wakes any node that must save a cursor or check a changed disk.</summary>
 internal sealed class AuditJob(NodeMaintenanceRegistry maintainers, IGrainFactory grains, ILogger<AuditJob> logger) : IJob
 {
     public JobOptions Options { get; } = new("node_audit");

@@ -12,8 +12,8 @@ namespace Walrus.Node.Expiry;
 internal sealed record MaintenanceCursor(ulong NextEvent, AuditCursor Held, AuditCursor Owed);
 
 /// <summary>
-/// Deletes a node's ended blobs and audits its store. It runs in short sequential steps outside the node's grain. The follower runs one
-/// step when the ledger advances, and <see cref="ExpiryJob"/> and <see cref="AuditJob"/> run the rest.
+/// Deletes the blobs that a node no longer has to store, and audits the node's store. It runs in short sequential steps outside the node's
+/// grain. The follower runs one step when the ledger advances, and <see cref="ExpiryJob"/> and <see cref="AuditJob"/> run the rest.
 /// </summary>
 internal sealed class NodeMaintenance : IDisposable
 {
@@ -66,10 +66,10 @@ internal sealed class NodeMaintenance : IDisposable
     /// <summary>Checks everything that the store holds, after a disk or an index has changed.</summary>
     public Task RecheckAsync() => ChangeAsync(Recheck);
 
-    /// <summary>Processes one page of ended blobs. If there is no other work, it starts an audit that is due.</summary>
+    /// <summary>Processes one page of deletion candidates. If there is no other work, it starts an audit that is due.</summary>
     public Task ExpireAsync(CancellationToken cancellationToken) => StepAsync(continuesAudit: false, cancellationToken);
 
-    /// <summary>Processes one page of ended blobs, and also continues a running audit.</summary>
+    /// <summary>Processes one page of deletion candidates, and also continues a running audit.</summary>
     public Task AuditAsync(CancellationToken cancellationToken) => StepAsync(continuesAudit: true, cancellationToken);
 
     public void Dispose() => _lock.Dispose();
@@ -91,7 +91,7 @@ internal sealed class NodeMaintenance : IDisposable
             }
             catch
             {
-                // The job retries and reports this, so that the follower can still repair and attest.
+                // Leave retrying and reporting the failure to the job, so that the follower can still repair and attest.
                 HasMore = true;
                 throw;
             }

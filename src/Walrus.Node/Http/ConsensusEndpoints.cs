@@ -21,13 +21,14 @@ internal static class ConsensusEndpoints
 {
     private const int StrangersAtOnce = 512;
 
-    // An honest member has four requests in flight on a route, and a few more that it has abandoned.
+    // An honest member has up to four requests in flight on a route, plus a few that it has abandoned.
     private const int PerMemberAtOnce = 8;
 
     // Limits concurrent reads, because a response can be up to 3 MiB and costs the client nothing.
     private const int ReadsAtOnce = 4;
 
-    // A follower polls once per block. All waiting requests complete when a block is decided, which is when the node is busiest.
+    // Limits polling. Each follower polls once per block, and all waiting requests complete when a block is decided, which is when the node
+    // is busiest.
     private const int PollBurst = 32, PollsPerSecond = 40;
 
     private static readonly TimeSpan MemoryWait = TimeSpan.FromSeconds(1), ReadWait = TimeSpan.FromMilliseconds(100);
@@ -93,7 +94,7 @@ internal static class ConsensusEndpoints
         IPAddress? client = context.Connection.RemoteIpAddress;
         if (caller.Member is null && !ClientBudget.IsLocal(client) && !await polls.TryPayAsync(client, cost: 1, context.RequestAborted))
         {
-            // Throwing an exception would cost more than serving the request.
+            // Set the status directly, because throwing an exception would cost more than serving the request.
             (context.Response.StatusCode, context.Response.Headers.RetryAfter) = (StatusCodes.Status429TooManyRequests, "1");
             return;
         }

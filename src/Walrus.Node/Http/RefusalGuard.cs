@@ -42,7 +42,7 @@ internal sealed partial class RefusalGuard(ILogger logger)
         }
         catch (Exception e)
         {
-            // A truncated response must not look complete.
+            // Abort the connection, so that the client does not mistake a truncated response for a complete one.
             LogFailure(logger, context.Request.Method, context.Request.Path, context.TraceIdentifier, e);
             context.Abort();
         }
@@ -59,7 +59,7 @@ internal sealed partial class RefusalGuard(ILogger logger)
             case BadHttpRequestException refusal:
                 return new(refusal.StatusCode, refusal.Message);
             case StoreUnwritableException unwritable:
-                // Reads still work. Writers use other nodes or retry later. The health board logs the cause.
+                // Reads still work. Writers use other nodes or retry later. The health registry logs the cause.
                 return new(unwritable.IsDiskFull ? StorageNodeReasons.DiskFull : StorageNodeReasons.Unwritable);
             case var silent when IsSilence(silent):
                 if (_outages.IsDue())

@@ -9,7 +9,7 @@ internal sealed class RequestSlots(int count)
     private readonly ConcurrencyLimiter _limiter = Limiters.Create(count);
     private readonly string _refusal = $"this node is already serving {count} such requests; please try again later";
 
-    /// <exception cref="StorageNodeRefusalException">Unavailable.</exception>
+    /// <exception cref="StorageNodeRefusalException">Too many requests are in progress (Unavailable).</exception>
     public async Task UseAsync(Func<Task> request)
     {
         using IDisposable lease = _limiter.TryEnter() ?? throw new StorageNodeRefusalException(StorageNodeReason.Unavailable, _refusal);

@@ -20,7 +20,7 @@ public static class StorageNodeEndpoints
     /// </summary>
     /// <param name="routes">The builder to add the routes to.</param>
     /// <param name="node">The node that handles the requests.</param>
-    /// <param name="options">Limits; the defaults suit a node of a public network.</param>
+    /// <param name="options">The API's limits. The defaults are suitable for a node on a public network.</param>
     public static IEndpointRouteBuilder MapStorageNodeApi(
         this IEndpointRouteBuilder routes, IStorageNode node, StorageNodeApiOptions? options = null)
     {

@@ -8,8 +8,8 @@ namespace Walrus.Node.Lifecycle;
 
 /// <summary>Identifies the ledger and the stores for which a node's cursors are valid. It is saved with the repair cursor.</summary>
 /// <param name="Head">The ledger's newest block.</param>
-/// <param name="Stores">A mark for each disk.</param>
-/// <param name="Upkeep">The cursor of expiry and audit.</param>
+/// <param name="Stores">A marker for each disk that identifies the state of its store.</param>
+/// <param name="Upkeep">The progress of expiry and auditing.</param>
 internal sealed record CursorRecord(BlockHeader Head, StoreMark[] Stores, MaintenanceCursor Upkeep)
 {
     private const byte Version = 2;

@@ -11,7 +11,8 @@ internal sealed class KnownStores(ISliverStore store)
     public bool HasChanged => Compare() != StoreContinuity.Unbroken || store.ListParts().Count != _marks!.Length;
 
     /// <summary>
-    /// Restores the marks of an earlier run. They are ignored for a store that is not on disk, which cannot prove its identity.
+    /// Restores the store markers that an earlier run saved. They are ignored for a store that is not on disk, because its identity cannot
+    /// be verified.
     /// </summary>
     public void Resume(StoreMark[]? saved) => _marks = store.ListParts().All(static part => part is IDiskStore) ? saved : null;
 
@@ -24,8 +25,8 @@ internal sealed class KnownStores(ISliverStore store)
         return found;
     }
 
-    /// <summary>Returns the marks to save after a flush. They remain unchanged until a pending change is accepted.</summary>
-    /// <param name="before">The marks taken before the cursors were read, which do not include any later loss.</param>
+    /// <summary>Returns the store markers to save after a flush. They remain unchanged until a pending change is accepted.</summary>
+    /// <param name="before">The markers from before the cursors were read. They do not reflect any later data loss.</param>
     public StoreMark[] Advance(StoreMark[] before)
     {
         StoreMark[] present = TakeMarks();

@@ -13,8 +13,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Lifecycle;
 
 /// <summary>
-/// Reports the problems of this process's storage nodes, and logs why a node went unpaid. None of them makes a node Unhealthy:
-/// it must stay reachable for the slivers that it has.
+/// Reports the problems of this process's storage nodes, and logs why a node received no reward. These problems never make a node
+/// Unhealthy, because it must stay reachable to serve its remaining slivers.
 /// </summary>
 internal sealed partial class NodeProblems(
     HealthRegistry registry, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, ILogger<NodeProblems> logger) : BackgroundService

@@ -59,7 +59,6 @@ internal sealed class NodeStanding(Func<NodeMemory> memory)
 }
 
 /// <summary>A node's duties in an epoch.</summary>
-/// <param name="Epoch">The epoch.</param>
 /// <param name="Plan">The changes to the node's shards.</param>
 /// <param name="CaughtUp">The node's status after it catches up from downtime.</param>
 internal sealed record NodeEpoch(Epoch Epoch, ShardPlan Plan, NodeStatus CaughtUp)

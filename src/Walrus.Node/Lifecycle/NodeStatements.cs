@@ -34,7 +34,7 @@ internal sealed partial class NodeStatements(
     private async Task KeepTrueAsync(LocalNode local, CancellationToken stopping)
     {
         ObjectId id = await WaitForRegistrationAsync(local, stopping);
-        // An aborted transaction may cost a fee, and would abort again at once.
+        // Remember the epoch of an aborted transaction, because an immediate retry would abort again and may cost a fee.
         Epoch? abortedIn = null;
         while (true)
         {

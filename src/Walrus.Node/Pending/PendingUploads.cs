@@ -33,7 +33,7 @@ internal sealed class PendingUploads(PendingUploadOptions options, Func<PendingB
     }
 
     /// <summary>Buffers the metadata of a blob. Returns false if it is already buffered.</summary>
-    /// <exception cref="StorageNodeRefusalException">CacheSaturated.</exception>
+    /// <exception cref="StorageNodeRefusalException">The buffer is full (CacheSaturated).</exception>
     public bool TryAdd(VerifiedBlobMetadata metadata, ReadOnlySpan<byte> bytes)
     {
         lock (_gate)
@@ -47,7 +47,7 @@ internal sealed class PendingUploads(PendingUploadOptions options, Func<PendingB
     }
 
     /// <summary>Buffers a sliver. Returns false if its blob is no longer pending.</summary>
-    /// <exception cref="StorageNodeRefusalException">CacheSaturated.</exception>
+    /// <exception cref="StorageNodeRefusalException">The buffer is full (CacheSaturated).</exception>
     public bool TryAdd(SliverKey key, ReadOnlySpan<byte> sliver)
     {
         lock (_gate)
@@ -63,7 +63,7 @@ internal sealed class PendingUploads(PendingUploadOptions options, Func<PendingB
         }
     }
 
-    /// <exception cref="StorageNodeRefusalException">SliverTooLarge.</exception>
+    /// <exception cref="StorageNodeRefusalException">The sliver is too large to buffer (SliverTooLarge).</exception>
     public void RequireLength(int sliver)
     {
         if (sliver > options.LongestSliver)

@@ -22,7 +22,7 @@ internal sealed class BlobRegistrations(LocalNode node, LedgerReplica replica, P
     }
 
     /// <summary>Returns whether the blob may be served to readers.</summary>
-    /// <exception cref="StorageNodeRefusalException">ForbiddenBlob: it was denied network-wide.</exception>
+    /// <exception cref="StorageNodeRefusalException">The blob was denied network-wide (ForbiddenBlob).</exception>
     public async ValueTask<bool> IsServedAsync(BlobId blob, CancellationToken cancellationToken)
     {
         if (IsOwed(blob) || await IsRegisteredAsync(blob, replica.RequireCaughtUpAsync, cancellationToken)
@@ -49,7 +49,7 @@ internal sealed class BlobRegistrations(LocalNode node, LedgerReplica replica, P
         RefuseIfBehindAsync(replica.RequireCaughtUpAsync(cancellationToken));
 
     /// <summary>Refreshes the replica. Call this before reporting on a blob that the ledger contains.</summary>
-    /// <exception cref="StorageNodeRefusalException">Unavailable: this process lacks blocks that it knows of.</exception>
+    /// <exception cref="StorageNodeRefusalException">The replica is known to be missing blocks (Unavailable).</exception>
     public ValueTask RefreshAsync(CancellationToken cancellationToken) => RefuseIfBehindAsync(
         replica.MayBeOutdated ? replica.RequireRecentAsync(cancellationToken) : replica.RequireKnownBlocksAsync(cancellationToken));
 

@@ -136,7 +136,9 @@ internal sealed partial class AccountRefill(
 
     private sealed record Refill(TransactionBuilder Commands, ulong Nonce, int Installments, int LeftAfter);
 
-    /// <summary>The yearly cap, the amount paid this year and the amount that the treasury can spare, all in installments.</summary>
+    /// <summary>
+    /// The yearly cap, the amount paid this year and the amount that the treasury can spare, all measured in installments.
+    /// </summary>
     private sealed record Allowance(DateTimeOffset Now, int PerYear, int Paid, int Funded)
     {
         public int Left => Math.Max(PerYear - Paid, 0);

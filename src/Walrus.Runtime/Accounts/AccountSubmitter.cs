@@ -295,7 +295,7 @@ public sealed class AccountSubmitter
         }
         catch (Exception lost) when (LostActor.IsLost(lost))
         {
-            // The lease will expire anyway.
+            // Ignore the failure, because the lease expires anyway.
         }
     }
 
@@ -347,9 +347,9 @@ public sealed class AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrd
     public AccountSubmitter Operator => For(operatorAccount.Account);
 
     /// <summary>
-    /// The submitter for epoch and challenge steps. If the network charges fees, these steps need no balance and use a separate account.
-    /// With a shared account, a step could be stuck behind a store whose fee is too low, and a step that loses a race would leave a nonce
-    /// gap that blocks stores.
+    /// The submitter for epoch and challenge steps. If the network charges fees, these steps are free and use a separate account. With a
+    /// shared account, a step could be stuck behind a store whose fee is too low, and a step that loses a race would leave a nonce gap that
+    /// blocks stores.
     /// </summary>
     internal AccountSubmitter Steps => replica.Read(static machine => machine.Fees.IsCharged) ? For(StepAccount) : Operator;
 

@@ -19,8 +19,8 @@ internal enum FeePriority
 internal sealed record FeeQuote(ulong Fee, ulong FloorFee, ulong Ceiling)
 {
     /// <summary>
-    /// How long the ledger needs, at its target rate, to absorb the transaction's use of the currently expensive resources. It is zero if
-    /// no resource is expensive.
+    /// How long the ledger takes, at its target rate, to process the transaction's share of the resources whose prices are elevated. It is
+    /// zero if no price is elevated.
     /// </summary>
     public TimeSpan TargetTime { get; init; }
 
@@ -124,7 +124,7 @@ internal sealed class FeeBudget(ulong frostPerDay, TimeProvider time)
         }
     }
 
-    /// <summary>Splits the lowest sensible offer into the part that is exempt and the part that needs the budget.</summary>
+    /// <summary>Splits the minimum offer into the part that is exempt from the budget and the part that counts against it.</summary>
     private static (ulong Exempt, ulong Needed) Split(FeeQuote quote)
     {
         ulong exempt = Times(quote.FloorFee, ExemptFloors, quote.Ceiling);

@@ -54,7 +54,8 @@ internal sealed class FeeLimit(SpendingDependencies parts, LedgerReplica replica
             if (Budget.TryOffer(quote, left) is { } offer)
                 return await DelayAsync(offer, cancellationToken);
             RecordDelay();
-            // A waiting store occupies one of a few slots. If each one waited for the full timeout, queued requests would hang for minutes.
+            // A waiting upload occupies one of a few slots. If each one waited for the full timeout, queued requests would hang for
+            // minutes.
             if (quote.Priority == FeePriority.NewWork && _refusal is { } last && _time.GetElapsedTime(last.Timestamp) < MaxWait)
                 break;
             await Task.Delay(RetryPause, _time, cancellationToken);

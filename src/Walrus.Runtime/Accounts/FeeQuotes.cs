@@ -16,7 +16,8 @@ internal static class FeeQuotes
     private const ulong CertificateUnits = 2500;
 
     /// <summary>
-    /// Returns a quote, or null if no limit is needed because the transaction is free or the sender's balance is too low to overpay.
+    /// Returns a fee quote. Returns null if no fee limit is needed, because the transaction is free or the sender's balance is too low to
+    /// pay an excessive fee.
     /// </summary>
     public static FeeQuote? Of(LedgerMachine machine, Address sender, TransactionBuilder commands, bool isStore)
     {

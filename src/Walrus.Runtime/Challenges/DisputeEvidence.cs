@@ -17,11 +17,8 @@ public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory co
     /// Fetches the values that the two nodes disagree about. Returns null if the disputing node's answers now match the disputed answers,
     /// or if the disputing node provides no values.
     /// </summary>
-    /// <param name="question">The challenge question.</param>
     /// <param name="answers">The answers that the nodes revealed.</param>
     /// <param name="by">The disputing node.</param>
-    /// <param name="disputed">The disputed answers.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     public async Task<TranscriptDispute?> GatherAsync(
         ChallengeQuestion question, IReadOnlyDictionary<ShardIndex, ShardAnswers> answers,
         ObjectId by, ShardAnswers disputed, CancellationToken cancellation)

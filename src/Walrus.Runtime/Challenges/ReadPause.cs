@@ -92,7 +92,7 @@ public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
             ? new ChallengeRound((byte)number)
             : null;
 
-    /// <summary>Returns the time by which the round, in its current state, has ended on every correct clock.</summary>
+    /// <summary>Returns the latest time at which the round can end, given its current state and the allowed clock skew.</summary>
     private static ulong LatestEndMs(ChallengeRound round, ChallengeSchedule schedule) =>
         (round.Opening?.CommitByMs ?? schedule.OpenUntilMs(round.Number)) + 2 * schedule.Settings.SkewMs;
 

@@ -122,8 +122,8 @@ public sealed class AvailabilityProver(
     }
 
     /// <summary>
-    /// Returns the last checkpoint if no blob has changed since, in which case it proves the same facts as the head. This helps when the
-    /// orderer disappeared before its last blocks were signed.
+    /// Returns the last checkpoint if no blob has changed since then, because it is still valid for the current state. This is needed when
+    /// the orderer stopped before its last blocks were signed.
     /// </summary>
     private Checkpoint? FindEquivalent(BlockHeader head) =>
         replica.Retention is not null && (keeper.Newest ?? keeper.Earlier) is { } last

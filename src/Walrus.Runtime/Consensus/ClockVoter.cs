@@ -41,7 +41,7 @@ internal sealed partial class ClockVoter(
 
     private List<(LocalNode, Command)> FindSteps(LedgerMachine machine)
     {
-        // Operators consent at different moments, so their offsets differ a little.
+        // Allow some tolerance, because operators approve the change at different times and so have slightly different offsets.
         ulong slack = parts.IsDevelopment ? 0 : (ulong)GuardedClock.Tolerance.TotalMilliseconds;
         ulong wanted = (ulong)clock.ConsentedOffset.TotalMilliseconds;
         bool wantsMove = wanted > (ulong)machine.ClockOffsetMs + slack;

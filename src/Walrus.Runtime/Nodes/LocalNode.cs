@@ -13,7 +13,9 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Grains.Nodes;
 
-/// <summary>A storage node that this process hosts: its identity and its disk. Everything else about it is on the ledger.</summary>
+/// <summary>
+/// The identity and disk of a storage node that this process hosts. All other information about the node is on the ledger.
+/// </summary>
 public sealed class LocalNode
 {
     private const long LeastFreeBytes = 64 << 10;
@@ -40,7 +42,7 @@ public sealed class LocalNode
     /// <summary>The key that signs confirmations and other protocol messages, until a committee lists a newer key for this node.</summary>
     public required BlsSecretKey ProtocolKey { get; init; }
 
-    /// <summary>Pays for and signs the node's transactions.</summary>
+    /// <summary>The account that signs and pays for the node's transactions.</summary>
     public required Ed25519Account Account { get; init; }
 
     /// <summary>The store for the node's slivers.</summary>
@@ -55,7 +57,7 @@ public sealed class LocalNode
     /// <summary>The shards that are being transferred to the node.</summary>
     public IncomingShards Incoming { get; }
 
-    /// <summary>Reads the node's second or a later protocol key. Returns null if that key has not been created.</summary>
+    /// <summary>Reads one of the node's rotated protocol keys. Returns null if that key has not been created.</summary>
     internal Func<int, BlsSecretKey?> FindRotatedKey { get; init; } = static _ => null;
 
     /// <summary>Called after each save of the node's state, which includes the grace period of a restore.</summary>
@@ -67,7 +69,9 @@ public sealed class LocalNode
     /// <summary>The state of the node's shards, as written by their grains.</summary>
     internal ShardTable Shards { get; }
 
-    /// <summary>The blobs that have ended but must not be deleted yet, with the block and epoch in which the node saw them end.</summary>
+    /// <summary>
+    /// The expired or deleted blobs whose data must not be removed yet, with the block and epoch in which the node saw each one end.
+    /// </summary>
     internal ConcurrentDictionary<BlobId, (ulong Height, Epoch Epoch)> Ended { get; } = new();
 
     internal RunningDeletions Deletions { get; } = new();

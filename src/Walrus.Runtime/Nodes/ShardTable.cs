@@ -9,7 +9,7 @@ namespace Walrus.Grains.Nodes;
 
 /// <summary>
 /// The in-memory state of one node's shards. Each shard's grain writes its own row, the node's repair writes the repair counters, and all
-/// other code only reads. A shard without a row is settled, so a node can start without activating any shard grains.
+/// other code only reads. A shard without a row has no work in progress, so a node can start without activating any shard grains.
 /// </summary>
 internal sealed class ShardTable(LocalNode node)
 {
@@ -38,7 +38,7 @@ internal sealed class ShardTable(LocalNode node)
 /// <summary>The state of the repair that fills a node's shards.</summary>
 /// <param name="Incoming">The shards that come from former owners.</param>
 /// <param name="Lacking">The shards that are rebuilt from other shards.</param>
-/// <param name="BlobsLeft">An estimate of the blobs that are still to be checked or healed.</param>
+/// <param name="BlobsLeft">The estimated number of blobs that still have to be checked or healed.</param>
 internal sealed record ShardRepair(ImmutableSortedSet<ShardIndex> Incoming, ImmutableSortedSet<ShardIndex> Lacking, long BlobsLeft);
 
 /// <summary>The work in progress on a shard as a whole.</summary>
@@ -116,5 +116,5 @@ internal sealed class ShardRow
     }
 }
 
-/// <summary>A shard's response to a round of a storage challenge: its answers, or else the slivers that it lacks.</summary>
+/// <summary>A shard's response to a round of a storage challenge. It contains either the shard's answers or its missing slivers.</summary>
 internal sealed record ShardResponse(Epoch Epoch, byte Round, ShardAnswers? Answers, ImmutableArray<SliverKey> Lacking);

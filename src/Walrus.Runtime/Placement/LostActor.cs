@@ -8,7 +8,7 @@ namespace Walrus.Grains.Placement;
 /// </summary>
 public static class LostActor
 {
-    // Covers the missed probes after which a silent machine is declared dead, and one more call.
+    // This is long enough for an unresponsive machine to miss its probes and be declared dead, and for one more call after that.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 

@@ -19,7 +19,7 @@ public sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signatur
     /// <summary>Checks the committee's certificates.</summary>
     public ICertificateVerifier Certificates { get; } = new CertificateVerifier(Signatures);
 
-    /// <summary>The options for this network's ledger machines.</summary>
+    /// <summary>The options for this network's ledger state machines.</summary>
     internal LedgerOptions? Options { get; init; }
 
     /// <summary>Takes the journal's lock and makes sure that its first record is this genesis.</summary>
@@ -43,12 +43,12 @@ public sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signatur
             : null;
     }
 
-    /// <summary>Creates a machine at block 0, in an empty store or in memory.</summary>
+    /// <summary>Creates a state machine at block 0, in an empty store or in memory.</summary>
     internal LedgerMachine CreateMachine(StoreOptions? store) => store is null
         ? new LedgerMachine(Genesis, Certificates, Options)
         : LedgerMachine.Create(Genesis, Certificates, store, Options);
 
-    /// <summary>Restores a machine from a snapshot, into an empty store or into memory.</summary>
+    /// <summary>Restores a state machine from a snapshot, into an empty store or into memory.</summary>
     internal LedgerMachine RestoreMachine(IEnumerable<ReadOnlyMemory<byte>> frames, StoreOptions? store) => store is null
         ? LedgerMachine.Restore(Genesis, Certificates, frames, out _, Options)
         : LedgerMachine.Restore(Genesis, Certificates, store, frames, out _, Options);

@@ -6,7 +6,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Access;
 
-/// <summary>The sender of a request; without a key it is anonymous.</summary>
+/// <summary>The sender of a request. A caller without an access key is anonymous.</summary>
 internal sealed record Caller(S3KeyBody? Key)
 {
     public static readonly Caller Anonymous = new(Key: null);
@@ -17,7 +17,9 @@ internal sealed record Caller(S3KeyBody? Key)
     /// </summary>
     public bool Reaches(Bucket bucket) => Key is { IsRoot: true } || UserIn(bucket) == bucket.Owner;
 
-    /// <summary>Returns the caller's user in a bucket. A single-bucket key is treated as anonymous in other buckets.</summary>
+    /// <summary>
+    /// Returns the user that the caller acts as in a bucket. A single-bucket key is treated as anonymous in other buckets.
+    /// </summary>
     public string? UserIn(Bucket bucket) => Key is { } key && (key.Bucket ?? bucket.Name) == bucket.Name ? key.User : null;
 }
 
@@ -81,14 +83,14 @@ internal sealed record AccessContext
 
     public string? VersionId { get; init; }
 
-    /// <summary>The tags that the request gives an object.</summary>
+    /// <summary>The object tags that the request sets.</summary>
     public Tag[]? Tags { get; init; }
 
     public Retention? Retention { get; init; }
 
     public bool? LegalHold { get; init; }
 
-    /// <summary>Headers and parameters, by their condition keys in lower case.</summary>
+    /// <summary>The request's headers and parameters, keyed by their lowercase condition keys.</summary>
     public ImmutableDictionary<string, string> Values { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>Returns the maximum number of characters that a condition on this key compares.</summary>

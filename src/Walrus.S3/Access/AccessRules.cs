@@ -21,7 +21,7 @@ internal static class AccessRules
         if (!action.NeedsBucket())
             return caller.Key is null ? Unsigned : null;
 
-        // The owner can always repair a policy.
+        // The bucket's owner can always change the policy, so that a bad policy cannot lock the owner out.
         bool isOwner = caller.Reaches(bucket!);
         bool repairs = isOwner && ConcernsPolicy(action);
         Effect? effect = BucketPolicy.Of(bucket!)?.Evaluate(request);
@@ -89,8 +89,8 @@ internal static class AccessRules
     }
 
     /// <summary>
-    /// Returns whether a single-bucket key is trying to lift a lock. This requires a policy that allows it, because a lock must also
-    /// protect against the application that writes to the bucket.
+    /// Returns whether a single-bucket key is trying to remove an object lock. This requires a policy that allows it, because a lock must
+    /// also protect against the application that writes to the bucket.
     /// </summary>
     private static bool LiftsLock(AccessRequest request) => request.Caller.Key?.Bucket is not null && request
         is { Action: S3Action.BypassGovernanceRetention }
@@ -123,7 +123,8 @@ internal static class AccessRules
         if (!bucket.HasAcls)
             return false;
 
-        // A writer owns the new object, so it may choose its ACL and tags. It may not make the bucket's owner pay for a lock.
+        // The caller owns the object that it uploads, so it may set the ACL and tags. It may not set a lock, which the bucket's owner would
+        // have to pay for.
         if (request.Purpose == Purpose.SetsUpObject)
             return action is S3Action.PutObjectAcl or S3Action.PutObjectTagging && Gives(bucket.Settings.Acl, Permission.Write);
         if (action.BucketPermission() is { } onBucket)
@@ -131,7 +132,7 @@ internal static class AccessRules
         if (action.ObjectPermission() is not { } onObject || request.Object is not { } stored)
             return false;
 
-        // The owner of an object can always read and repair its ACL.
+        // The owner of an object can always read and change its ACL.
         bool ownsObject = user is not null && user == stored.Owner;
         return (ownsObject && (stored.Acl is null || onObject != Permission.Read)) || Gives(stored.Acl, onObject);
 

@@ -112,7 +112,7 @@ internal sealed class PolicyCondition
         bool Meets(string text) => MatchesAny(text, user) != _isNegated;
     }
 
-    /// <summary>Whether an address range is narrow enough to be non-public by Amazon's definition.</summary>
+    /// <summary>Returns whether an address range is narrow enough to be non-public by Amazon's definition.</summary>
     private static bool IsNarrow(IPNetwork range) =>
         range.PrefixLength >= (range.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? 8 : 32);
 

@@ -7,7 +7,7 @@ internal sealed class PolicyPattern
 
     private static readonly string LongestUser = new('u', 128);
 
-    // Both are null if the pattern contains a user variable.
+    // Both fields are null if the pattern contains a user variable.
     private readonly Run[]? _runs;
     private readonly string? _plain;
 
@@ -33,8 +33,8 @@ internal sealed class PolicyPattern
     public string? Expand(string? user) => _plain ?? (Tokenize(user) is { } tokens ? Join(tokens) : null);
 
     /// <summary>
-    /// Returns whether a string matches the pattern. The first and last runs are anchored to the ends of the string, and each other run
-    /// matches at the earliest remaining position.
+    /// Returns whether a string matches the pattern. The parts before the first asterisk and after the last one are anchored to the ends of
+    /// the string, and each other part matches at the earliest remaining position.
     /// </summary>
     public bool Matches(ReadOnlySpan<char> text, string? user)
     {
@@ -97,7 +97,7 @@ internal sealed class PolicyPattern
     /// <summary>The characters between two asterisks.</summary>
     private sealed class Run(int[] letters)
     {
-        // For each prefix, the length of the longest shorter prefix that it ends with (Knuth, Morris and Pratt).
+        // The Knuth-Morris-Pratt prefix table: for each prefix, the length of its longest proper prefix that is also a suffix.
         private readonly int[]? _borders = letters.Contains(AnyOne) ? null : FindBorders(letters);
 
         public int Length => letters.Length;

@@ -52,7 +52,7 @@ internal enum S3Action
     GetEncryptionConfiguration,
     PutEncryptionConfiguration,
 
-    // All further actions concern an object.
+    // The remaining actions apply to objects.
     GetObject,
     GetObjectVersion,
     GetObjectAttributes,

@@ -80,7 +80,7 @@ public sealed class AspireDeployTests
         const string Settings = $"--Walrus:Image={Registry}/base:1 --Walrus:Values=deploy/helm/aks.yaml --Walrus:Timeout=5s "
             + "--ConnectionStrings:walrusdb='Host=database;Username=walrus'";
 
-        // There is no kubelet, so no server starts, and none looks for an Azure identity.
+        // There is no kubelet, so no server starts or requests an Azure identity.
         (bool hasSucceeded, string output) = await cluster.AspireAsync("deploy", Settings);
         Assert.False(hasSucceeded);
         Assert.Contains("walrus-node has 0 of 4 pods ready", output, StringComparison.Ordinal);

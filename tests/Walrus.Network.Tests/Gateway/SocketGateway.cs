@@ -38,7 +38,6 @@ internal sealed class SocketGateway : IAsyncDisposable
     public HttpClient Http { get; }
 
     /// <summary>Starts the gateway.</summary>
-    /// <param name="network">The network.</param>
     /// <param name="change">Modifies the options of the network's own gateway.</param>
     /// <param name="look">Intercepts every blob request to the storage nodes. A response that it returns replaces the node's.</param>
     /// <param name="find">Finds other gateways of the cluster.</param>

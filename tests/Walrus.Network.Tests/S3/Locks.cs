@@ -4,7 +4,7 @@ using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Tests;
 
-/// <summary>The steps that the tests of compliance mode share.</summary>
+/// <summary>Shared helpers for the compliance-mode tests.</summary>
 internal static class Locks
 {
     public static string Header(int days, string mode = "COMPLIANCE") =>

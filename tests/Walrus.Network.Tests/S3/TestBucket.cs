@@ -32,7 +32,7 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
         return bytes;
     }
 
-    /// <summary>Sends "METHOD key?query". Headers are "name: value", separated by bars.</summary>
+    /// <summary>Sends "METHOD key?query". Headers are "name: value", separated by "|".</summary>
     public Task<Reply> SendAsync(string line, byte[]? body = null, string headers = "")
     {
         string[] words = line.Split(' ', 2), target = words[1].Split('?', 2);
@@ -180,7 +180,7 @@ public sealed record Reply(int Status, byte[] Body, Dictionary<string, string> H
 {
     public string Text => Encoding.UTF8.GetString(Body);
 
-    /// <summary>The status, followed by the code of an error.</summary>
+    /// <summary>The status code, followed by the S3 error code if the request failed.</summary>
     public string Outcome => Status >= 400 && Body.Length > 0 ? $"{Status} {All("Code")[0]}" : $"{Status}";
 
     public Reply Is(string outcome)

@@ -70,7 +70,9 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
         }
     }
 
-    /// <summary>Requires that a server refuses to start. Returns the line that the program prints before it exits with 2.</summary>
+    /// <summary>
+    /// Asserts that a server refuses to start, and returns the message that the program prints before it exits with code 2.
+    /// </summary>
     public static async Task<string> RefusalAsync(
         IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null, IDiskHardware? hardware = null)
     {
@@ -105,7 +107,7 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
         if (Interlocked.Exchange(ref _isStopped, true))
             return;
         Gateway.Dispose();
-        // On a busy machine the drain may run out of time, which the program does not count as a failure either.
+        // Draining may time out on a busy machine. Ignore that, as the real server does.
         await host.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await ((IAsyncDisposable)host).DisposeAsync();
         await process.DisposeAsync();

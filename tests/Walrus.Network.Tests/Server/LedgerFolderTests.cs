@@ -80,7 +80,7 @@ public sealed class LedgerFolderTests
         await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, "--dev", "true");
         foreach (string table in Directory.GetFiles(State(data.Path), "*.sst", SearchOption.AllDirectories))
             await File.WriteAllBytesAsync(table, new byte[new FileInfo(table).Length]);
-        // The epoch's snapshot reads the whole store. The restart may cut this request off.
+        // The epoch's snapshot reads the whole store. The restart may abort this request.
         await Record.ExceptionAsync(() => ChangeEpochAsync(server.Gateway));
         await Until("the server has restarted", () => server.Output.Count(static line => line == "ready") == 2);
         Assert.Contains(server.Errors, static line => line.Contains("is damaged", StringComparison.Ordinal));

@@ -8,7 +8,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>A production server that has the treasury's key pays for its own S3.</summary>
+/// <summary>Tests that a production server with the treasury's key refills its own S3 account.</summary>
 public sealed class RefillTests : IDisposable
 {
     private readonly DataFolder _data = new();

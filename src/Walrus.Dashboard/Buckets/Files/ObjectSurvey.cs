@@ -9,7 +9,10 @@ namespace Walrus.Dashboard.Buckets.Files;
 /// <summary>An object's health as a badge label and an explanation, with the blob that they describe.</summary>
 internal sealed record ObjectSafety(Level Level, string Label, string Explanation, BlobId? Blob = null)
 {
-    /// <summary>Describes a blob's health. The number of nodes needed to rebuild it assumes the nodes with the fewest shards.</summary>
+    /// <summary>
+    /// Describes a blob's health. The number of nodes needed to rebuild it is the worst case, counting the nodes with the fewest shards
+    /// first.
+    /// </summary>
     public static ObjectSafety Of(BlobId blob, IReadOnlyList<NodeSlivers> nodes, int shardsToRead)
     {
         int holders = nodes.Count(static node => node.Present?.Length == node.Shards.Length), shards = 0;

@@ -3,7 +3,6 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Gateway.Blobs.Renewing;
 
 /// <summary>The renewals that one payer still has to make.</summary>
-/// <param name="Name">The payer's name.</param>
 /// <param name="Due">How many blobs are due.</param>
 /// <param name="EarliestEnd">The end epoch of the most urgent blob.</param>
 /// <param name="KeepsUp">False if renewals are failing, or if the earliest end epoch keeps getting closer.</param>

@@ -19,7 +19,7 @@ internal sealed record RenewalPayer(string Name, Ed25519Account Account)
 
 /// <summary>A blob that needs to be renewed.</summary>
 /// <param name="Id">The id of one of the payer's blob objects, or of a shared blob.</param>
-/// <param name="Until">The desired end epoch. It is capped at the furthest epoch that the network sells.</param>
+/// <param name="Until">The desired end epoch. It is capped at the last epoch for which storage can be bought.</param>
 internal readonly record struct DueBlob(ObjectId Id, Epoch Until);
 
 /// <summary>The result of renewing a set of blobs. Blobs that have expired or already last long enough are not counted.</summary>

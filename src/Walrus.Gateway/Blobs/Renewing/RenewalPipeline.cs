@@ -69,8 +69,8 @@ internal sealed class RenewalPipeline(IRenewalLedger ledger)
         Ed25519Account[] all = _signers.GetOrAdd(payer.Account.Address, static (_, account) => DeriveSigners(account), payer.Account);
         Ed25519Account[] open = Array.FindAll(all, signer => BalanceOf(signer) > 0);
 
-        // Funding the signers costs about as much as a store. Postpone it if fees are high or the balance is low, so that it does not delay
-        // renewals.
+        // Funding the signers costs about as much as storing a blob. Postpone it if fees are high or the balance is low, so that it does
+        // not delay renewals.
         bool isHardToPay = fees.IsAboveFloor || BalanceOf(payer.Account) < 2 * fees.StoreFee + Depth;
         bool canWait = open.Length > 0 || !needsOne;
         if (open.Length == Depth || (canWait && isHardToPay))

@@ -13,7 +13,6 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Gateway.Blobs.Renewing;
 
 /// <summary>A transaction that renews a batch of blobs.</summary>
-/// <param name="Commands">The transaction's commands.</param>
 /// <param name="LaneMaxFee">The maximum fee if the transaction uses the renewal lane. Otherwise the payer's fee budget applies.</param>
 /// <param name="NeedsFence">Whether the commands could be applied twice, in which case the orderer must reject a stale plan.</param>
 internal sealed record RenewalBatch(Command[] Commands, ulong? LaneMaxFee, bool NeedsFence);
@@ -22,7 +21,6 @@ internal sealed record RenewalBatch(Command[] Commands, ulong? LaneMaxFee, bool 
 internal readonly record struct RenewalCost(int Blobs, UInt128 PerEpoch, UInt128 Total);
 
 /// <summary>The renewals to submit now, ordered by end epoch, and the reasons why other renewals are held back.</summary>
-/// <param name="Batches">The transactions.</param>
 /// <param name="Due">The current end epochs of all blobs that need renewal, whether submitted or not, in ascending order.</param>
 /// <param name="Waiting">The number of blobs that are waiting for a lower price or fee.</param>
 /// <param name="Obstacle">The reason why a blob cannot be renewed at all.</param>
@@ -116,7 +114,8 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
         if (!_isAssured && _fees.IsCharged && !IsInLastQuarter(shared.Id, shared.Blob))
             return 0;
 
-        // Skip a blob whose reservation is larger than necessary if the network has no room to extend it. This is not the operator's fault.
+        // Skip a blob whose reservation is larger than necessary if the network has no room to extend it. This does not count as a failure,
+        // because the operator did not cause it.
         var occupancy = Occupancy.Of(_state, shared.Blob);
         if (occupancy.EmptyBytes > 0 && SpaceMarket.EpochsForSale(_state, occupancy) == 0)
             return 0;

@@ -16,12 +16,12 @@ namespace Walrus.Gateway.Blobs.Renewing;
 /// </summary>
 internal sealed class RenewalService(IRenewalLedger ledger)
 {
-    /// <summary>The number of blobs that fills the pipeline.</summary>
+    /// <summary>The number of blobs needed to fill the pipeline.</summary>
     public const int PageSize = RenewalPipeline.Depth * TransactionLimits.MaxCommands;
 
     private const int MaxFruitlessAttempts = 3;
 
-    // Stale plans get many retries, because they only mean that another of the account's renewals was applied first.
+    // Stale plans are retried many times, because a stale plan only means that another of the account's renewals was applied first.
     private const int MaxStalePlans = 100;
 
     private readonly RenewalPipeline _pipeline = new(ledger);

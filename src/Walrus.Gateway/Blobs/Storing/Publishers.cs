@@ -17,7 +17,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Gateway.Blobs.Storing;
 
-/// <summary>Creates a publisher for an account. All of them share the memory for encoding and the limit on concurrent stores.</summary>
+/// <summary>Creates publishers for accounts. All publishers share the memory for encoding and the limit on concurrent uploads.</summary>
 internal sealed class Publishers
 {
     private readonly IServiceProvider _services;

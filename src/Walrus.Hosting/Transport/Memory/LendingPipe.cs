@@ -55,7 +55,8 @@ internal sealed class LendingPipe : PipeReader
     }
 
     /// <summary>
-    /// Completes the writing side. The reader gets the copied bytes and then the end of the stream, or the reason immediately if given.
+    /// Completes the writing side. If a reason is given, the reader fails with it immediately. Otherwise, the reader receives the buffered
+    /// bytes and then the end of the stream.
     /// </summary>
     public void End(Exception? reason)
     {

@@ -25,7 +25,7 @@ internal sealed class LentPiece : ReadOnlySequenceSegment<byte>
     /// <summary>The stream offset just past the last byte.</summary>
     public long End => RunningIndex + Memory.Length;
 
-    /// <summary>The piece that was sent next.</summary>
+    /// <summary>The next piece in the pipe.</summary>
     public LentPiece? Following => (LentPiece?)Next;
 
     /// <summary>Wraps the writer's buffer without copying it.</summary>

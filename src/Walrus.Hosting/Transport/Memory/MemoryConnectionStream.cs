@@ -35,7 +35,8 @@ internal sealed class MemoryConnectionStream(PipeReader answers, LendingPipe req
     }
 
     /// <summary>
-    /// Aborts pending calls and rejects new ones. The server gets the reason if there is one, or else the remaining data and the end.
+    /// Aborts pending calls and rejects new ones. If a reason is given, the server's read fails with it. Otherwise, the server receives the
+    /// remaining data and then the end of the stream.
     /// </summary>
     public void Close(Exception? reason)
     {
@@ -114,7 +115,7 @@ internal sealed class MemoryConnectionStream(PipeReader answers, LendingPipe req
 }
 
 /// <summary>
-/// Whether one end of a pipe is in use. It may be closed at any moment, but its memory is released only when no call is copying it.
+/// Tracks whether one end of a pipe is in use. The end may be closed at any time, but its memory is released only when no call is using it.
 /// </summary>
 internal struct PipeUse
 {

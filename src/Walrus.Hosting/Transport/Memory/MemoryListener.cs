@@ -7,7 +7,7 @@ namespace Walrus.Hosting.Transport.Memory;
 
 /// <summary>Accepts connections from clients in the same process for the web server.</summary>
 /// <param name="place">The endpoint to listen on.</param>
-/// <param name="closing">Called when it stops listening.</param>
+/// <param name="closing">Called when the listener stops.</param>
 internal sealed class MemoryListener(MemoryEndPoint place, Action<MemoryListener> closing) : IConnectionListener
 {
     private const int MaxWaiting = 128;

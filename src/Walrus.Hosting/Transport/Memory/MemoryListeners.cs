@@ -23,7 +23,7 @@ internal sealed class MemoryListeners : IConnectionListenerFactory, IConnectionL
         return new(listener);
     }
 
-    /// <summary>Connects to a listener of this process; null when none listens there.</summary>
+    /// <summary>Connects to a listener in this process. Returns null if there is no listener at the address.</summary>
     /// <exception cref="System.Net.Sockets.SocketException">The listener has stopped, or its backlog is full.</exception>
     public Stream? Connect(DnsEndPoint place) =>
         _open.TryGetValue($"{place.Host}:{place.Port}", out MemoryListener? listener) ? listener.Connect() : null;

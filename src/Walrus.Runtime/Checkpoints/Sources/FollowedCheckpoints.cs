@@ -60,7 +60,7 @@ internal sealed class FollowedCheckpoints(LedgerSources sources, LedgerReplica r
             }
             catch (Exception useless) when (useless is LedgerApiException or InvalidProofException)
             {
-                // The same signatures are available from the next source or from the nodes.
+                // Ignore the failure, because the next source or the nodes can provide the same signatures.
             }
         }
 

@@ -7,8 +7,8 @@ using Walrus.Ledger.Proofs;
 namespace Walrus.Grains.Checkpoints;
 
 /// <summary>
-/// Gets availability proofs from the cluster that orders the ledger.
-/// Only that cluster has both a path and the signatures for the same block.
+/// Gets availability proofs from the cluster that orders the ledger. Only that cluster has both a Merkle path and the signatures for the
+/// same block.
 /// </summary>
 public sealed class RemoteProofs(LedgerClient ledger, CheckpointKeeper keeper)
 {

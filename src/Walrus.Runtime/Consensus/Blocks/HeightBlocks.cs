@@ -71,8 +71,8 @@ internal sealed class HeightBlocks(
     }
 
     /// <summary>
-    /// Returns false if a block omits a member's challenge step, which could cost the member its reward. This rule no longer applies once
-    /// at least one honest member must have had a turn as proposer, so it cannot stall the ledger.
+    /// Returns false if a block omits a member's challenge step, which could cost the member its reward. To avoid stalling the ledger, this
+    /// check is skipped after enough rounds that at least one proposer must have been honest.
     /// </summary>
     public bool IsFair(Candidate candidate) =>
         !_valid[candidate.Envelope.Header].OmitsStep || WeightOfRoundsBefore(candidate.Envelope.Round) > context.Validators.MaxFaulty;

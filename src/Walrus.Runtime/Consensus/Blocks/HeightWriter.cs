@@ -22,8 +22,8 @@ internal sealed class HeightWriter(
     private long _emptyBlockAtMs;
 
     /// <summary>
-    /// Returns whether this journal shows that the committee has not decided any block yet. A journal that was initialized from a snapshot
-    /// is checked separately, because its first block has no seal.
+    /// Returns true if the journal contains no block that the committee has decided. A journal that was initialized from a snapshot is
+    /// checked separately, because its first block has no seal.
     /// </summary>
     public async Task<bool> IsFirstAsync(CancellationToken cancellationToken) =>
         replica.Read(static machine => machine.Head.Height) is var head
@@ -87,7 +87,8 @@ internal sealed class HeightWriter(
     private void RecordDecided(HeightContext context, Seal seal, BlockHeader header)
     {
         monitor.RecordDecided(context, seal, header);
-        // A quorum has accepted this timestamp. If the local clock agrees, it no longer needs its probation period after startup.
+        // A quorum has accepted this timestamp. If the local clock agrees with it, the clock can be trusted without the usual wait after
+        // startup.
         if (clock.Behind(header.TimestampMs).Duration() <= GuardedClock.Tolerance)
             clock.KeepUpWith(header.TimestampMs);
     }
@@ -102,7 +103,7 @@ internal sealed class HeightWriter(
             }
             catch (IOException)
             {
-                // The replica reads the same journal and reports the failure.
+                // No error is reported here, because the replica reads the same journal and reports the failure.
                 await Task.Delay(RetryPause, clock.Underlying, cancellationToken);
             }
         }

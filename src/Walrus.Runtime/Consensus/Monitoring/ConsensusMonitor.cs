@@ -49,7 +49,7 @@ internal sealed partial class ConsensusMonitor
             "walrus.consensus.pool_percent", () => Measure(_ => PoolPercent), unit: null, "How full the pool of waiting transactions is.");
     }
 
-    /// <summary>How long the next block has been due.</summary>
+    /// <summary>The time since the next block became due.</summary>
     public TimeSpan Waiting => _round?.WaitingSince is { } since ? _time.GetElapsedTime(since) : TimeSpan.Zero;
 
     private int PoolPercent => (int)(100 * _pool.Fullness);

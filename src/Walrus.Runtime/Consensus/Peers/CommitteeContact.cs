@@ -35,13 +35,13 @@ internal sealed class CommitteeContact(
     private (ulong Height, long Since) _undecided;
     private volatile Shortage? _shortage;
 
-    /// <summary>The last block that the committee is known to have decided.</summary>
+    /// <summary>The height of the last block that the committee is known to have decided.</summary>
     public ulong ProvenHeight => Volatile.Read(ref _proven);
 
     /// <summary>Whether this process has been up to date at some point since it started.</summary>
     public bool IsConfirmed => Head >= Volatile.Read(ref _firstTarget);
 
-    /// <summary>Whether the latest responses showed that a quorum of members has no block after the genesis.</summary>
+    /// <summary>Whether the latest responses showed that a quorum of members has only the genesis block.</summary>
     public bool HasNoBlocks { get; private set; }
 
     /// <summary>Whether this process is known to be behind by more than the usual lag.</summary>
@@ -71,8 +71,9 @@ internal sealed class CommitteeContact(
         await voters.Ready.WaitAsync(cancellationToken);
         HeightClaims claims = await GatherClaimsAsync(cancellationToken);
 
-        // Right after the switch to consensus, members respond before they have read their records. Members that have lost their records
-        // respond the same way for much longer, so the delay grows. It stays short because callers wait only two seconds.
+        // Retry with backoff. Right after the switch to consensus, members respond before they have read their signing records, and members
+        // that have lost their records respond in the same way for much longer. The delay stays short because callers wait only two
+        // seconds.
         TimeSpan pause = Spacing;
         while (claims is { Target: null, HasQuorum: true })
         {
@@ -149,7 +150,10 @@ internal sealed class CommitteeContact(
             Record(await Task.WhenAll(ReadSeats().Seats.Where(static seat => seat.Own is null).Select(QueryAsync)).WaitAsync(stopping));
     }
 
-    /// <summary>Collects the members' claims. It waits briefly for a quorum of responses, and then accepts more than a third.</summary>
+    /// <summary>
+    /// Collects the members' claims. It waits briefly for a quorum of responses, and then settles for responses from more than a third of
+    /// the shards.
+    /// </summary>
     private async Task<HeightClaims> GatherClaimsAsync(CancellationToken cancellationToken)
     {
         (List<Seat> seats, HeightClaims claims) = ReadSeats();

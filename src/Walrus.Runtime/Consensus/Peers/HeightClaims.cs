@@ -5,7 +5,7 @@ namespace Walrus.Grains.Consensus;
 /// <summary>One member's claim about the ledger's height.</summary>
 /// <param name="Weight">The member's number of shards.</param>
 /// <param name="Decided">The height of the member's last block.</param>
-/// <param name="Bound">The height above which the member has precommitted no block, or null if it has lost its signing record.</param>
+/// <param name="Bound">The highest block that the member may have precommitted, or null if it has lost its signing record.</param>
 internal readonly record struct HeightClaim(int Weight, ulong Decided, ulong? Bound);
 
 /// <summary>
@@ -16,7 +16,7 @@ internal sealed class HeightClaims(int shards)
 {
     private readonly List<HeightClaim> _claims = [];
 
-    /// <summary>The last block that at least one honest member has.</summary>
+    /// <summary>The height of the last block that at least one honest member has.</summary>
     public ulong Proven
     {
         get
@@ -45,7 +45,7 @@ internal sealed class HeightClaims(int shards)
     /// <summary>Whether a quorum has responded, in which case these claims override earlier ones.</summary>
     public bool HasQuorum => ShardWeights.IsQuorum(_claims.Sum(static claim => claim.Weight), shards);
 
-    /// <summary>Whether a quorum has no block after the genesis.</summary>
+    /// <summary>Whether a quorum of members has only the genesis block.</summary>
     public bool HasNoBlocks =>
         ShardWeights.IsQuorum(_claims.Where(static claim => claim.Decided == 0).Sum(static claim => claim.Weight), shards);
 

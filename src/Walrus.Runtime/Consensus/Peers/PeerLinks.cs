@@ -41,7 +41,7 @@ internal sealed partial class PeerLinks(
     private readonly StorageNodeClients _clients =
         new(parts.Connector ?? shared, new RedStuffParameters(founding.Genesis.Shards), clock.Underlying);
 
-    // Only the consensus loop uses it.
+    // No lock is needed, because only the consensus loop uses this field.
     private readonly Dictionary<(NodeId? From, NodeId To, string Path), Outbox> _outboxes = [];
 
     private readonly ConcurrentDictionary<NodeId, bool> _unreachable = [];

@@ -35,7 +35,7 @@ internal sealed class Voter(
     public bool CanVote => record?.Synced is not null && DiskFailure is null;
 
     /// <summary>
-    /// The height above which the voter has precommitted no block, or null if it has lost its record. This property is thread-safe.
+    /// The highest block that the voter may have precommitted, or null if it has lost its signing record. This property is thread-safe.
     /// </summary>
     public ulong? VotedHeight =>
         record?.Synced is not { } signed ? null : signed.State.Locked is null ? Math.Max(signed.Height, 1) - 1 : signed.Height;
@@ -50,7 +50,7 @@ internal sealed class Voter(
 
     public void StartHeight(HeightBlocks height, long clockMs)
     {
-        // Late votes of the previous height are verified with the keys of its committee.
+        // Late votes for the previous height are verified with the keys of that height's committee.
         foreach (ValidatorSet old in _keys.Keys.Where(set => set != _height.Context.Validators).ToList())
             _keys.Remove(old);
         (_height, _keys[height.Context.Validators], HasDecided, HasSeenBlock) = (height, height.Keys, false, false);

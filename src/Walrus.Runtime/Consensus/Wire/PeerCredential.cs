@@ -11,8 +11,6 @@ namespace Walrus.Grains.Consensus;
 /// Authenticates the node that sent a batch of messages (consensus 11). It is signed with the node's account key, which costs a fortieth of
 /// a BLS signature. It is sent in a header, so that an unknown sender is rejected before the body is read.
 /// </summary>
-/// <param name="From">The sender.</param>
-/// <param name="To">The receiver.</param>
 /// <param name="Account">The signing account. The receiver must check that it belongs to the sender.</param>
 /// <param name="BodyHash">The SHA-256 hash of the batch.</param>
 internal sealed record PeerCredential(ObjectId From, ObjectId To, Address Account, Bytes32 BodyHash)

@@ -14,7 +14,6 @@ internal enum JobState
 }
 
 /// <summary>The status of a job. Times use the machine's clock, without the network's offset.</summary>
-/// <param name="Name">The job's name.</param>
 internal sealed record JobStatus(string Name)
 {
     public JobState State { get; init; }

@@ -112,7 +112,7 @@ internal sealed partial class JobRunner(IJob job, JobRegistry registry, HealthRe
 
     private void LogOnce(Exception failure)
     {
-        // Outages are logged at a lower level, because the health board already logs a one-line warning for them.
+        // Outages are logged at a lower level, because the health registry already logs a one-line warning for them.
         LogLevel level = IsCommonOutage(failure) || job.IsOutage(failure) ? LogLevel.Information : LogLevel.Warning;
         if (_logged.Add(failure.GetType()))
             LogFailed(logger, level, _status.Name, failure);

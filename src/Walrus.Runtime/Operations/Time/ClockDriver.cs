@@ -30,8 +30,8 @@ public sealed class ClockDriver(
     internal ConcurrentQueue<Func<CancellationToken, Task>> BeforeAdvance { get; } = new();
 
     /// <summary>
-    /// The transcript keeper. The clock stops for it at the end of a challenge, because nodes serve their answers only until the epoch
-    /// ends.
+    /// The service that collects challenge transcripts. The clock stops for it at the end of a challenge, because nodes serve their answers
+    /// only until the epoch ends.
     /// </summary>
     internal TranscriptKeeper? Transcripts { get; set; }
 

@@ -29,7 +29,7 @@ public sealed class GuardedClock(TimeProvider machine) : TimeProvider
     /// <inheritdoc/>
     public override long TimestampFrequency => machine.TimestampFrequency;
 
-    /// <summary>The machine's wall clock, unchecked.</summary>
+    /// <summary>The machine's wall clock time, without protection against jumps.</summary>
     internal DateTimeOffset Raw => machine.GetUtcNow();
 
     private DateTimeOffset Expected =>

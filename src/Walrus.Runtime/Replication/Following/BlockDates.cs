@@ -5,8 +5,8 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>
 /// Delays another operator's block until this machine's clock has reached its timestamp. Otherwise, the orderer could expire any blob by
-/// running through epochs in seconds. The operator can consent to a ledger that is ahead, which permanently advances this process's network
-/// clock.
+/// running through epochs in seconds. The operator can choose to accept a ledger whose time is ahead, which permanently advances this
+/// process's network clock.
 /// </summary>
 internal sealed class BlockDates(NetworkClock clock, FollowSettings settings)
 {

@@ -67,7 +67,7 @@ internal sealed class LedgerCopier : BackgroundService
             }
             catch (LedgerApiException)
             {
-                // The loop that follows this contact reports the failure.
+                // Ignore the failure here, because the loop that follows this contact reports it.
             }
         }
 

@@ -51,8 +51,8 @@ internal sealed class LedgerRetention(ILedgerBookmark note, Genesis genesis, Tim
     private bool IsRecorded(Epoch epoch) => _confirmedMs?.GetValueOrDefault(epoch.Value) >= NowMs;
 
     /// <summary>
-    /// Returns the earliest time at which an epoch may start, given one confirmation. The genesis limits how many epochs a blob can be paid
-    /// for, so old confirmations stop having an effect.
+    /// Returns the earliest time at which an epoch may start, based on the time of one storage confirmation. The genesis limits how many
+    /// epochs a blob can be paid for, so old confirmations stop having an effect.
     /// </summary>
     private long DueMs(KeyValuePair<uint, long> confirmed, uint end) => end <= confirmed.Key
         ? 0

@@ -8,7 +8,7 @@ using Walrus.Storage.Events;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Appends each block's events to the event log, so that they remain available after the machine discards them. If the log fails, the
+/// Appends each block's events to the event log, so that they remain available after the state machine discards them. If the log fails, the
 /// ledger continues without it, and the next startup restarts the log where its snapshot ends. Callers must hold the replica's writer lock.
 /// </summary>
 internal sealed partial class EventLogWriter(ILedgerEventLog log, ILogger logger)
@@ -23,7 +23,7 @@ internal sealed partial class EventLogWriter(ILedgerEventLog log, ILogger logger
     public string? Failure => _failure;
 
     /// <summary>
-    /// Appends the events that the log does not have yet. Called with a machine that has just started, and then after every block.
+    /// Appends the events that the log does not have yet. Called when the state machine has started, and then after every block.
     /// </summary>
     public async ValueTask FollowAsync(LedgerMachine machine)
     {
@@ -60,7 +60,7 @@ internal sealed partial class EventLogWriter(ILedgerEventLog log, ILogger logger
 
     private static bool IsOfStorage(Exception failure) => failure is StorageException or IOException or UnauthorizedAccessException;
 
-    // A new machine has the events of block 0, but a restored machine has no events until its next block.
+    // A new state machine has the events of block 0, but a restored one has no events until its next block.
     private static EventLogStart StartOf(LedgerMachine machine) =>
         machine.Head.Height == 0 ? default : new EventLogStart(machine.NextEventPosition, machine.Head.Height + 1);
 

@@ -13,9 +13,7 @@ namespace Walrus.Grains.Ledger;
 /// Reconstructs the ledger's state at a past block by replaying blocks from the nearest snapshot or the genesis. To limit the cost, it
 /// builds one state at a time and replays at most <see cref="MostBlocks"/> blocks.
 /// </summary>
-/// <param name="founding">The network's founding configuration.</param>
 /// <param name="journal">The journal to read blocks from.</param>
-/// <param name="replica">The current ledger.</param>
 /// <param name="snapshots">The stored snapshots, or null if there are none.</param>
 public sealed class LedgerPast(
     LedgerFounding founding, ILedgerJournal journal, LedgerReplica replica, ILedgerSnapshots? snapshots = null) : IDisposable

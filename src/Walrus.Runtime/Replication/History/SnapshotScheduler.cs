@@ -15,7 +15,7 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>
 /// Writes a snapshot once an epoch, and more often if the state is in memory. The write runs on another thread and does not delay blocks.
-/// The machine is accessed only by its writer, between blocks, while no query or proposed block is being executed.
+/// The state machine is accessed only by its writer, between blocks, while no query or proposed block is being executed.
 /// </summary>
 /// <param name="store">The store that snapshots are written to.</param>
 /// <param name="journal">Used to determine a snapshot's epoch.</param>
@@ -86,7 +86,7 @@ internal sealed partial class SnapshotScheduler(
     {
         await GiveUpAsync(follower.Machine);
 
-        // A snapshot ends with a block, so that the next start finds the block in the journal by the snapshot's position.
+        // A snapshot must end with a block, so that the next startup can find that block in the journal at the snapshot's position.
         if (_blocks == 0 || follower.Machine.Head.Height == 0)
             return;
         Writing last = Begin(follower);
@@ -94,7 +94,7 @@ internal sealed partial class SnapshotScheduler(
         await EndAsync(last, follower.Machine);
     }
 
-    /// <summary>Stops writing, without touching the machine, which may have failed.</summary>
+    /// <summary>Stops writing the snapshot without accessing the state machine, which may have failed.</summary>
     public async Task AbandonAsync()
     {
         if (_writing is not { } underWay)

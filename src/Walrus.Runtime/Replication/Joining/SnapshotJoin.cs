@@ -62,7 +62,7 @@ internal sealed class SnapshotJoin(
             }
             catch (Exception silent) when (silent is LedgerApiException or OperationCanceledException)
             {
-                // The health checks report unreachable members.
+                // Ignore the failure, because the health checks report unreachable members.
                 return null;
             }
         }
@@ -84,7 +84,7 @@ internal sealed class SnapshotJoin(
             }
             catch (LedgerApiException failure)
             {
-                // The copier reports an unreachable contact.
+                // An unreachable contact is not reported here, because the copier reports it.
                 if (failure.Code is null)
                     continue;
             }

@@ -13,7 +13,8 @@ internal sealed class CommitteeBlocks(JournalWriter writer, LedgerReplica replic
 {
     public async Task<SubmissionReply> SubmitAsync(SignedTransaction signed, PaymentFence? fence)
     {
-        // Catch up before rejecting. The sender may have seen new funds, a new epoch or a proposal at an operator that is a block ahead.
+        // Catch up before rejecting the transaction. It may depend on new funds, a new epoch or a proposal that the sender saw through an
+        // operator that is one block ahead.
         if (pool.WouldRefuse(signed.Transaction))
             await replica.RequireCaughtUpAsync();
         return await pool.SubmitAsync(signed, fence);

@@ -49,7 +49,7 @@ public sealed class ClusterOrderer(IGrainFactory grains, NetworkClock clock) : I
             }
             catch (Exception) when (!cancellation.IsCancellationRequested)
             {
-                // A failing orderer logs its failure where it runs; this process keeps trying.
+                // The process that hosts the orderer logs the failure, so this process only retries.
                 await Task.Delay(Pause, clock.Underlying, cancellation);
             }
         }

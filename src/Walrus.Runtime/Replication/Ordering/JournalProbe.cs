@@ -6,8 +6,6 @@ namespace Walrus.Grains.Ledger;
 /// Checks whether this process can reach the journal. If it cannot, it must promptly leave ordering to another process, because Orleans may
 /// place the orderer here repeatedly and no other process can order in the meantime.
 /// </summary>
-/// <param name="journal">The journal.</param>
-/// <param name="time">The clock.</param>
 /// <param name="hasPeers">Returns whether another process could take over. A process without peers keeps trying.</param>
 internal sealed class JournalProbe(ILedgerJournal journal, TimeProvider time, Func<bool> hasPeers)
 {

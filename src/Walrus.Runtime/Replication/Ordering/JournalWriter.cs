@@ -44,7 +44,6 @@ internal sealed class JournalWriter(LedgerReplica replica, ILedgerJournal journa
     public Task Failure => _ended.Task;
 
     /// <summary>Writes a block that was executed on <see cref="Machine"/>, and commits it. Calls must not overlap.</summary>
-    /// <param name="block">The block.</param>
     /// <param name="movedTo">The clock's new offset, if it has moved since the last block.</param>
     /// <param name="cancellationToken">Cancels the write, which stops the writer.</param>
     public async Task WriteAsync(PreparedBlock block, TimeSpan? movedTo, CancellationToken cancellationToken = default)

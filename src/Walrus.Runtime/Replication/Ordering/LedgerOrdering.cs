@@ -116,7 +116,7 @@ internal sealed partial class LedgerOrdering : IAsyncDisposable
         }
         catch (Exception taken) when (taken is JournalConflictException or JournalLockedException)
         {
-            // Another process is ordering, or was until recently. The next call finds out which.
+            // Another process is ordering, or was until recently. The next call handles both cases.
             _frozen = taken is JournalLockedException { IsHolderFrozen: true } locked ? locked : null;
             return false;
         }

@@ -98,7 +98,7 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Responds to a submission that cannot be queued. A sole orderer rejects it. If the committee orders the ledger, the call times out
+    /// Handles a submission that cannot be queued. A sole orderer rejects it. If the committee orders the ledger, the call times out
     /// instead, because other members may already have the transaction.
     /// </summary>
     private Task<SubmissionReply> TurnAway() => _source == _committee || Completion.IsCompleted

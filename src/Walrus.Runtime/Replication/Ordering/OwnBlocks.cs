@@ -123,7 +123,7 @@ internal sealed class OwnBlocks : IBlockSource
         double idle = Math.Min(_options.IdleBlock.TotalMilliseconds, _writer.Machine.Genesis.EpochDurationMs / 50.0);
         if (_writer.Machine.ChallengeBlockDueMs is not { } due)
             return TimeSpan.FromMilliseconds(idle);
-        // Always wait briefly, because a full journal rejects the blocks that are due.
+        // Always wait briefly, to avoid a busy loop when the journal is full and rejects every block.
         double wait = Math.Max((double)due - _clock.GetUnixMilliseconds(), MinPauseMs);
         return TimeSpan.FromMilliseconds(Math.Min(idle, wait));
     }
@@ -147,7 +147,7 @@ internal sealed class OwnBlocks : IBlockSource
             moves.ForEach(move => move.Done.TrySetException(failure));
             if (failure is not JournalFullException)
                 throw;
-            // Nothing was written. The next block finds out whether there is free space again.
+            // Nothing was written. Free space is checked again when the next block is written.
             _replica.Ordering.Fail(failure);
             _pool.Settle([.. transactions.Select(signed => TransactionOutcome.Refused(signed.Digest, SubmissionRefusals.JournalFull))]);
         }

@@ -95,7 +95,8 @@ internal sealed class PoolEntry(SignedTransaction signed, long arrived)
     public ulong Price => Bid.MaxFee / Math.Max(Bid.Units, 1);
 
     /// <summary>
-    /// Whether the transaction is a duty that would currently fail. It may succeed after a block that this process does not have yet.
+    /// Whether the transaction is a protocol duty that would currently fail. It may succeed after a block that this process has not
+    /// received yet.
     /// </summary>
     public bool IsFailingDuty { get; set; }
 
@@ -126,7 +127,8 @@ internal sealed class PoolEntry(SignedTransaction signed, long arrived)
     public long? BroadcastAt { get; set; }
 
     /// <summary>
-    /// Returns whether this entry replaces a rival with the same nonce, because it bids more or because only the rival is stuck.
+    /// Returns whether this entry replaces a competing entry with the same nonce, because it bids more or because only the other entry is
+    /// stuck.
     /// </summary>
     public bool Beats(PoolEntry rival) => IsStuck == rival.IsStuck ? Price > rival.Price : rival.IsStuck;
 }

@@ -15,7 +15,7 @@ internal sealed class PaymentFences(int capacity = 50_000)
     private readonly HashSet<(Address, BlobId)> _inBlock = [];
     private long? _knownSince;
 
-    /// <summary>Starts the block that follows <paramref name="head"/> journal entries.</summary>
+    /// <summary>Starts a new block at journal position <paramref name="head"/>.</summary>
     public void StartBlock(long head)
     {
         foreach ((Address, BlobId) payment in _inBlock)

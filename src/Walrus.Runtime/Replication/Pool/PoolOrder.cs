@@ -43,8 +43,8 @@ internal static class PoolOrder
 
     /// <summary>
     /// Returns the entries in eviction order. Entries that no block could include come first, followed by the cheapest. At equal prices,
-    /// the tails of the longest queues come first. An account's later entries are evicted before its earlier ones, so eviction leaves no
-    /// gaps.
+    /// the last entries of the longest queues come first. An account's later entries are evicted before its earlier ones, so eviction
+    /// leaves no gaps.
     /// </summary>
     public static IEnumerable<PoolEntry> WorstFirst(IEnumerable<PoolEntry> entries, IEnumerable<AccountQueue> accounts)
     {

@@ -208,8 +208,8 @@ internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock,
     }
 
     /// <summary>
-    /// Adds an entry, and returns the reason for rejecting it, or null. If one of this operator's transactions loses its nonce to a rival
-    /// but another process may also have it, it still waits for the ledger's outcome.
+    /// Adds an entry. Returns the reason if it is rejected, or null otherwise. If a competing transaction takes the nonce of one of this
+    /// operator's transactions that another process may also have, the sender still waits for the ledger's outcome.
     /// </summary>
     private string? Add(LedgerMachine machine, PoolEntry entry)
     {

@@ -23,7 +23,7 @@ internal sealed class LedgerFollower(
     /// <summary>The state after all entries that have been applied so far.</summary>
     public LedgerMachine Machine => _machine ?? throw new InvalidOperationException("The journal's genesis has not been read yet.");
 
-    /// <summary>Whether the machine has been created.</summary>
+    /// <summary>Whether the state machine has been created.</summary>
     public bool HasStarted => _machine is not null;
 
     /// <summary>The number of applied entries, which is also the position of the next entry.</summary>

@@ -74,7 +74,7 @@ public sealed class LedgerReplay : BackgroundService
     {
         await _started.Task.WaitAsync(stoppingToken);
         await _second.StartAsync(stoppingToken);
-        // If a replay produces a different header, this process stops, as does any other process that reads the block.
+        // If a replay produces a different header, this process stops, and so does any other process that reads the block.
         await (_second.ExecuteTask ?? Task.CompletedTask).WaitAsync(stoppingToken);
     }
 }

@@ -7,7 +7,7 @@ public sealed partial class LedgerReplica
 {
     private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(1), CommitteeLimit = TimeSpan.FromSeconds(2);
 
-    // Other users can make a block slow to execute, and that must not cause a store to fail.
+    // Other users' transactions can make a block slow to execute, which must not cause an upload to fail.
     private static readonly TimeSpan BusyLimit = TimeSpan.FromSeconds(15);
 
     /// <summary>
@@ -24,7 +24,7 @@ public sealed partial class LedgerReplica
     /// <summary>Delays the nodes' deletions when others order the ledger. Null if this operator is the sole orderer.</summary>
     internal LedgerRetention? Retention { get => field ?? (OrdersByCommittee ? CommitteeRetention : null); set; }
 
-    /// <summary>The retention that applies once the committee orders.</summary>
+    /// <summary>The retention policy that applies once the committee orders the ledger.</summary>
     internal LedgerRetention? CommitteeRetention { get; set; }
 
     /// <summary>Whether the committee decides the next block.</summary>
@@ -109,7 +109,7 @@ public sealed partial class LedgerReplica
             }
             catch (LedgerBehindException)
             {
-                // The health checks report the cause.
+                // Retry without logging, because the health checks report the cause.
                 await Task.Delay(PauseWhenUnreachable, _time, cancellationToken);
             }
         }
@@ -130,7 +130,7 @@ public sealed partial class LedgerReplica
             }
             catch (IOException)
             {
-                // The loop that follows the journal reports this.
+                // Retry without logging, because the loop that follows the journal reports the failure.
                 await Task.Delay(PauseWhenUnreachable, _time, cancellation);
             }
         }

@@ -40,7 +40,7 @@ public sealed partial class LedgerReplica : BackgroundService
     // Held while a block is executed or committed. It is taken before the state's lock.
     private readonly Lock _executing = new();
 
-    // Held by the machine's only writer: the loop that follows the journal, or the orderer.
+    // Held by the only writer of the state machine, which is either the loop that follows the journal or the orderer.
     private readonly SemaphoreSlim _lock = new(1, 1);
     private readonly CancellationTokenSource _ending = new();
     private readonly Lock _waiters = new();
@@ -50,8 +50,6 @@ public sealed partial class LedgerReplica : BackgroundService
     private Task? _started;
 
     /// <summary>Creates a replica that follows <paramref name="journal"/> once it is started.</summary>
-    /// <param name="journal">The journal.</param>
-    /// <param name="founding">The network's founding configuration.</param>
     /// <param name="clock">The network's clock, which journal entries can advance.</param>
     /// <param name="snapshots">
     /// The store for snapshots, which avoid replaying the whole history at startup, or null to disable snapshots.
@@ -121,7 +119,9 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>Headers of the blocks that this process executed.</summary>
     public ExecutedHeaders Headers { get; } = new();
 
-    /// <summary>Whether the journal could not be followed any further; the process can then no longer serve.</summary>
+    /// <summary>
+    /// Whether the replica has permanently stopped following the journal, in which case the process can no longer serve requests.
+    /// </summary>
     public bool HasFailed => _failure is not null;
 
     /// <summary>Whether this process orders the ledger.</summary>
@@ -186,7 +186,7 @@ public sealed partial class LedgerReplica : BackgroundService
         return Position >= position;
     }
 
-    /// <summary>Completes at the next entry that is applied after this call.</summary>
+    /// <summary>Completes when the next journal entry is applied.</summary>
     public Task NextMove()
     {
         lock (_waiters)
@@ -228,7 +228,7 @@ public sealed partial class LedgerReplica : BackgroundService
         }
         catch
         {
-            // The next orderer needs the lock.
+            // Release the journal's lock, so that the next orderer can acquire it.
             await _journal.ReleaseWriterAsync();
             _lock.Release();
             throw;
@@ -332,7 +332,7 @@ public sealed partial class LedgerReplica : BackgroundService
                 }
                 catch (IOException unreachable)
                 {
-                    // An unreachable database will come back, and its contents are then checked as usual.
+                    // Treat an unreachable database as a transient failure. Its contents are checked as usual when it is back.
                     Following.Fail(unreachable);
                     await Task.Delay(PauseWhenUnreachable, _time, stoppingToken);
                 }

@@ -9,7 +9,6 @@ namespace Walrus.Grains.Ledger;
 /// Tells the grain drivers when to wake their grains. Every store adds two blocks, and waking all grains for each block would slow the
 /// store down. Blocks that only store blobs are therefore batched briefly, while any other change wakes the grains immediately.
 /// </summary>
-/// <param name="replica">The ledger.</param>
 /// <param name="pause">How long such blocks are batched.</param>
 /// <param name="time">The clock that times the delay.</param>
 internal sealed class LedgerWakeUps(LedgerReplica replica, TimeSpan pause, TimeProvider time)
@@ -19,7 +18,7 @@ internal sealed class LedgerWakeUps(LedgerReplica replica, TimeSpan pause, TimeP
     private readonly Lock _gate = new();
     private Task _next = Task.CompletedTask;
 
-    /// <summary>Completes at most one batching delay after the ledger next advances. It may also complete spuriously.</summary>
+    /// <summary>Completes when the ledger next advances, after at most one batching delay. It may also complete spuriously.</summary>
     public Task Next()
     {
         if (pause == TimeSpan.Zero)
@@ -49,7 +48,7 @@ internal sealed class LedgerWakeUps(LedgerReplica replica, TimeSpan pause, TimeP
         public static Mark Of(LedgerMachine machine) => new(machine.NextEventPosition, machine.EpochStatus, machine.Challenge);
 
         /// <summary>
-        /// Returns an updated mark if the ledger has only stored blobs since this mark, or null if anything else has changed.
+        /// Returns an updated marker if all ledger changes since the given marker only stored blobs, or null if anything else has changed.
         /// </summary>
         public Mark? AfterStores(LedgerMachine machine) =>
             machine.NextEventPosition - NextEvent is > 0 and <= PageSize && NextEvent >= machine.FirstRetainedEvent

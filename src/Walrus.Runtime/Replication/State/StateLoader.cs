@@ -154,7 +154,6 @@ internal sealed partial class StateLoader(
 }
 
 /// <summary>A ledger that was loaded from the store or a snapshot.</summary>
-/// <param name="Machine">The state.</param>
 /// <param name="Header">The state's position in the journal.</param>
 internal sealed record RestoredLedger(LedgerMachine Machine, SnapshotHeader Header)
 {

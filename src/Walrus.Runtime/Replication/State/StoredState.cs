@@ -49,7 +49,7 @@ internal sealed class StoredState(
             : throw StateStoreException.Unusable("its last save was interrupted");
     }
 
-    /// <summary>Empties the store, for a machine that starts from the genesis or a snapshot.</summary>
+    /// <summary>Empties the store, so that the state can be rebuilt from the genesis or a snapshot.</summary>
     public StoreOptions Clear()
     {
         folder.Clear();

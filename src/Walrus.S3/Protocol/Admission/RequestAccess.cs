@@ -36,7 +36,8 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
 {
     private const string CustomerAlgorithm = $"{EncryptionHeaders.Own}-customer-algorithm";
 
-    // The maximum number of checks, reached by an upload with all headers or a read with all details.
+    // The maximum number of access checks for a request. An upload with all optional headers, or a read of all object details, needs this
+    // many.
     private const int MostQuestions = 5;
 
     public async Task DecideAsync(S3Request request, S3Action action, RequestKind kind)
@@ -88,7 +89,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
             .ToImmutableDictionary(static pair => pair.Key, static pair => pair.Value!);
     }
 
-    /// <summary>Adds the values that the request gives its object.</summary>
+    /// <summary>Adds the object settings from the request to the access check.</summary>
     private static AccessRequest Complete(S3Request request, AccessRequest question, RequestKind kind)
     {
         AccessContext context = question.Context;
@@ -134,7 +135,8 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     }
 
     /// <summary>
-    /// Returns the actions that the request can succeed without. Permission to read an object does not include its tags and locks.
+    /// Returns the optional actions, whose denial does not fail the request. For example, permission to read an object does not include its
+    /// tags and locks.
     /// </summary>
     private static IEnumerable<S3Action> FindOptionalActions(S3Request request, AccessRequest question)
     {

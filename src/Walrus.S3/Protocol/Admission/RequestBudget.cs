@@ -13,7 +13,8 @@ namespace Walrus.S3.Protocol.Admission;
 internal sealed class RequestBudget : IDisposable
 {
     /// <summary>
-    /// The maximum size of a list. It fits 10,000 parts with checksums, or 1000 keys in which every character is escaped.
+    /// The maximum size of a request body that contains a list. It fits 10,000 parts with checksums, or 1000 keys in which every character
+    /// is escaped.
     /// </summary>
     public const int MaxListBytes = 8 << 20;
 
@@ -39,7 +40,7 @@ internal sealed class RequestBudget : IDisposable
         public ConcurrencyLimiter Documents { get; } = Limiters.Create(documentBytes, waiting: int.MaxValue);
     }
 
-    /// <summary>Waits until the request may do this much work.</summary>
+    /// <summary>Waits until the caller's budget allows the given amount of work.</summary>
     public async ValueTask PayAsync(S3Request request, long steps)
     {
         if (steps <= FreeSteps)

@@ -6,7 +6,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Documents;
 
-/// <summary>Access control lists in their three forms: a canned ACL, grant headers, and XML.</summary>
+/// <summary>Reads and writes access control lists as canned ACLs, grant headers and XML.</summary>
 internal static class AclDocument
 {
     public const string CannedHeader = "x-amz-acl", OwnerFullControl = "bucket-owner-full-control";

@@ -5,7 +5,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Documents;
 
-/// <summary>CORS rules as XML.</summary>
+/// <summary>Reads and writes CORS rules as XML.</summary>
 internal static class CorsDocument
 {
     private const int MaxRules = 100;

@@ -6,7 +6,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Documents;
 
-/// <summary>The keys and versions of a bulk delete as XML.</summary>
+/// <summary>Parses the keys and versions in the XML body of a bulk delete.</summary>
 internal static class DeleteDocument
 {
     public static Deletions Read(byte[] document)

@@ -6,7 +6,9 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Documents;
 
-/// <summary>Lifecycle rules as XML. Unknown elements are rejected, because a misread filter would delete too much.</summary>
+/// <summary>
+/// Reads and writes lifecycle rules as XML. Unknown elements are rejected, because a misread filter would delete too much.
+/// </summary>
 internal static class LifecycleDocument
 {
     private const int MaxRules = 1000, MaxIdLength = 255;

@@ -7,7 +7,10 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Documents;
 
-/// <summary>Object locks as XML and as headers: a bucket's default, a version's retention, and legal holds.</summary>
+/// <summary>
+/// Reads and writes object lock settings as XML and as headers. These are a bucket's default retention, a version's retention, and legal
+/// holds.
+/// </summary>
 internal static class LockDocument
 {
     private const string ModeHeader = "x-amz-object-lock-mode", DateHeader = "x-amz-object-lock-retain-until-date";

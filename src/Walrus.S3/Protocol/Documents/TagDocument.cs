@@ -5,7 +5,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Documents;
 
-/// <summary>Tags as XML, and as the header <c>x-amz-tagging</c>. An empty set is null.</summary>
+/// <summary>Reads and writes tags as XML, and parses the <c>x-amz-tagging</c> header. An empty tag set is represented by null.</summary>
 internal static class TagDocument
 {
     public const string Header = "x-amz-tagging";

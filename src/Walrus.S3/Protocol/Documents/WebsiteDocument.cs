@@ -4,7 +4,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Documents;
 
-/// <summary>A bucket's website configuration as XML.</summary>
+/// <summary>Reads and writes a bucket's website configuration as XML.</summary>
 internal static class WebsiteDocument
 {
     private const int MaxRules = 50;

@@ -13,7 +13,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
-/// <summary>A subresource of a bucket: how it is read, replaced and deleted, and the action of each.</summary>
+/// <summary>Describes how a bucket subresource is read, replaced and deleted, and which action each of these operations requires.</summary>
 internal sealed record BucketSetting(S3Action Get, Func<S3Request, Task> AnswerAsync)
 {
     public S3Action? Put { get; init; }
@@ -249,7 +249,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         string? shown = BucketPolicy.TextOf(request.Bucket);
         bool isUnchanged = shown is not null && JsonNode.DeepEquals(JsonNode.Parse(shown), JsonNode.Parse(text));
 
-        // A denial that cannot match would protect nothing.
+        // Reject a Deny statement that can never match, because it would give no protection.
         if (!isUnchanged && policy.FindDeadParts(users).FirstOrDefault(static part => part.Effect == Effect.Deny).Reason is { } dead)
             throw BucketPolicy.Malformed(dead);
 

@@ -10,7 +10,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>Space that the host has set aside, so that a deletion can be recorded on a full disk.</summary>
 internal interface IEmergencySpace
 {
-    /// <summary>Releases the space on the disks that are full. It does not wait for the others.</summary>
+    /// <summary>Releases the reserved space on full disks, without waiting for any other disk.</summary>
     void ReleaseForDeletion();
 }
 

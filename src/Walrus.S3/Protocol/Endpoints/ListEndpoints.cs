@@ -10,7 +10,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
-/// <summary>The listings of objects, of versions and of multipart uploads.</summary>
+/// <summary>The endpoints that list objects, versions and multipart uploads.</summary>
 internal sealed class ListEndpoints(CatalogDatabase catalog)
 {
     public async Task ListObjectsAsync(S3Request request)

@@ -138,7 +138,7 @@ internal sealed class MultipartEndpoints(
 
     private async Task<ObjectSummary> CompleteAsync(SqlSession db, S3Request request, PartList list)
     {
-        // A client repeats the request if the response was lost.
+        // This may be a retry, because clients repeat the request if the response was lost.
         KeyState state = await db.FindKeyAsync(request.Bucket, request.Key);
         StoredObject? current = state.Current;
         if (current?.Upload == request.Query["uploadId"]

@@ -6,12 +6,13 @@ using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
-/// <summary>The headers with which a request sets up a new object, and those that describe a stored one.</summary>
+/// <summary>Reads the request headers that configure a new object, and writes the response headers that describe a stored object.</summary>
 internal static class NewObject
 {
     public const string StorageClassHeader = "x-amz-storage-class", Standard = "STANDARD";
 
-    // These classes are all stored the same way. The other classes would imply that reads need a restore.
+    // These storage classes are all stored the same way. Other classes are not accepted, because they imply that objects must be restored
+    // before they are read.
     private static readonly string[] StorageClasses =
         [Standard, "REDUCED_REDUNDANCY", "STANDARD_IA", "ONEZONE_IA", "INTELLIGENT_TIERING", "GLACIER_IR"];
 
@@ -71,7 +72,7 @@ internal static class NewObject
         string? canned = request.Header(AclDocument.CannedHeader);
         Grant[]? acl = AclDocument.FromHeaders(request, owner, bucket.Owner);
 
-        // These two canned ACLs only concern ownership, so the object is as public as its bucket.
+        // These two canned ACLs affect only ownership, so the object inherits the bucket's public access.
         if (acl is null || (canned is AclDocument.OwnerFullControl or "bucket-owner-read" && owner == bucket.Owner))
             return null;
         AclDocument.RequireAllowed(acl, bucket);

@@ -7,7 +7,9 @@ using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
-/// <summary>The ACL, tags, retention and legal hold of one version. Changing them makes no new version.</summary>
+/// <summary>
+/// The endpoints for a version's ACL, tags, retention and legal hold. Changing these settings does not create a new version.
+/// </summary>
 internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, VersionLocker locker)
 {
     public static Task GetAclAsync(S3Request request)

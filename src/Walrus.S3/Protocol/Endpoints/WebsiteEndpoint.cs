@@ -43,7 +43,7 @@ internal sealed class WebsiteEndpoint(CatalogDatabase catalog, RequestAccess acc
             return;
         }
 
-        // The conditions applied to the requested object, not to the error page.
+        // Remove the conditional headers, because they apply to the requested object and not to the error page.
         foreach (string condition in answer.Status == StatusCodes.Status200OK ? [] : Conditions)
             request.Http.Request.Headers.Remove(condition);
         await reads.GetAsync(request);

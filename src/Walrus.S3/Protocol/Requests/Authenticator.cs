@@ -44,7 +44,7 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
             _ => request.Parameter(KeyParameterV2) is { } accessKey ? ReadQueryV2(request, accessKey) : throw UnsupportedAlgorithm(),
         };
 
-    /// <summary>Returns the caller, and the chain that verifies the chunks of the body.</summary>
+    /// <summary>Verifies the signature. Returns the caller, and the signature chain for verifying the body's chunks.</summary>
     public (Caller, SignatureChain?) Verify(S3Request request, Claim claim, StoredKey? stored)
     {
         (S3KeyBody key, string secret) = keys.Open(claim.AccessKey, stored);
@@ -227,7 +227,7 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
             if (name.Equals(S3Request.CopySourceHeader, StringComparison.OrdinalIgnoreCase) && request.Header(name) is null)
                 throw S3Exception.InvalidRequest($"Send {S3Request.CopySourceHeader} as a header, not in the query.");
 
-            // The JavaScript SDK presigns before there is a body, and adds the checksum of an empty one.
+            // The JavaScript SDK presigns a URL before the body is known, and adds the checksum of an empty body.
             if ((name, value) is not ("x-amz-checksum-crc32", "AAAAAA=="))
                 request.Http.Request.Headers.TryAdd(name, value);
         }

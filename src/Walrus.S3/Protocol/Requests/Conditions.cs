@@ -3,7 +3,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Protocol.Requests;
 
-/// <summary>The <c>If-…</c> headers. Writes check them inside the transaction that changes the object.</summary>
+/// <summary>Evaluates conditional request headers. Writes check them inside the transaction that changes the object.</summary>
 internal static class Conditions
 {
     private static readonly string[] Names = ["If-Match", "If-None-Match", "If-Modified-Since", "If-Unmodified-Since"];

@@ -2,7 +2,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Protocol.Requests;
 
-/// <summary>The headers of server-side encryption: with the server's key (SSE-S3), and with a key that the client sends (SSE-C).</summary>
+/// <summary>Handles the headers for server-side encryption with the server's key (SSE-S3) or a customer-provided key (SSE-C).</summary>
 internal static class EncryptionHeaders
 {
     public const string Own = "x-amz-server-side-encryption", OfSource = "x-amz-copy-source-server-side-encryption", Aes256 = "AES256";

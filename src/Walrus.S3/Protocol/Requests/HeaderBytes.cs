@@ -4,8 +4,8 @@ using System.Text.Unicode;
 namespace Walrus.S3.Protocol.Requests;
 
 /// <summary>
-/// The encoding of S3's headers. Most clients send UTF-8, but browsers and Python send Latin-1, and each expects its own bytes back.
-/// The high bytes of a value that is not UTF-8 become private-use characters, which encode to those bytes again.
+/// The encoding of S3's headers. Most clients send UTF-8, but browsers and Python send Latin-1, and each client expects to get the same
+/// bytes back. If a value is not UTF-8, its non-ASCII bytes are mapped to private-use characters so that they round-trip.
 /// </summary>
 internal sealed class HeaderBytes : Encoding
 {

@@ -4,7 +4,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Protocol.Requests;
 
-/// <summary>The headers that are stored with an object, and those that ask for a feature which this server lacks.</summary>
+/// <summary>Handles the headers that are stored with an object, and rejects headers that request unsupported features.</summary>
 internal static class ObjectHeaders
 {
     public const string Redirect = "x-amz-website-redirect-location";

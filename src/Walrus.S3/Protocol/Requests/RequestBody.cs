@@ -141,7 +141,7 @@ internal sealed class RequestBody(
         bool IsAnnounced(string name) => name.Equals(Algorithm?.Header, StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <summary>Copies up to <paramref name="count"/> bytes, and returns how many there were.</summary>
+    /// <summary>Copies up to <paramref name="count"/> bytes, and returns the number of bytes copied.</summary>
     private async ValueTask<long> CopyBytesAsync(long count, ByteSink sink, Digests digests, IncrementalHash? hash)
     {
         long copied = 0;

@@ -26,7 +26,7 @@ internal sealed class S3Request
 
     private const int MaxKeyBytes = 1024;
 
-    /// <summary>Parameters that choose another operation on a bucket or object.</summary>
+    /// <summary>The query parameters that select a different operation on a bucket or object.</summary>
     public static readonly HashSet<string> Subresources =
     [
         "abac", "accelerate", "acl", "analytics", "attributes", "cors", "delete", "encryption", "events", "intelligent-tiering",
@@ -71,7 +71,9 @@ internal sealed class S3Request
 
     public string BucketName { get; }
 
-    /// <summary>Whether the request is for a bucket's website. If so, the query is meant for the page.</summary>
+    /// <summary>
+    /// Whether the request is for a bucket's website. If so, the query string belongs to the page and is not interpreted as S3 parameters.
+    /// </summary>
     public bool IsWebsite { get; }
 
     /// <summary>
@@ -87,7 +89,7 @@ internal sealed class S3Request
     /// <summary>The time at which the request arrived, by the machine's clock.</summary>
     public DateTimeOffset Now { get; }
 
-    /// <summary>Whether a POST to this address would be a form.</summary>
+    /// <summary>Whether a POST to this URL is a form upload.</summary>
     public bool IsForm { get; }
 
     public bool IsPresigned => Query.ContainsKey(Authenticator.SignatureParameter) || Query.ContainsKey(Authenticator.KeyParameterV2);
@@ -96,7 +98,7 @@ internal sealed class S3Request
 
     public string Origin => $"{(From.IsSecure ? "https" : "http")}://{Header("Host")}";
 
-    // S3Api fills in the following as the request passes its checks.
+    // S3Api sets the following properties as it validates the request.
     public Caller Caller { get; set; } = Caller.Anonymous;
 
     public Lookup Found { get; set; } = Lookup.Nothing;
@@ -133,7 +135,7 @@ internal sealed class S3Request
         if (found is { Summary.IsMarker: false })
             return found;
 
-        // A setting always belongs to a version, even if the request names none.
+        // Object settings always belong to a version, even if the request does not specify one.
         bool isSetting = Query.ContainsKey("tagging") || (Query.ContainsKey("acl") && Http.Request.Method == "PUT");
         S3Exception error = (Version, found) switch
         {

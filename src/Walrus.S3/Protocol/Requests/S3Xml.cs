@@ -12,7 +12,7 @@ internal static class S3Xml
 {
     private const int MaxDepth = 8, MaxAttributes = 16;
 
-    // A tree takes about 100 bytes for each node. This is room for 10,000 parts with all their fields.
+    // A parsed document needs about 100 bytes per node. This limit allows 10,000 parts with all their fields.
     private const int MaxNodes = 150_000;
 
     // XmlReader buffers all attributes of an element before it reports the first.
@@ -101,7 +101,7 @@ internal static class S3Xml
         }
     }
 
-    // Clients send their documents with and without the namespace.
+    // Match local names only, because some clients omit the XML namespace.
     public static IEnumerable<XElement> Children(this XElement? parent, string name) =>
         parent?.Elements().Where(child => child.Name.LocalName == name) ?? [];
 

@@ -9,7 +9,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Aggregating;
 
-/// <summary>A blob that at least one honest node denies returns 451 for both reads and writes (HTTP API 4.2, 5.1).</summary>
+/// <summary>Tests that a blob that at least one honest node denies returns 451 for both reads and writes (HTTP API 4.2, 5.1).</summary>
 public sealed class DeniedBlobTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

@@ -9,7 +9,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Aggregating;
 
-/// <summary>Blobs that were never certified, or are no longer certified, return 404 on every route (HTTP API 4.2).</summary>
+/// <summary>Tests that blobs that were never certified, or are no longer certified, return 404 on every route (HTTP API 4.2).</summary>
 public sealed class LostBlobTests : IAsyncLifetime
 {
     private WalrusNetwork _network = null!;

@@ -13,7 +13,7 @@ public sealed partial class DocumentedResponsesTests
 
     private async Task StoreAsync(ContractClient small)
     {
-        // A repeated store finds the existing copy, which is identified by its event or, with reuse_resources, by its object.
+        // A repeated upload finds the existing copy, which is identified by its event or, with reuse_resources, by its object.
         foreach (string query in
             (string[])["", "?share=true", "?batch=true", "?permanent=true", "?permanent=true", "?permanent=true&reuse_resources=true"])
             await _client.SendAsync(200, HttpMethod.Put, $"/v1/blobs{query}", ContractClient.Body([1, 2, 3]));

@@ -36,7 +36,7 @@ public sealed class EvmProofTests
         Assert.Equal((network.Now() + 9 * Hour, 0), (one.GetProperty("until").GetUInt64(), ProofVerifier.CountAbsent(one.Hex("proof"))));
         Assert.Null(network.Verify(one, blobs[1].Leaf()));
 
-        // Order, repeats, spaces and the form of an id do not matter.
+        // The order of the ids, duplicates, spaces and the id format do not affect the result.
         JsonElement all = await network.GetEvmAsync($"proofs?blobs={blobs[2]},%20{blobs[1]},0x{blobs[0].Bytes},{blobs[2]},");
         Assert.Equal(network.Now() + 3 * Hour, network.Verify(all, new BlobTree(blobs).Root));
         foreach (BlobId blob in blobs)
@@ -158,7 +158,7 @@ public sealed class EvmProofTests
     }
 
     /// <summary>
-    /// Adds copies directly on the ledger, because a gateway would merge identical stores. The network must have one node.
+    /// Adds copies directly on the ledger, because a gateway would merge identical uploads. The network must have one node.
     /// </summary>
     private static async Task AddDeletableCopiesAsync(WalrusNetwork network, byte[] bytes, int count)
     {

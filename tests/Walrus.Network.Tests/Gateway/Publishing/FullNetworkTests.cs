@@ -4,7 +4,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>When too many nodes are full, a store fails as soon as that is certain.</summary>
+/// <summary>Tests that an upload fails as soon as it is certain that too many nodes are full.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class FullNetworkTests(GatewayFixture fixture)
 {

@@ -5,7 +5,7 @@ using Walrus.Gateway.Publishing;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>Tests that a store that is repeated with the same idempotency key is not paid for again.</summary>
+/// <summary>Tests that an upload that is repeated with the same idempotency key is not paid for again.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class IdempotencyTests(GatewayFixture fixture)
 {

@@ -10,7 +10,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>An upload can request to reuse resources that the gateway has already paid for (HTTP API 5.1).</summary>
+/// <summary>Tests that an upload can reuse resources that the gateway has already paid for (HTTP API 5.1).</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class ReusedResourcesTests(GatewayFixture fixture)
 {

@@ -12,7 +12,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>Tests concurrent stores of the same blob, and stores that follow an unfinished one.</summary>
+/// <summary>Tests concurrent uploads of the same blob, and uploads that follow an unfinished one.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class SharedStoresTests(GatewayFixture fixture)
 {
@@ -121,7 +121,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
             index => new TestPublisher(
                 fixture.Network) { Activation = $"{index}", BeforeRegistration = registering, BeforeCertificate = certifying })];
         Task<PublishOutcome>[] stores = [.. gateways.Select(static gateway => gateway.StoreAsync(GatewayFixture.Bytes(602, Size)))];
-        // Await the first store to finish, so that its failure is reported. The other store would wait for it at the rendezvous forever.
+        // Await whichever upload finishes first, so that its failure is reported. The other upload would otherwise wait for it forever.
         await await Task.WhenAny(stores);
         PublishOutcome[] outcomes = await Task.WhenAll(stores);
         Assert.Equal(Created(outcomes[0]).Blob, Created(outcomes[1]).Blob);

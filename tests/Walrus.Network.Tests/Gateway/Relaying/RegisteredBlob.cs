@@ -10,8 +10,6 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Gateway.Tests.Relaying;
 
 /// <summary>A blob that its owner has registered, and that no node has yet.</summary>
-/// <param name="Contents">The blob's content.</param>
-/// <param name="Id">The blob id.</param>
 /// <param name="Registered">The object on the ledger.</param>
 /// <param name="IsDeletable">Whether the blob is deletable, in which case the relay needs its object id.</param>
 internal sealed record RegisteredBlob(byte[] Contents, BlobId Id, ObjectId Registered, bool IsDeletable)

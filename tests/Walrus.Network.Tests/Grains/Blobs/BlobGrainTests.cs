@@ -16,7 +16,7 @@ public sealed class BlobGrainTests
     private readonly StoreClaim _leader = Claim();
     private readonly BlobGrain _grain;
 
-    // Coordination uses neither the replica nor the orderer.
+    // The replica and the orderer are omitted, because coordination does not use them.
     public BlobGrainTests() => _grain = new BlobGrain(null!, null!, new NetworkClock(_time));
 
     [Theory]

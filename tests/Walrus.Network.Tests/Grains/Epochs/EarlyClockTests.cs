@@ -16,7 +16,9 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Epochs;
 
-/// <summary>A process whose clock is ahead submits its steps too early. Each attempt aborts, which produces a block.</summary>
+/// <summary>
+/// Tests a process whose clock is ahead, so that it submits its steps too early. Each attempt aborts, which produces a block.
+/// </summary>
 public sealed class EarlyClockTests
 {
     private static readonly WalrusNetworkOptions WithFollower = new() { Nodes = 4, Operators = 2, StartsWithOneOrderer = true };

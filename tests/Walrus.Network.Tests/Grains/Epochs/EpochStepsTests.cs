@@ -27,7 +27,7 @@ public sealed class EpochStepsTests
             await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 4, Seed = (ulong)(60 + victim) });
         StoredBlob stored = await network.Client.StoreAsync(Content.Of(victim, 9_000), epochs: 20);
 
-        // Kill the silo while the epoch is open. Voting ends without it.
+        // Kill the silo while the epoch is open. Voting must still end.
         await network.KillSiloAsync(victim);
         await network.Clock.AdvanceAsync(Half + TimeSpan.FromSeconds(1));
         Assert.Equal(EpochPhaseKind.NextSelected, Phase(network));

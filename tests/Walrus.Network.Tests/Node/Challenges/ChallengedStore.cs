@@ -11,7 +11,7 @@ using Walrus.Support.Vectors;
 
 namespace Walrus.Node.Tests.Challenges;
 
-/// <summary>A store that holds all slivers of challenged blobs, encoded as a writer does it.</summary>
+/// <summary>A store that holds all slivers of the challenged blobs, encoded in the same way as a real upload.</summary>
 internal sealed class ChallengedStore : IAsyncDisposable
 {
     private readonly BoundedWork _work = new(2);

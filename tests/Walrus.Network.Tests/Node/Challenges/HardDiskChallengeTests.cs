@@ -52,7 +52,7 @@ public sealed class HardDiskChallengeTests : IAsyncLifetime
         foreach (ulong size in (ulong[])[Tiny, S3, Largest])
         {
             DiskUsage usage = await ReadAsync(await StoreAsync(size, weight, BundleBytes), ShardsOf(weight));
-            // On a shared disk, another node may move the head before any read.
+            // On a shared disk, another node may move the disk head before any read.
             times[size] = nodesPerDisk * (usage.Elapsed + HardDisk.SeekTime * (nodesPerDisk == 1 ? 0 : usage.Reads - usage.Seeks));
         }
 

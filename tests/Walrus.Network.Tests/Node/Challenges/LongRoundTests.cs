@@ -84,7 +84,7 @@ public sealed class LongRoundTests
         Task<byte[]>[] reads = [open.Walrus.ReadAllBytesAsync(blob, Test), verifying.ReadAllBytesAsync(blob, Test)];
         Task copying = new ReadPayer(open.Gateway, Make.Account(1), new() { Limit = 0 }).ReadAsync(blob, copy, Test);
 
-        // Each refusal takes ten seconds.
+        // Each request waits ten seconds before it is rejected.
         for (int i = 0; i < 12; i++)
         {
             using HttpResponseMessage refusal = await open.Gateway.GetAsync(UrlOf(blob), Test);

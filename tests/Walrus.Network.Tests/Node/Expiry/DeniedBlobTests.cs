@@ -12,7 +12,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Expiry;
 
-/// <summary>Every node deletes a blob that is denied network-wide, and rejects requests for it (control plane 1.10).</summary>
+/// <summary>Tests that every node deletes a blob that is denied network-wide, and rejects requests for it (control plane 1.10).</summary>
 public sealed class DeniedBlobTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

@@ -14,8 +14,8 @@ using Walrus.Testing;
 namespace Walrus.Node.Tests.Expiry;
 
 /// <summary>
-/// The index only nominates ended blobs, and each deletion is confirmed against an up-to-date ledger. Most of these networks have one node,
-/// so that healing cannot hide an incorrect deletion.
+/// Tests that the index only suggests blobs for deletion, and that each deletion is confirmed against an up-to-date ledger. Most of these
+/// networks have one node, so that healing cannot hide an incorrect deletion.
 /// </summary>
 public sealed class NominationTests
 {

@@ -5,7 +5,9 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Expiry;
 
-/// <summary>Nodes delete ended blobs, but keep unknown blobs for a while in case a newer ledger is restored.</summary>
+/// <summary>
+/// Tests that nodes delete expired and deleted blobs, but keep unknown blobs for a while in case a newer ledger is restored.
+/// </summary>
 public sealed class UnknownBlobsTests
 {
     private static readonly BlobId Unknown = new(new Bytes32(Content.Of(1, 32)));

@@ -16,7 +16,7 @@ using Walrus.Testing;
 namespace Walrus.Node.Tests.Healing;
 
 /// <summary>
-/// Gets a blob certified in which one primary sliver is inconsistent with the secondary slivers. Each sliver is valid on its own.
+/// Stores and certifies a blob in which one primary sliver is inconsistent with the secondary slivers. Each sliver is valid on its own.
 /// </summary>
 internal sealed class DishonestWriter
 {

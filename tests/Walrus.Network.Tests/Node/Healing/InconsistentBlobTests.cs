@@ -14,7 +14,7 @@ using Walrus.Testing;
 namespace Walrus.Node.Tests.Healing;
 
 /// <summary>
-/// The node that detects a dishonestly encoded blob proves the inconsistency, and all nodes delete the blob (control plane 6.3).
+/// Tests that the node that detects a dishonestly encoded blob proves the inconsistency, and all nodes delete the blob (control plane 6.3).
 /// </summary>
 public sealed class InconsistentBlobTests
 {

@@ -52,7 +52,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
         int started = Math.Min(count, RepairPass.Window);
         await Until("the repair waits for the disk", () => Disk.Count(nameof(ISliverStore.PutMetadataAsync)) >= started);
 
-        // The node's audit may run beside one of the probes.
+        // The node's audit may run concurrently with one of the probes.
         List<int> lookups = [];
         while (lookups.Count < 3)
         {

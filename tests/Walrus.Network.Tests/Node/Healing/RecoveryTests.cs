@@ -11,7 +11,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Healing;
 
-/// <summary>Nodes recover lost slivers from other nodes with little traffic, and then serve them again.</summary>
+/// <summary>Tests that nodes recover lost slivers from other nodes with little traffic, and then serve them again.</summary>
 public sealed class RecoveryTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

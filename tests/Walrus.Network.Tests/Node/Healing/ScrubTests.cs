@@ -8,7 +8,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Healing;
 
-/// <summary>The scrub finds and repairs corrupted data even if no client reads it.</summary>
+/// <summary>Tests that the scrub finds and repairs corrupted data even if no client reads it.</summary>
 public sealed class ScrubTests
 {
     private const int Node = 3;

@@ -6,7 +6,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Http;
 
-/// <summary>Malicious requests are rejected cleanly, without leaking memory or storing slivers.</summary>
+/// <summary>Tests that malicious requests are rejected cleanly, without leaking memory or storing slivers.</summary>
 [Collection(NodeCollection.Name)]
 public sealed class HostileRequestTests(NodeFixture fixture)
 {

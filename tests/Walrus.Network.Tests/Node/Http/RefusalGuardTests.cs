@@ -34,7 +34,7 @@ public sealed class RefusalGuardTests(NodeFixture fixture)
         NodeAnswer answer;
         do
         {
-            // The node learns a moment later that the connection is closed.
+            // The node detects the closed connection slightly later.
             answer = await node.Api.GetAsync(Symbols);
         }
         while (answer.Code == 503);

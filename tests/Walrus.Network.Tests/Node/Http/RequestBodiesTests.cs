@@ -4,7 +4,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Http;
 
-/// <summary>All incoming request bodies share one memory budget (HTTP API 2.2).</summary>
+/// <summary>Tests that all incoming request bodies share one memory budget (HTTP API 2.2).</summary>
 [Collection(NodeCollection.Name)]
 public sealed class RequestBodiesTests(NodeFixture fixture)
 {

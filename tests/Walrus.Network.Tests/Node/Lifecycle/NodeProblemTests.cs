@@ -17,7 +17,9 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Lifecycle;
 
-/// <summary>A node reports the problems that prevent it from working or being paid. The network's epochs last a minute.</summary>
+/// <summary>
+/// Tests that a node reports the problems that prevent it from working or being paid. The network's epochs last a minute.
+/// </summary>
 public sealed class NodeProblemTests : IAsyncLifetime
 {
     private readonly Lines _log = new();

@@ -5,7 +5,7 @@ using Walrus.Node.Lifecycle;
 
 namespace Walrus.Node.Tests.Lifecycle;
 
-/// <summary>A node's status depends on its committee membership, its downtime and its store (control plane 5.5).</summary>
+/// <summary>Tests that a node's status depends on its committee membership, its downtime and its store (control plane 5.5).</summary>
 public sealed class NodeStandingTests
 {
     private readonly NodeMemory _memory = new();

@@ -10,7 +10,7 @@ using Walrus.Testing;
 namespace Walrus.Node.Tests.Lifecycle;
 
 /// <summary>
-/// An idle node's work does not grow with its data. Audits and scrubs are rate-limited, and finish before measuring starts.
+/// Tests that an idle node's work does not grow with its data. Audits and scrubs are rate-limited, and finish before measuring starts.
 /// </summary>
 public sealed class RestingCostTests
 {

@@ -11,7 +11,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Lifecycle;
 
-/// <summary>A node trusts its saved cursors only with the store that they were saved for.</summary>
+/// <summary>Tests that a node trusts its saved cursors only with the store that they were saved for.</summary>
 public sealed class SavedCursorTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

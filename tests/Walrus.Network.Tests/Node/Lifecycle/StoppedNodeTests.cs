@@ -11,7 +11,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Lifecycle;
 
-/// <summary>A stopped node signs nothing, even if it was stopped in the middle of its work.</summary>
+/// <summary>Tests that a stopped node signs nothing, even if it was stopped in the middle of its work.</summary>
 public sealed class StoppedNodeTests : IAsyncLifetime
 {
     private readonly TaskCompletionSource _diskAnswers = new(TaskCreationOptions.RunContinuationsAsynchronously);

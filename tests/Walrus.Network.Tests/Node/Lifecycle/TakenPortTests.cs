@@ -7,7 +7,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Lifecycle;
 
-/// <summary>Another program takes a node's port while the node is drained.</summary>
+/// <summary>Tests the case in which another program takes a node's port while the node is drained.</summary>
 public sealed class TakenPortTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -8,7 +8,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Recovery;
 
-/// <summary>A node attests that a blob is inconsistent if and only if it receives a valid proof (HTTP API 7.6).</summary>
+/// <summary>Tests that a node attests that a blob is inconsistent if and only if it receives a valid proof (HTTP API 7.6).</summary>
 [Collection(NodeCollection.Name)]
 public sealed class ProofJudgeTests(NodeFixture fixture)
 {

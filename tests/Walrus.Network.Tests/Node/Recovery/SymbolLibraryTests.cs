@@ -9,7 +9,9 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Tests.Recovery;
 
-/// <summary>A node's symbols can recover other nodes' slivers, and it serves no symbols from damaged slivers (HTTP API 7.5).</summary>
+/// <summary>
+/// Tests that a node's symbols can recover other nodes' slivers, and that it serves no symbols from damaged slivers (HTTP API 7.5).
+/// </summary>
 [Collection(NodeCollection.Name)]
 public sealed class SymbolLibraryTests(NodeFixture fixture)
 {

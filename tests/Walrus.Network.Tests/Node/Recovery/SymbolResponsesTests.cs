@@ -13,7 +13,9 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Recovery;
 
-/// <summary>Real nodes serve valid, decodable symbols for every request form of HTTP API 7.5, and reject invalid requests.</summary>
+/// <summary>
+/// Tests that real nodes serve valid, decodable symbols for every request form of HTTP API 7.5, and reject invalid requests.
+/// </summary>
 public sealed class SymbolResponsesTests(SymbolResponsesTests.StoredFixture fixture) : IClassFixture<SymbolResponsesTests.StoredFixture>
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

@@ -4,7 +4,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Services;
 
-/// <summary>A reader in the node's own process never sees an exception of the node's store.</summary>
+/// <summary>Tests that exceptions from a node's store do not reach a reader in the same process.</summary>
 [Collection(NodeCollection.Name)]
 public sealed class LendingTests(NodeFixture fixture)
 {

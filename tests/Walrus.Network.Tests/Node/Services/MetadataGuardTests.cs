@@ -6,7 +6,9 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Services;
 
-/// <summary>Metadata that is malformed, does not fit the network or belongs to another blob is rejected and not stored.</summary>
+/// <summary>
+/// Tests that metadata that is malformed, does not fit the network or belongs to another blob is rejected and not stored.
+/// </summary>
 [Collection(NodeCollection.Name)]
 public sealed class MetadataGuardTests(NodeFixture fixture)
 {

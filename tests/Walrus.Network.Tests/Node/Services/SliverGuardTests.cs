@@ -5,7 +5,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Services;
 
-/// <summary>Slivers that are malformed or do not match their path are rejected and not stored.</summary>
+/// <summary>Tests that slivers that are malformed or do not match their path are rejected and not stored.</summary>
 [Collection(NodeCollection.Name)]
 public sealed class SliverGuardTests(NodeFixture fixture)
 {

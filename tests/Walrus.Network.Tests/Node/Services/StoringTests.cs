@@ -6,7 +6,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Services;
 
-/// <summary>A node stores, confirms and serves the uploads that it accepts (HTTP API 7.1 to 7.4).</summary>
+/// <summary>Tests that a node stores, confirms and serves the uploads that it accepts (HTTP API 7.1 to 7.4).</summary>
 [Collection(NodeCollection.Name)]
 public sealed class StoringTests(NodeFixture fixture)
 {

@@ -13,7 +13,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Shards;
 
-/// <summary>Shards move to their new owners regardless of how the previous owners behave (control plane 5).</summary>
+/// <summary>Tests that shards move to their new owners regardless of how the previous owners behave (control plane 5).</summary>
 public sealed class ShardMovesTests
 {
     private const int Newcomer = 10;

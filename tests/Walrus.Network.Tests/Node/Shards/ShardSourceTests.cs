@@ -9,7 +9,7 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Shards;
 
-/// <summary>A shard is served only in response to a request that its owner has signed (HTTP API 7.8).</summary>
+/// <summary>Tests that a shard is served only in response to a request that its owner has signed (HTTP API 7.8).</summary>
 [Collection(NodeCollection.Name)]
 public sealed class ShardSourceTests(NodeFixture fixture)
 {

@@ -12,7 +12,9 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Shards;
 
-/// <summary>A shard's slivers are served in ordered pages, and only to its owner in the current committee (HTTP API 7.8).</summary>
+/// <summary>
+/// Tests that a shard's slivers are served in ordered pages, and only to its owner in the current committee (HTTP API 7.8).
+/// </summary>
 public sealed class ShardSyncTests(ShardSyncTests.SecondEpoch fixture) : IClassFixture<ShardSyncTests.SecondEpoch>
 {
     private static readonly BlobId First = new(new byte[32]);

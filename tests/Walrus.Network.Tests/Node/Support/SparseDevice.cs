@@ -3,7 +3,7 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Node.Tests.Support;
 
-/// <summary>Files in memory whose zeros take no space, so that a real store can hold gigabytes of synthetic slivers.</summary>
+/// <summary>An in-memory device with sparse files, so that a real store can hold gigabytes of zero-filled slivers.</summary>
 internal sealed class SparseDevice : IStorageDevice
 {
     private readonly ConcurrentDictionary<string, SparseFile> _files = new();

@@ -9,7 +9,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Node.Tests.Support;
 
-/// <summary>A blob with all its slivers, as a writer has it before the upload.</summary>
+/// <summary>An encoded blob with all its slivers, ready to be uploaded.</summary>
 internal sealed class TestBlob
 {
     private readonly MemorySliverSink _slivers;

@@ -12,7 +12,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Challenges;
 
-/// <summary>A node keeps taking part in storage challenges, and the development clock never waits for it forever.</summary>
+/// <summary>Tests that a node keeps taking part in storage challenges, and the development clock never waits for it forever.</summary>
 public sealed class ChallengeMemberTests : IAsyncLifetime
 {
     private WalrusNetwork _network = null!;

@@ -10,7 +10,7 @@ namespace Walrus.Grains.Tests.Simulation;
 
 /// <summary>
 /// The participants in every simulation: four honest operators with 24 of the 100 shards each, four members with one shard that never vote,
-/// and strangers who hold 1,000 WAL in total. Their keys are created once and cached.
+/// and attackers who hold 1,000 WAL in total. Their keys are created once and cached.
 /// </summary>
 internal static class Cast
 {

@@ -196,7 +196,7 @@ public sealed class OperatorSimulationTests
         world.RunUntil("all payments are answered", limitMs, () => !world.Operators.Any(static each => each.IsWaiting));
     }
 
-    /// <summary>Ends all faults except the stranger's attacks, and checks the invariants that apply to every scenario.</summary>
+    /// <summary>Ends all faults except the ongoing attacks, and checks the invariants that apply to every scenario.</summary>
     private static void Finish(Simulator world)
     {
         world.Loss = 0;

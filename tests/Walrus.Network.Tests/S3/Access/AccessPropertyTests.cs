@@ -75,7 +75,7 @@ public sealed class AccessPropertyTests(Networks networks)
                         written += (await bucket.SendAsync($"PUT {target}", read.Body)).Status < 300 ? 1 : 0;
                 }
 
-                // A bucket that blocks or disables ACLs refuses some of them.
+                // A bucket that blocks or disables ACLs rejects some of these writes.
                 Assert.InRange(written, 2, int.MaxValue);
                 Assert.Equal(before, await FindReadsAsync(bucket.Name, users.Values));
             },

@@ -58,7 +58,7 @@ internal sealed record AmazonModel(ModelStatement[] Policy, string BucketAcl, st
 /// <summary>A request with all the actions that it needs. <c>Key</c> is empty for a request on the bucket.</summary>
 internal sealed record ModelRequest(string? User, string[] Actions, string Key, Dictionary<string, string> Values);
 
-/// <summary>A statement. <c>Resource</c> is a pattern of keys; the bucket itself is always among its resources.</summary>
+/// <summary>A policy statement. <c>Resource</c> is a key pattern, and the statement always applies to the bucket itself too.</summary>
 internal sealed record ModelStatement(string Effect, string Principal, string Action, bool IsNotAction, string Resource, string[] Condition)
 {
     public bool Applies(ModelRequest request, string action) =>

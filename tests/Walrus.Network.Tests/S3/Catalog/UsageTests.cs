@@ -43,7 +43,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
             await AssertCountedAsync(engine);
         }
 
-        // Release 1.1 refuses to write to any other version.
+        // Release 1.1 does not write to a database with any other schema version.
         await WriteAsync(engine, static async db => Assert.Equal(4, await db.NumberAsync("SELECT max(version) FROM migration")));
     }
 

@@ -6,7 +6,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Tests.Content;
 
 /// <summary>
-/// Stored data depend on these formats. The encrypted values were computed with another implementation, from docs/reference/s3.md.
+/// Tests the formats that stored data depends on. The encrypted values were computed with another implementation, from
+/// docs/reference/s3.md.
 /// </summary>
 public sealed class FormatTests
 {

@@ -25,7 +25,7 @@ public sealed class CompletenessTests(Networks networks)
         string[] targets = await FillAsync(bucket);
         string[] expected = await ReadAsync();
 
-        // All changes after the first snapshot are saved in an increment.
+        // All changes after the first snapshot are saved in an incremental snapshot.
         (await bucket.SendAsync("POST /_walrus/snapshot")).Is("200");
         S3Setup options = bucket.Service<S3Setup>();
         CatalogBackup backup = options.PostgresConnection is { } server ? CatalogBackup.ForPostgres(server) : CatalogBackup.ForSqlite(

@@ -54,7 +54,8 @@ public sealed class ComplianceTests(Networks networks)
         (await (bucket with { Key = null }).SendAsync("GET short?walrus-receipt")).Is("403 AccessDenied");
         Assert.All(extended.Blobs.Concat(extended.Records), blob => Assert.Equal(11u, bucket.PermanentEpochsOf(blob)));
 
-        // A lock beyond the maximum lifetime keeps its blob at that maximum. After a lock ends, the blob keeps a margin for its object.
+        // If a lock exceeds the maximum lifetime, its blob stays paid for that maximum. After a lock ends, the blob is still paid for a few
+        // epochs ahead, because its object still exists.
         string[] before = (await bucket.LocateAsync("0")).BlobIds;
         await network.Clock.AdvanceEpochsAsync(6);
         Assert.Equal([5u, 53u, 4u], await EpochsAsync("short", "long", "0"));

@@ -49,7 +49,7 @@ public sealed class LostDatabaseTests
         BlobExpiryOutlook outlook = new(network.Ledger, bucket.Service<HealthRegistry>());
         RescueRenewals other = ActivatorUtilities.CreateInstance<RescueRenewals>(network.Services(0), outlook);
 
-        // Each gift is overdue until the sweep of the working database removes it.
+        // Each blob from another account is overdue until the server with the working database deletes it.
         for (int step = 0; step < 6; step++)
         {
             await network.Client.StoreAsync(new[] { (byte)step }, epochs: 2, owner: bucket.Service<BlobAccount>().Address);

@@ -12,7 +12,9 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Maintenance;
 
-/// <summary>Tests that sweeps and walks do a bounded amount of work per step. Each step uses a new instance, as after a restart.</summary>
+/// <summary>
+/// Tests that sweeps and bucket scans do a bounded amount of work per step. Each step uses a new instance, as after a restart.
+/// </summary>
 public sealed class PacingTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]

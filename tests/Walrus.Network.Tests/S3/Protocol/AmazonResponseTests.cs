@@ -5,7 +5,7 @@ using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Tests.Protocol;
 
-/// <summary>Details of Amazon's responses that clients and provisioning tools rely on.</summary>
+/// <summary>Tests the details of Amazon's responses that clients and provisioning tools rely on.</summary>
 public sealed class AmazonResponseTests(Networks networks)
 {
     [Theory]

@@ -78,7 +78,7 @@ internal sealed class BackupNetwork : IAsyncDisposable
         return run;
     }
 
-    /// <summary>Moves the clock. S3's maintenance has run when this returns.</summary>
+    /// <summary>Advances the clock, and waits until S3's maintenance has run.</summary>
     public async Task AdvanceAsync(TimeSpan time)
     {
         using HttpResponseMessage moved = await Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds = (long)time.TotalSeconds });

@@ -151,7 +151,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     [Fact]
     public async Task No_server_starts_after_a_restore_that_was_interrupted()
     {
-        // The names cannot be written, because a file has the name of their folder.
+        // S3's catalog cannot be written, because a file exists at the path of its folder.
         string names = Path.Combine(_network.Data, "s3");
         Directory.Delete(names, recursive: true);
         await File.WriteAllTextAsync(names, "");

@@ -30,7 +30,7 @@ public sealed class HeldBackupTests(PostgresServer postgres, ITestOutputHelper o
         await DeleteMostAsync(keptOfEachQuilt: 2);
         await _network.RunAsync("backup", "later", "--hold", "30d");
 
-        // The hold comes from the replaced database, and then from the last snapshot.
+        // The hold is first recovered from the replaced database, and then from the last snapshot.
         await RestoreAsync("older", "--only", "names");
         await PassHoursAsync();
         await RestoreLostNamesAsync("older");

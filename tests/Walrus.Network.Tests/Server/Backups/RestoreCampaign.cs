@@ -6,10 +6,9 @@ using Walrus.Client.S3;
 namespace Walrus.Server.Tests.Backups;
 
 /// <summary>
-/// Randomly mixes stores, overwrites, deletes and every setting that moves data with backups, restores and restarts, over 120 epochs on a
+/// Randomly mixes uploads, overwrites, deletes and every setting that moves data with backups, restores and restarts, over 120 epochs on a
 /// network with little capacity. Every key must be readable, unless the restore does not guarantee it and <c>walrus s3 verify</c> reports
-/// it.
-/// <c>WALRUS_TEST_SEEDS=4,5</c> chooses other seeds.
+/// it. <c>WALRUS_TEST_SEEDS=4,5</c> chooses other seeds.
 /// </summary>
 [Suite(Suite.Backups)]
 public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
@@ -145,7 +144,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
             if (_objects.Remove(path, out Content? old))
                 old.IsPromised = false;
 
-            // Equal bytes in a public bucket have equal blob ids.
+            // Objects with identical content in a public bucket have the same blob id.
             byte[] bytes = old is not null && _random.Next(8) == 0 ? old.Bytes : NewBytes();
             bool deletes = _random.Next(3) == 0;
             requests.Add(deletes ? _network.DeleteAsync(path) : _network.PutAsync(path, (_objects[path] = new Content(bytes)).Bytes));
@@ -185,7 +184,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
         CommandRun run = await _network.TryAsync("backup", file);
         output.WriteLine($"{file}: exit code {run.ExitCode}");
 
-        // A backup reports the packed files that were lost before it.
+        // A backup reports any packed files that were already lost when it started.
         bool lacksLostFiles = run.Error.Contains("walrus s3 verify", StringComparison.Ordinal) && (await _network.VerifyAsync()).Count > 0;
         Assert.True(run.ExitCode == 0 || lacksLostFiles, run.Error);
         _backups.Add((file, new Dictionary<string, Content>(_objects)));
@@ -238,7 +237,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
             Assert.True(!isRead || body.AsSpan().SequenceEqual(content.Bytes), $"Wrong bytes: {state}");
             Assert.True(isRead || !content.IsPromised, $"A promise is broken: {state}");
 
-            // A blob that the restored ledger lacks can be read for a while through an older one with the same bytes.
+            // A blob that is missing from the restored ledger may stay readable for a while, if an older blob has the same content.
             bool isAtRisk = !content.IsPromised && findings.GetValueOrDefault(path) is { IsLost: false };
 
             // A finding may refer to an older version of the same key.

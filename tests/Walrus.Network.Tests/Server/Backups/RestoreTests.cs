@@ -4,7 +4,9 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests.Backups;
 
-/// <summary>Objects that were stored before a backup and never deleted stay readable after every kind of restore, into any store.</summary>
+/// <summary>
+/// Tests that objects that were stored before a backup and never deleted stay readable after every kind of restore, into any store.
+/// </summary>
 public sealed class RestoreTests(PostgresServer postgres) : IAsyncDisposable
 {
     private const string Later = "/private/later";

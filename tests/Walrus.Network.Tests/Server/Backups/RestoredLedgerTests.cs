@@ -130,7 +130,7 @@ public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposa
         await _network.StopAsync();
         Assert.Contains("--take-over", (await _network.TryAsync("restore", "one")).Error, StringComparison.Ordinal);
 
-        // The new folder has no index, so maintenance starts from nothing.
+        // The new folder has no index, so maintenance starts from scratch.
         await _network.RunAsync("restore", "one", "--take-over");
         await _network.StartAsync();
         await _network.AdvanceAsync(TimeSpan.FromHours(1));

@@ -22,7 +22,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Networks of four nodes whose slivers and journal are in Azure.</summary>
+/// <summary>Tests networks of four nodes whose slivers and journal are in Azure.</summary>
 [Needs(Tool.Azurite)]
 public sealed class AzureSliverTests : IAsyncDisposable
 {

@@ -25,7 +25,7 @@ internal static class StoredBlobs
         Assert.Equal(content, await answer.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
     }
 
-    /// <summary>Replays the journal with the invariants checked, among them the conservation of WAL, after every block.</summary>
+    /// <summary>Replays the journal and checks the invariants, including the conservation of WAL, after every block.</summary>
     public static async Task AssertMoneyAddsUpAsync(string data)
     {
         await using LocalLedgerJournal journal = new(Path.Combine(data, "ledger"));

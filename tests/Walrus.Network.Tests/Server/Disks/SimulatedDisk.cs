@@ -54,7 +54,9 @@ internal sealed class SimulatedDisk
 
     public bool IsReadOnly { get; set; }
 
-    /// <summary>Whether the probe is answered from the cache, as it is until the file system has noticed errors and shut down.</summary>
+    /// <summary>
+    /// Whether the probe succeeds from the cache, as a real probe does until the file system detects the errors and shuts down.
+    /// </summary>
     public bool IsProbeCached { get; set; }
 
     /// <summary>A token that changes whenever the disk is plugged in or unplugged.</summary>

@@ -90,7 +90,8 @@ public sealed class DishonestOrdererCampaign : IDisposable
         (await AdvanceAsync(founder, epochs: 1)).EnsureSuccessStatusCode();
         Assert.True(await AllAsync(node => ServesAsync(node, fiveDays)));
 
-        // The nodes do not follow the ledger into the future. The request never completes, because the founder has no quorum without them.
+        // The nodes do not accept blocks that are dated in the future. The request never completes, because the founder has no quorum
+        // without them.
         Task leap = AdvanceAsync(founder, epochs: 50);
         await Until("all nodes report ledger_ahead", () => AllAsync(node => SaysAsync(node, "/health", "ledger_ahead")));
         await founder.DisposeAsync();

@@ -6,7 +6,9 @@ using static Walrus.Server.Tests.Following.TwoOperators;
 
 namespace Walrus.Server.Tests.Following;
 
-/// <summary>A process with <c>--ledger</c> keeps its own journal, and trusts neither the time nor the history that it is given.</summary>
+/// <summary>
+/// Tests that a process with <c>--ledger</c> keeps its own journal, and verifies the timestamps and blocks that it receives.
+/// </summary>
 public sealed class FollowerTests
 {
     [Fact]

@@ -8,7 +8,7 @@ internal abstract class LedgerPlace
     /// <summary>The options that make the server keep its ledger here.</summary>
     public virtual string[] Options => [];
 
-    /// <summary>The connection strings that belong to the options.</summary>
+    /// <summary>The connection strings that the options require.</summary>
     public virtual IReadOnlyDictionary<string, string> Environment { get; } = new Dictionary<string, string>();
 
     /// <summary>Makes a backup.</summary>

@@ -3,7 +3,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>A server that is started with the wrong ledger for its slivers explains the problem and changes nothing.</summary>
+/// <summary>Tests that a server that is started with the wrong ledger for its slivers explains the problem and changes nothing.</summary>
 public sealed class WrongLedgerTests(PostgresServer postgres)
 {
     private const int Blobs = 10;

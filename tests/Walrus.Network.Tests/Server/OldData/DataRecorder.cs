@@ -20,7 +20,7 @@ internal sealed class DataRecorder(string server, string output)
 
     private const ulong ReadPrice = 1000;
     private const int SmallSegment = 8 << 10;
-    // A storage challenge has ended by then, and the next epoch has not begun.
+    // At this point, the storage challenge has ended but the next epoch has not started.
     private const long AfterChallenge = 730 * 24 * 3600 * 97L / 100;
     private const string ChallengePath = "/v1/challenges/3";
     private const int SentBytes = 200_000;

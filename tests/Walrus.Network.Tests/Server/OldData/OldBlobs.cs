@@ -43,7 +43,7 @@ internal static class OldBlobs
         await KeepAsync(network, gateway, Bytes(6, 1_200));
     }
 
-    /// <summary>Stores a blob, and adds it to those that must read back.</summary>
+    /// <summary>Stores a blob, and adds it to the list of blobs that must stay readable.</summary>
     public static async Task KeepAsync(OldNetwork network, HttpClient gateway, byte[] bytes, bool permanent = false)
     {
         BlobId blob = (await new WalrusTestClient(gateway).StoreAsync(bytes, Epochs, permanent)).BlobId;

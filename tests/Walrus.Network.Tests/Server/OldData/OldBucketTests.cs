@@ -5,7 +5,7 @@ using Walrus.Support.Servers;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// S3 data of earlier releases stays usable: objects, versions, locks, permissions and settings, in every kind of database.
+/// Tests that S3 data from earlier releases stays usable: objects, versions, locks, permissions and settings, in every kind of database.
 /// </summary>
 public sealed class OldBucketTests(PostgresServer postgres)
 {

@@ -16,7 +16,7 @@ internal static class OldBuckets
         await OldAccess.FillAsync(network, root);
         await OldSettings.FillAsync(root);
 
-        // Maintenance packs the small files and saves all names. The second snapshot has only the later changes.
+        // Maintenance packs the small files and saves a full snapshot of the catalog. The second snapshot has only the later changes.
         await AdvanceAsync(gateway, seconds: 1000);
         await OldObjects.ChangeAsync(root);
         await OldVersions.ChangeAsync(network, root);

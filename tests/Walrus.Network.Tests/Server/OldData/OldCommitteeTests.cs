@@ -4,7 +4,7 @@ using Walrus.Client.Ledger;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The data of earlier releases stays usable for independent operators whose committee orders the ledger.</summary>
+/// <summary>Tests that data from earlier releases stays usable for independent operators whose committee orders the ledger.</summary>
 public sealed class OldCommitteeTests
 {
     /// <summary>These servers are not in development mode, so a node that could not read its signing record would not vote.</summary>

@@ -8,7 +8,7 @@ using Walrus.Server.Tests.Disks;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// The <c>--disks</c> data of earlier releases stays usable: the labels, <c>disks.json</c> and the indexes in the data folder.
+/// Tests that the <c>--disks</c> data from earlier releases stays usable: the labels, <c>disks.json</c> and the indexes in the data folder.
 /// </summary>
 [LinuxOnly]
 public sealed class OldDiskTests
@@ -52,7 +52,7 @@ public sealed class OldDiskTests
         await using ServerProcessHandle server = await release.StartAsync(network, [.. OldNetwork.Founding, .. DiskOptions(network)]);
         await OldBlobs.FillAsync(network, server.Gateway);
 
-        // A node chooses a disk for each blob, so both of its disks get some of these.
+        // Store several blobs, so that both of the node's disks receive some.
         for (int seed = 10; seed < 18; seed++)
             await OldBlobs.KeepAsync(network, server.Gateway, OldBlobs.Repeated(seed, 100));
         await server.Gateway.WaitForAsync("the nodes have settled", static status => status.IsSettled());

@@ -7,7 +7,7 @@ using Walrus.Hosting.Backups;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// A held backup of an earlier release stays usable: the server keeps the held quilt, and the archive restores its files.
+/// Tests that a held backup from an earlier release stays usable: the server keeps the held quilt, and the archive restores its files.
 /// </summary>
 public sealed class OldHoldTests
 {

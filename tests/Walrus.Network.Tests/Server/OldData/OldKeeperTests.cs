@@ -7,7 +7,7 @@ namespace Walrus.Server.Tests;
 [Needs(Tool.Anvil)]
 public sealed class OldKeeperTests
 {
-    // The second contract of anvil's first account.
+    // The address of the second contract that anvil's first account deploys.
     private const string Escrow = "0xe7f1725e7734ce288f8367e1bb143e90bb3f0512";
     private const string ChainFile = "chain.hex", OrderFile = "order.json", Ordered = "ordered.txt";
 

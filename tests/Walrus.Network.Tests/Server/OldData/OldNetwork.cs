@@ -23,13 +23,13 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>The journal and slivers were in Azure Storage. Each container is saved as a folder.</summary>
     public const string Azure = "azure";
 
-    /// <summary>S3 buckets, with their names in SQLite and in snapshots.</summary>
+    /// <summary>S3 buckets, with their catalog in SQLite and in snapshots.</summary>
     public const string Buckets = "buckets";
 
-    /// <summary>The same buckets, with the journal and the names in a dump of PostgreSQL.</summary>
+    /// <summary>The same buckets, with the journal and the catalog in a PostgreSQL dump.</summary>
     public const string BucketsInPostgres = "buckets-postgres";
 
-    /// <summary>A backup of a network with blobs and the same buckets. Of its data folder, only the slivers are left.</summary>
+    /// <summary>A backup of a network with blobs and the same buckets. Its data folder contains only the slivers.</summary>
     public const string BackedUp = "backup";
 
     /// <summary>Independent operators, each with a folder of its own, whose committee orders the ledger.</summary>
@@ -87,7 +87,7 @@ internal sealed class OldNetwork : IDisposable
 
     public string Cloud => Path.Combine(Root, "cloud");
 
-    /// <summary>URL of an upload that was under way when the network stopped; version 1 had none.</summary>
+    /// <summary>The URL of an upload that was in progress when the network stopped. The version 1 data has none.</summary>
     public string UploadPlace => Path.Combine(Root, "upload.url");
 
     /// <summary>The file with the whole body of that upload, including the bytes that had not been sent.</summary>

@@ -7,7 +7,9 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>After an upgrade, stored blobs are readable, pending uploads can be finished, and the network keeps working.</summary>
+/// <summary>
+/// Tests that, after an upgrade, stored blobs are readable, pending uploads can be finished, and the network keeps working.
+/// </summary>
 public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
 {
     private readonly AzuriteServer _azure = new();

@@ -66,7 +66,7 @@ internal static class OldSettings
         ["x-amz-checksum-crc32"] = "FAq2IA==",
     };
 
-    // 32 zeros, and their MD5.
+    // A customer key of 32 zeros, and its MD5 hash.
     private static readonly Dictionary<string, string> CustomerKey = new()
     {
         ["x-amz-server-side-encryption-customer-algorithm"] = "AES256",

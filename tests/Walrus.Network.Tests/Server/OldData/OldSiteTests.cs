@@ -4,7 +4,8 @@ using System.Text.Json;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// Collections and sites of earlier releases stay usable. Each published folder is saved with the JSON that the command printed.
+/// Tests that collections and sites from earlier releases stay usable. Each published folder is saved with the JSON that the command
+/// printed.
 /// </summary>
 public sealed class OldSiteTests
 {
@@ -68,7 +69,7 @@ public sealed class OldSiteTests
         }
     }
 
-    /// <summary>Returns the files to publish. The site's film needs two blobs, and both versions of the site share it.</summary>
+    /// <summary>Returns the files to publish. The site's video needs two blobs, and both versions of the site share it.</summary>
     private static (string Path, byte[] Bytes)[] FilesOf(string name) =>
     [
         ("index.html", System.Text.Encoding.UTF8.GetBytes($"<h1>{name}</h1>")),

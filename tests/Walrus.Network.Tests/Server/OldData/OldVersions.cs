@@ -2,7 +2,10 @@ using System.Net;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Recorded versions of objects: from before versioning, noncurrent, behind a delete marker, and under suspension.</summary>
+/// <summary>
+/// Recorded object versions. They include a version from before versioning was enabled, noncurrent versions, a version behind a delete
+/// marker, and one that was stored while versioning was suspended.
+/// </summary>
 internal static class OldVersions
 {
     /// <summary>The recorded server's listing, which contains the ids and dates that it chose.</summary>
@@ -10,7 +13,7 @@ internal static class OldVersions
 
     private static readonly string[] Listed = ["Key", "VersionId", "IsLatest", "LastModified", "ETag", "Size"];
 
-    // In the order of the listing. A delete marker has no content.
+    // The expected versions, in listing order. A delete marker has no content.
     private static readonly (string Key, string? Content)[] History =
     [
         ("deleted", null), ("deleted", "behind a marker"),

@@ -2,8 +2,8 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The server and the command of the release whose data is recorded.</summary>
-/// <param name="server">Its <c>Walrus.Server.dll</c>, in a published folder or in a built clone.</param>
+/// <summary>The server and the CLI of the release whose data is recorded.</summary>
+/// <param name="server">The path of the release's <c>Walrus.Server.dll</c>, in a published folder or a built clone.</param>
 internal sealed class ReleasedPrograms(string server)
 {
     private string Command

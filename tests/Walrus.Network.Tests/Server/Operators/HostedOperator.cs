@@ -13,7 +13,9 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Operators;
 
-/// <summary>An operator as <c>docs/run/operators.md</c> sets it up, inside the test's process. Its links and its disk can fail.</summary>
+/// <summary>
+/// An in-process operator that is set up as described in <c>docs/run/operators.md</c>. Tests can make its network links and its disk fail.
+/// </summary>
 internal sealed class HostedOperator(HostedOperators network, string name)
 {
     private readonly int _gatewayPort = FreePorts.Take(), _s3Port = FreePorts.Take();
@@ -149,7 +151,7 @@ internal sealed class HostedOperators : IAsyncDisposable
 
     public HostedOperator Add() => (All = [.. All, new HostedOperator(this, $"op-{All.Length}")])[^1];
 
-    /// <summary>Writes the genesis, in which each operator has three shards, and starts them.</summary>
+    /// <summary>Writes the genesis, in which each operator has three shards, and starts the operators.</summary>
     public async Task FoundAsync(int operators, string epoch)
     {
         while (All.Length < operators)

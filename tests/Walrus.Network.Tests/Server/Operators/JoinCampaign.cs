@@ -11,7 +11,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Server.Tests.Operators;
 
-/// <summary>Operators that join, lose their data folder, and leave.</summary>
+/// <summary>Tests operators that join, lose their data folder, and leave.</summary>
 [Suite(Suite.Operators)]
 public sealed class JoinCampaign : IAsyncLifetime
 {

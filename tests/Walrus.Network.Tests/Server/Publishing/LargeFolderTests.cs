@@ -80,7 +80,7 @@ public sealed class LargeFolderTests(ITestOutputHelper output) : IDisposable
         }),
     ];
 
-    /// <summary>Runs the command, and requires that it stays within 500 MB.</summary>
+    /// <summary>Runs the command, and asserts that it uses at most 500 MB of memory.</summary>
     private async Task<JsonElement> RunAsync(string[] arguments)
     {
         long began = Stopwatch.GetTimestamp(), peak = 0;

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Server.Tests.Publishing;
 
-/// <summary>Publishing and deleting through a gateway with size limits or a blocklist.</summary>
+/// <summary>Tests publishing and deleting through a gateway with size limits or a blocklist.</summary>
 public sealed class RestrictedGatewayTests : IDisposable
 {
     private readonly DataFolder _folder = new();

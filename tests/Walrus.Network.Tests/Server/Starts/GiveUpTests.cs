@@ -4,7 +4,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>A server that cannot continue prints the reason, and exits with a code that informs its supervisor.</summary>
+/// <summary>Tests that a server that cannot continue prints the reason, and exits with a code that informs its supervisor.</summary>
 public sealed class GiveUpTests(PostgresServer postgres)
 {
     [Fact]
@@ -62,7 +62,7 @@ public sealed class GiveUpTests(PostgresServer postgres)
             source.CreateCommand("SELECT format('%I.record', schemaname) FROM pg_tables WHERE tablename = 'record'");
         string table = (string)(await find.ExecuteScalarAsync())!;
 #pragma warning disable CA2100 // The table name comes from the database.
-        // The server appends too. The lock keeps it from taking the same position.
+        // Take the lock, so that the server cannot append at the same position.
         await using NpgsqlCommand append = source.CreateCommand(
             $"BEGIN; LOCK {table}; INSERT INTO {table} SELECT max(position) + 1, 0, '\\x00' FROM {table}; COMMIT");
 #pragma warning restore CA2100

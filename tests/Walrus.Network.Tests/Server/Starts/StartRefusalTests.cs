@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>A server that cannot start prints one line that names the option or file at fault.</summary>
+/// <summary>Tests that a server that cannot start prints one line that names the option or file at fault.</summary>
 public sealed class StartRefusalTests : IDisposable
 {
     private static readonly string[] Size = ["--nodes", "4", "--shards", "10"];
@@ -58,7 +58,7 @@ public sealed class StartRefusalTests : IDisposable
         Assert.Contains("'Tape'", refusal, StringComparison.Ordinal);
     }
 
-    /// <summary>After a power failure the database may be up later than this server.</summary>
+    /// <summary>After a power failure, the database may start later than this server.</summary>
     [Fact]
     public async Task An_unreachable_database_exits_with_code_1_so_that_the_server_is_restarted()
     {

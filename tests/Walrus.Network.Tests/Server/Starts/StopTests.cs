@@ -1,6 +1,6 @@
 namespace Walrus.Server.Tests;
 
-/// <summary>A server that is asked to stop ends with code 0 and prints nothing.</summary>
+/// <summary>Tests that a server that is asked to stop exits with code 0 and prints nothing.</summary>
 [LinuxOnly]
 public sealed class StopTests
 {

@@ -6,9 +6,7 @@ namespace Walrus.Server.Tests.Watching;
 internal static class AlertRules
 {
     /// <summary>Checks which alerts are active, including those that have not been active long enough to fire.</summary>
-    /// <param name="file">The rules file.</param>
     /// <param name="before">The metrics of the preceding minutes.</param>
-    /// <param name="now">The current metrics.</param>
     /// <param name="expected">The alerts that should be raised.</param>
     /// <returns>An empty string if exactly these alerts are raised, otherwise the output of Prometheus.</returns>
     public static async Task<string> CompareAsync(string file, Scrape before, Scrape now, IEnumerable<string> expected)

@@ -8,7 +8,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>A server reports file failures in <c>/health</c> for as long as they last.</summary>
+/// <summary>Tests that a server reports file failures in <c>/health</c> for as long as they last.</summary>
 public sealed class DiskProblemTests
 {
     private static readonly string[] SmallNetwork = ["--nodes", "4", "--shards", "10", "--roles", "node,gateway", "--dev", "true"];

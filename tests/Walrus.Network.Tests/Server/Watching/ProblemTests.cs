@@ -23,7 +23,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>A process reports when it is cut off, behind, out of money or out of space.</summary>
+/// <summary>Tests that a process reports when it is partitioned, behind the ledger, out of funds or out of space.</summary>
 public sealed class ProblemTests : IAsyncLifetime
 {
     private WalrusNetwork _network = null!;

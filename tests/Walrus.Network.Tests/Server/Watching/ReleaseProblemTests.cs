@@ -30,7 +30,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>A process reports when the network's rules are older or newer than its release.</summary>
+/// <summary>Tests that a process reports when the network's rules are older or newer than its release.</summary>
 public sealed class ReleaseProblemTests
 {
     private static readonly WalrusNetworkOptions Options = new() { Nodes = 4, Shards = 12 };

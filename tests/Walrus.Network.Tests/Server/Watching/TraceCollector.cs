@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>A collector of the OpenTelemetry protocol on loopback, which keeps the spans that are sent to it.</summary>
+/// <summary>An OpenTelemetry (OTLP) collector on loopback that records the spans that it receives.</summary>
 internal sealed class TraceCollector : IAsyncDisposable
 {
     private readonly ConcurrentQueue<TracedSpan> _spans = new();
@@ -53,9 +53,8 @@ internal sealed class TraceCollector : IAsyncDisposable
     }
 }
 
-/// <summary>One step of a trace.</summary>
+/// <summary>A span of a trace.</summary>
 /// <param name="Source">The name of the span's activity source.</param>
-/// <param name="Span">The span.</param>
 internal sealed record TracedSpan(string Source, Span Span)
 {
     public string Name => Span.Name;

@@ -11,7 +11,6 @@ internal sealed class Pod
     private readonly Dictionary<string, string> _places;
 
     /// <summary>Creates the pod's volumes and resolves its settings.</summary>
-    /// <param name="set">The StatefulSet.</param>
     /// <param name="ordinal">The pod's index in the set.</param>
     /// <param name="settings">The ConfigMaps that the manifests define.</param>
     /// <param name="folder">The folder that contains the secret files and receives the volumes.</param>

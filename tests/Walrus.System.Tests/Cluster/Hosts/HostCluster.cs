@@ -21,8 +21,8 @@ internal sealed record HostPlan(int Nodes = 4, int Gateways = 2, int Shards = 10
 }
 
 /// <summary>
-/// A cluster as <c>docs/reference/key-files.md</c> sets it up: a host for each node, each gateway and PostgreSQL, with the settings of
-/// <c>deploy/environment</c>. Requests and commands come from the host <see cref="Client"/>.
+/// A cluster that is set up as described in <c>docs/reference/key-files.md</c>. It has a host for each node, each gateway and PostgreSQL,
+/// with the settings of <c>deploy/environment</c>. Requests and commands come from the host <see cref="Client"/>.
 /// </summary>
 internal sealed class HostCluster : IAsyncDisposable
 {

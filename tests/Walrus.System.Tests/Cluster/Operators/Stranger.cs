@@ -45,7 +45,7 @@ internal sealed class Stranger : IDisposable
         _gaps = [.. Enumerable.Range(0, 4).Select(index => _keys.Account($"gap-{index}"))];
     }
 
-    /// <summary>An operator that stays up.</summary>
+    /// <summary>The ledger client of an operator that stays online.</summary>
     private LedgerClient Ledger => _network.Operators[0].Ledger;
 
     /// <summary>

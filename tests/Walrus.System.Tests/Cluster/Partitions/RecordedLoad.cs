@@ -27,9 +27,9 @@ internal sealed record Request(RequestKind Kind, TestHost Gateway, TimeSpan Star
 }
 
 /// <summary>
-/// A light load on every gateway: blob stores and reads, and S3 stores, reads and deletes of a few contended keys. New requests start at
-/// a fixed rate, whether or not earlier ones hang. Every operation is recorded. The bucket keeps versions, a lifecycle
-/// rule deletes the old ones, and some are locked in compliance mode.
+/// Generates a light load on every gateway: blob uploads and reads, and S3 writes, reads and deletes of a few contended keys. New requests
+/// start at a fixed rate, whether or not earlier ones hang. Every operation is recorded. The bucket keeps versions, a lifecycle rule
+/// deletes the old ones, and some are locked in compliance mode.
 /// </summary>
 internal sealed class RecordedLoad : IAsyncDisposable
 {
@@ -66,7 +66,7 @@ internal sealed class RecordedLoad : IAsyncDisposable
     /// <summary>The requests that have ended.</summary>
     public IReadOnlyCollection<Request> Requests => _requests;
 
-    /// <summary>The ids of the blobs whose store was acknowledged.</summary>
+    /// <summary>The ids of the blobs whose upload was acknowledged.</summary>
     public IReadOnlyCollection<string> Blobs => _blobs;
 
     public static async Task<RecordedLoad> StartAsync(HostCluster cluster)

@@ -8,8 +8,8 @@ namespace Walrus.Cluster.Tests.Security;
 internal static class SecretCluster
 {
     /// <summary>
-    /// The plan for such a cluster. All processes start together, because no node becomes ready until the others have started. S3 does not
-    /// need to be funded with a transfer.
+    /// The plan for a cluster that uses a secret. All processes start together, because no node becomes ready until the others have
+    /// started. S3 does not need to be funded with a transfer.
     /// </summary>
     public static HostPlan Plan { get; } = new() { StartsAtOnce = true, HasS3 = false };
 

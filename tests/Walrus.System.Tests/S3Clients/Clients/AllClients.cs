@@ -8,7 +8,7 @@ public sealed class OneServerClientTests(OneServer place) : AllClients(place), I
 [Needs(Tool.LatestS3Clients, Tool.Nginx, Tool.Postgres)]
 public sealed class TwoGatewaysClientTests(TwoGateways place) : AllClients(place), IClassFixture<TwoGateways>;
 
-/// <summary>The campaign's tests, which run the common clients with full-size data and add the remaining clients.</summary>
+/// <summary>The long-running campaign tests, which run the common clients with full-size data and add the remaining clients.</summary>
 public abstract class AllClients(Place place) : CommonClients(place, isCampaign: true)
 {
     private readonly Place _place = place;

@@ -3,11 +3,11 @@ using Amazon.S3.Transfer;
 
 namespace Walrus.S3.Clients.Tests;
 
-/// <summary>The gate's tests, which run Debian's clients against one server with a small amount of data.</summary>
+/// <summary>The regular tests, which run Debian's clients against one server with a small amount of data.</summary>
 public sealed class SmallTreeTests(OneServer place) : CommonClients(place, isCampaign: false), IClassFixture<OneServer>;
 
 /// <summary>
-/// The client tests that run in both the gate and the campaign. A successful bucket deletion proves that the bucket was empty.
+/// The client tests that run in both the regular suite and the campaign. A successful bucket deletion proves that the bucket was empty.
 /// </summary>
 public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
 {

@@ -6,13 +6,16 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Server.Tests.Disks.Simulation;
 
 /// <summary>
-/// Finds out how many disks may really fail. It reads the segments itself, without the server or its indexes, so it heals nothing.
+/// Determines how many disks can actually fail without data loss. It reads the segments directly, without the server or its indexes, so it
+/// triggers no repairs.
 /// </summary>
 internal static class DiskInspection
 {
     private static readonly int NeededShards = new RedStuffParameters(SimulatedSite.Shards).PrimarySymbols;
 
-    /// <summary>The largest N for which every blob survives the loss of any N of the disks; -1 if a blob is unreadable already.</summary>
+    /// <summary>
+    /// Returns the largest N for which every blob survives the loss of any N disks, or -1 if a blob is already unreadable.
+    /// </summary>
     public static async Task<int> FindToleranceAsync(IEnumerable<SimulatedDisk> disks, IEnumerable<BlobId> blobs)
     {
         ILookup<BlobId, ShardIndex>[] contents = await Task.WhenAll(disks.Select(ReadPrimarySliversAsync));

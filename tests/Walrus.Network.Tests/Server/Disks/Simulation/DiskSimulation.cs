@@ -4,26 +4,26 @@ using Walrus.Client.Json;
 
 namespace Walrus.Server.Tests.Disks.Simulation;
 
-/// <summary>What can happen to a server.</summary>
+/// <summary>The failure scenarios that the simulation applies to a server.</summary>
 public enum Accident
 {
     Outage, Errors, Hang, Full, ReadOnly, Unplug, ToleratedLoss, Swap, Clone, Replace,
     Blank, OlderCopy, AllBlank, AllOlder, Kill, Backup, Time,
 
-    /// <summary>The operator gives up all disks, which ends the simulation.</summary>
+    /// <summary>All disks are lost, which ends the simulation.</summary>
     TotalLoss,
 }
 
 /// <summary>
-/// An operator's bad years: a real server suffers one accident after another under load, and the operator then does what the manual says.
-/// It checks durability (every acknowledged object reads once the disks are back) and truth (the status never settles on more than the
-/// disks hold). The seed decides the layout, the victims and the requests, but not the timing of threads.
+/// Applies a series of failures to a real server under load, and follows the manual's recovery procedure after each one. It checks that
+/// every acknowledged object is readable once the disks are back, and that a stable status never overstates how many disks can fail. The
+/// seed determines the layout, the affected disks and the requests, but not thread timing.
 /// </summary>
 internal sealed class DiskSimulation : IAsyncDisposable
 {
     private const string ReplacedFlag = "--disks-were-replaced";
 
-    // The status may lag behind a fault by a minute. It has settled once it has been true for a while.
+    // The status may take a minute to reflect a fault. It counts as stable once it has been accurate for a while.
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(90), SettlingTime = TimeSpan.FromSeconds(2);
 
     private readonly List<string> _story = [];
@@ -31,7 +31,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
     private readonly SimulatedSite _site;
     private readonly Workload _users;
 
-    // How many disks may fail, according to the last settled status.
+    // The number of disks that can fail, according to the last stable status.
     private int _tolerance;
     private bool _hasBackup;
 
@@ -43,7 +43,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         _story.Add($"Seed {seed}, with {_site.Listed.Count} disks");
     }
 
-    /// <summary>Runs the accidents in order. A failure tells the story up to there.</summary>
+    /// <summary>Runs the scenarios in order. A failure message lists all steps up to that point.</summary>
     public static async Task RunAsync(int seed, IEnumerable<Accident> accidents)
     {
         await using DiskSimulation simulation = new(seed);
@@ -108,10 +108,12 @@ internal sealed class DiskSimulation : IAsyncDisposable
         return DisturbAsync(disks, disk => disk.Failing = calls, static disk => disk.Failing = DiskCalls.None);
     }
 
-    /// <summary>A fault comes and goes. The operator may restart the server in between, and does so afterwards.</summary>
+    /// <summary>
+    /// Injects a fault and then removes it. The server may be restarted during the fault, and is always restarted afterwards.
+    /// </summary>
     private async Task DisturbAsync(List<SimulatedDisk> disks, Action<SimulatedDisk> begin, Action<SimulatedDisk> end)
     {
-        // The users meet the fault before the server's own checks do.
+        // Let user requests hit the fault before the server's own checks detect it.
         disks.ForEach(static disk => disk.IsProbeCached = true);
         await _users.RunThroughAsync(() =>
         {
@@ -131,7 +133,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await _site.RestartAsync();
     }
 
-    /// <summary>A disk that hangs needs no restart.</summary>
+    /// <summary>Makes disks hang temporarily, and resumes them without restarting the server.</summary>
     private async Task HangAsync(List<SimulatedDisk> disks, DiskCalls calls)
     {
         Tell($"{calls} hang");
@@ -140,7 +142,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         _site.Hardware.ResumeAll();
     }
 
-    /// <summary>Takes the status at its word.</summary>
+    /// <summary>Starts the server without the given disks, and asserts that every object is still readable.</summary>
     private async Task StartWithoutAsync(List<SimulatedDisk> disks)
     {
         await _site.StopAsync();
@@ -181,20 +183,23 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await _site.RestartAsync();
     }
 
-    /// <summary>Disks die for good, no more than reads survive. Blank disks or older copies take their places.</summary>
+    /// <summary>
+    /// Permanently fails some disks, up to the number that reads can tolerate, and replaces them with blank disks or older copies.
+    /// </summary>
     private async Task LoseAsync(List<SimulatedDisk> disks, bool hasOlderCopies)
     {
         Exchange(disks, await PrepareSparesAsync(disks, hasOlderCopies));
         await _site.RestartAsync();
     }
 
-    /// <summary>The wrong disks are mounted at all paths, until the operator notices.</summary>
+    /// <summary>Temporarily mounts the wrong disks at all paths.</summary>
     private async Task MountWrongDisksAsync(bool areOlderCopies)
     {
         List<SimulatedDisk> right = [.. _site.Listed], wrong = await PrepareSparesAsync(right, areOlderCopies);
         Exchange(right, wrong);
 
-        // Nobody has told the server that its disks are gone, so nothing that it acknowledges now may vanish with the wrong ones.
+        // The server was not told that its disks were replaced, so any write that it acknowledges now must survive the removal of the wrong
+        // disks.
         if (await TryRestartAsync())
         {
             await _users.RunThroughAsync(static () => Task.CompletedTask);
@@ -206,7 +211,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await _site.RestartAsync();
     }
 
-    /// <summary>The operator gives up all disks. The status must then admit that blobs are lost.</summary>
+    /// <summary>Simulates the loss of all disks. The status must then report that blobs are lost.</summary>
     private async Task LoseEverythingAsync()
     {
         Exchange([.. _site.Listed], await PrepareSparesAsync(_site.Listed, areOlderCopies: Pick(true, false)));
@@ -242,7 +247,10 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await _site.RestartAsync();
     }
 
-    /// <summary>S3 packs and deletes, and blobs expire. Not while a backup waits, which would then list blobs that are gone.</summary>
+    /// <summary>
+    /// Advances the clock, so that S3 packs and deletes files and blobs expire. This is skipped while a backup is waiting to be restored,
+    /// because the backup would then refer to deleted blobs.
+    /// </summary>
     private async Task PassTimeAsync()
     {
         if (_hasBackup)
@@ -252,24 +260,26 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await DevelopmentControls.AdvanceAsync(_site.Gateway, epochs: 1);
     }
 
-    /// <summary>All disks work again. The server must become healthy by itself, and then be right about that.</summary>
+    /// <summary>
+    /// Checks that, once all disks work again, the server becomes healthy without intervention and its status is accurate.
+    /// </summary>
     private async Task CheckRecoveryAsync()
     {
-        // Reads heal what they find missing, so the status is checked first.
+        // Check the status first, because reads trigger the repair of missing data.
         _tolerance = await WaitForVerdictAsync(_site.Listed, isRecovering: true);
         Assert.InRange(_tolerance, 1, 2);
         Assert.Empty(await _users.FindUnreadableAsync());
         await _users.RunAsync();
     }
 
-    /// <summary>During a fault, the status must not promise more than the disks that can be read hold.</summary>
+    /// <summary>Checks that, during a fault, the status does not report more redundancy than the readable disks provide.</summary>
     private Task<int> CheckTruthAsync(List<SimulatedDisk>? unreadable = null) => WaitForVerdictAsync(
         [.. _site.Listed.Except(unreadable ?? []).Where(static disk => disk.IsPluggedIn && !disk.Failing.HasFlag(DiskCalls.Reads))],
         isRecovering: false);
 
     /// <summary>
-    /// Compares the status with the disks until it has settled, and returns how many disks it says may fail. A fault takes a while to
-    /// show, but a server that says it has recovered must be right as soon as it says so steadily.
+    /// Compares the status with the disks until it is stable, and returns the reported number of disks that can fail. The status may be
+    /// slow to show a fault, but it must be accurate as soon as it consistently reports recovery.
     /// </summary>
     private async Task<int> WaitForVerdictAsync(List<SimulatedDisk> readable, bool isRecovering)
     {
@@ -293,7 +303,10 @@ internal sealed class DiskSimulation : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops the server. Older copies are taken first, and the server then stores more.</summary>
+    /// <summary>
+    /// Prepares replacement disks and stops the server. If the replacements are older copies, the server stores more data after they are
+    /// taken.
+    /// </summary>
     private async Task<List<SimulatedDisk>> PrepareSparesAsync(List<SimulatedDisk> disks, bool areOlderCopies)
     {
         await _site.StopAsync();
@@ -333,7 +346,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         return refusal is null;
     }
 
-    /// <summary>One disk, two or all of them, unless the count is given.</summary>
+    /// <summary>Picks the given number of disks. By default, it picks one, two or all of them.</summary>
     private List<SimulatedDisk> PickDisks(int? count = null)
     {
         SimulatedDisk[] shuffled = [.. _site.Listed];
@@ -347,7 +360,9 @@ internal sealed class DiskSimulation : IAsyncDisposable
 
     private void Tell(string detail) => _story[^1] += $", {detail}";
 
-    /// <summary>A status, and how many disks could really fail at that time; null if the disks were not inspected.</summary>
+    /// <summary>
+    /// A status report, and the number of disks that could actually fail at that time, which is null if the disks were not inspected.
+    /// </summary>
     private sealed record Verdict(NetworkStatusBody Status, int? Truth)
     {
         public int Claim => (Status.DiskTolerance ?? Status.Tolerance).Reads;

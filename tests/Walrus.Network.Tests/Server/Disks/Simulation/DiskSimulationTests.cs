@@ -13,13 +13,13 @@ public sealed class DiskSimulationTests
     public Task Nothing_is_lost_and_the_status_is_true(int seed, params Accident[] accidents) => DiskSimulation.RunAsync(seed, accidents);
 }
 
-/// <summary>Random accidents. To repeat a seed, set <c>WALRUS_TEST_SEED</c> and run <see cref="One_seed_passes"/>.</summary>
+/// <summary>Runs random failure scenarios. To repeat a seed, set <c>WALRUS_TEST_SEED</c> and run <see cref="One_seed_passes"/>.</summary>
 [Suite(Suite.Disks)]
 public sealed class DiskSimulationCampaign
 {
     private const int AccidentsPerSeed = 8;
 
-    // A simulation mostly waits for timers.
+    // Simulations can run concurrently, because they spend most of their time waiting for timers.
     private const int Concurrency = 3;
 
     private static readonly TimeSpan Duration = TimeSpan.FromMinutes(20);

@@ -7,7 +7,7 @@ using Walrus.Hosting.Process;
 
 namespace Walrus.Server.Tests.Disks.Simulation;
 
-/// <summary>One machine that runs four nodes, a gateway and S3 on simulated disks, and the commands that its operator has.</summary>
+/// <summary>Simulates a machine that runs four nodes, a gateway and S3 on simulated disks, and provides its operator's commands.</summary>
 internal sealed class SimulatedSite : IAsyncDisposable
 {
     public const int Shards = 10;
@@ -27,7 +27,7 @@ internal sealed class SimulatedSite : IAsyncDisposable
 
     public SimulatedDisks Hardware { get; }
 
-    /// <summary>The disks that the next start names in <c>--disks</c>.</summary>
+    /// <summary>The disks to pass in <c>--disks</c> at the next startup.</summary>
     public List<SimulatedDisk> Listed { get; }
 
     public HttpClient Gateway { get; }
@@ -36,7 +36,7 @@ internal sealed class SimulatedSite : IAsyncDisposable
 
     public string Data => Path.Combine(_root.Path, "data");
 
-    /// <summary>The warnings and errors of the last start.</summary>
+    /// <summary>The warnings and errors that were logged since the last startup.</summary>
     public IEnumerable<string> Log => _server?.Log ?? [];
 
     private string Archive => Path.Combine(_root.Path, "backup.zip");
@@ -47,7 +47,7 @@ internal sealed class SimulatedSite : IAsyncDisposable
         "--nodes", "4", "--shards", $"{Shards}", .. SimulatedDisks.Option(Listed),
     ];
 
-    /// <summary>Plugs in a blank disk at a new path, without listing it.</summary>
+    /// <summary>Plugs in a blank disk at a new path, without adding it to <c>--disks</c>.</summary>
     public SimulatedDisk AddDisk() => Hardware.Add($"disk-{++_paths}");
 
     public async Task RestartAsync(params string[] options)
@@ -56,7 +56,7 @@ internal sealed class SimulatedSite : IAsyncDisposable
         _server = await HostedServer.StartAsync([.. Arguments, .. options], environment: null, hardware: Hardware);
     }
 
-    /// <summary>Returns the line that the server prints if it refuses to start, or null if it runs.</summary>
+    /// <summary>Restarts the server. Returns its error message if it refuses to start, or null if it starts.</summary>
     public async Task<string?> TryRestartAsync(params string[] options)
     {
         Exception? failure = await Record.ExceptionAsync(() => RestartAsync(options));
@@ -67,7 +67,9 @@ internal sealed class SimulatedSite : IAsyncDisposable
         return line;
     }
 
-    /// <summary>Runs the server as a process of its own, which can be killed. Its disks are the same folders, but cannot fail.</summary>
+    /// <summary>
+    /// Runs the server as a separate process, so that it can be killed. It uses the same folders, but disk faults cannot be injected.
+    /// </summary>
     public async Task<ServerProcessHandle> StartProcessAsync()
     {
         await StopAsync();

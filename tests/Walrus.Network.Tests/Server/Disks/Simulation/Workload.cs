@@ -7,8 +7,8 @@ using Walrus.Support.Stores;
 namespace Walrus.Server.Tests.Disks.Simulation;
 
 /// <summary>
-/// The users of a <see cref="SimulatedSite"/>. They store, read and delete over HTTP and S3, and remember what the server has acknowledged.
-/// A request may fail, but it must never return wrong bytes, or "not found" for an acknowledged object.
+/// Simulates the users of a <see cref="SimulatedSite"/>. It stores, reads and deletes objects over HTTP and S3, and records the
+/// acknowledged changes. A request may fail, but it must never return wrong bytes, or "not found" for an acknowledged object.
 /// </summary>
 internal sealed class Workload(SimulatedSite site, int seed) : IDisposable
 {
@@ -38,7 +38,7 @@ internal sealed class Workload(SimulatedSite site, int seed) : IDisposable
         }
     }
 
-    /// <summary>Sends each kind of request once, in a random order. An accident happens while one of them is under way.</summary>
+    /// <summary>Sends each kind of request once, in a random order, and injects a failure during one of them.</summary>
     public async Task RunThroughAsync(Func<Task> accident)
     {
         Request[] requests = Draw();
@@ -50,7 +50,7 @@ internal sealed class Workload(SimulatedSite site, int seed) : IDisposable
         }
     }
 
-    /// <summary>Reads everything at once, and returns a line for each object that could not be read.</summary>
+    /// <summary>Reads all objects concurrently, and returns a message for each object that could not be read.</summary>
     public async Task<string[]> FindUnreadableAsync(bool isPatient = true)
     {
         string[] paths = [.. _acknowledged.Keys];
@@ -58,10 +58,10 @@ internal sealed class Workload(SimulatedSite site, int seed) : IDisposable
         return [.. from read in paths.Zip(responses) where !read.Second.IsSuccess select $"{read.First}: {read.Second}"];
     }
 
-    /// <summary>A backup covers only what is never deleted, so the users delete nothing until it is restored.</summary>
+    /// <summary>Suspends deletes until the backup is restored, because a backup does not protect objects that are deleted later.</summary>
     public void RecordBackup() => _backedUp = new(_acknowledged);
 
-    /// <summary>A restore undoes the writes since its backup.</summary>
+    /// <summary>Discards the recorded writes since the backup, because the restore has undone them.</summary>
     public void RecordRestore() => (_acknowledged, _backedUp) = (_backedUp!, null);
 
     public void Dispose() => _http.Dispose();
@@ -146,7 +146,7 @@ internal sealed class Workload(SimulatedSite site, int seed) : IDisposable
         return signer.CreateRequest(method, path, body: body);
     }
 
-    /// <summary>A response, or without a status the error that prevented one.</summary>
+    /// <summary>An HTTP response or, if there is no status code, the error that made the request fail.</summary>
     private sealed record Response(HttpStatusCode? Status, byte[] Body)
     {
         public bool IsSuccess => Status is >= HttpStatusCode.OK and < HttpStatusCode.Ambiguous;
