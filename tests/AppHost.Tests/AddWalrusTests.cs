@@ -135,7 +135,7 @@ public sealed class AddWalrusTests : IDisposable
     }
 
     [Fact]
-    public void Keys_bucket_name_and_port_can_be_chosen()
+    public void Keys_bucket_name_and_port_are_configurable()
     {
         IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder([]);
         WalrusBucketResource bucket = builder.AddWalrus("storage", builder.AddParameter("id"), builder.AddParameter("secret"))

@@ -56,7 +56,7 @@ public sealed class ListenerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_failed_readiness_check_fails_health_but_not_alive()
+    public async Task A_failed_readiness_check_affects_the_health_endpoint_but_not_the_alive_endpoint()
     {
         await using WebApplication listener = await StartListenerAsync(HealthCheckResult.Unhealthy());
         using HttpResponseMessage health = await listener.GetTestClient().GetAsync("/health", Cancel);

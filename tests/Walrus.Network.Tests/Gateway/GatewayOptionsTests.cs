@@ -15,7 +15,7 @@ public sealed class GatewayOptionsTests(GatewayFixture fixture)
     private static readonly byte[] Contents = GatewayFixture.Bytes(90, 100);
 
     [Fact]
-    public async Task A_blob_over_the_limit_is_not_read()
+    public async Task Reading_a_blob_over_the_size_limit_is_rejected()
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Contents);
         await using SocketGateway gateway = await StartAsync(new ReadingOptions { MaxBlobSize = Contents.Length - 1 });
@@ -61,7 +61,7 @@ public sealed class GatewayOptionsTests(GatewayFixture fixture)
     [Theory]
     [InlineData("/v1/blobs")]
     [InlineData("/v1/quilts")]
-    public async Task A_publisher_that_requires_tokens_rejects_stores_without_one(string path)
+    public async Task A_publisher_that_requires_tokens_rejects_uploads_without_one(string path)
     {
         await using SocketGateway gateway = await SocketGateway.StartAsync(
             fixture.Network, static options => options with { Tokens = new TokenOptions { ExpiringSeconds = 1 } });

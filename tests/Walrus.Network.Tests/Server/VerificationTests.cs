@@ -15,7 +15,7 @@ namespace Walrus.Server.Tests;
 public sealed class VerificationTests
 {
     [Fact]
-    public async Task A_network_can_be_verified_while_running_offline_and_after_a_kill()
+    public async Task A_network_can_be_verified_when_running_stopped_or_killed()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();

@@ -30,7 +30,7 @@ public sealed class BenchCommandTests
         CliRun.Of("bench", operation, "--n-shards", "4", "--size", "0", "--repeat", "1", "--threads", "2").AssertDone();
 
     [Fact]
-    public void The_percent_of_limit_is_at_most_100_for_a_tiny_blob() => Assert.InRange(
+    public void Reported_hashing_efficiency_is_capped_at_100_percent_for_a_tiny_blob() => Assert.InRange(
         CliRun.Of("bench", "encode", "--n-shards", "1000", "--size", "1", "--repeat", "3", "--json")
             .Json().GetProperty("percent_of_limit").GetDouble(),
         0, 100);

@@ -10,7 +10,7 @@ public sealed class BlobIdCommandTests
 {
     [Fact]
     [Trait("Category", "Vectors")]
-    public void Every_small_blob_has_the_known_id()
+    public void Small_blob_ids_match_the_test_vectors()
     {
         using TemporaryFolder folder = new();
         foreach (BlobCase blob in SmallVectors.All)
@@ -73,7 +73,7 @@ public sealed class BlobIdCommandTests
 
     [Fact]
     [LinuxOnly]
-    public void A_pipe_is_read_to_its_end()
+    public void Piped_input_is_read_completely()
     {
         BlobCase blob = SmallVectors.Full.First(blob => blob.Size > 1000);
         AnonymousPipeServerStream pipe = new(PipeDirection.Out);

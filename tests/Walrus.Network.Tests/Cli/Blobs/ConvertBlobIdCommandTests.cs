@@ -30,7 +30,7 @@ public sealed class ConvertBlobIdCommandTests
             .AssertFails(2, $"Invalid value '{text}' for DECIMAL: expected a whole number below 2^256.", "walrus convert-blob-id --help");
 
     [Fact]
-    public void Only_numbers_below_2_to_the_256_are_accepted()
+    public void Numbers_that_exceed_256_bits_are_rejected()
     {
         BigInteger end = BigInteger.One << 256;
         Assert.Equal(new string('_', 42) + "8", CliRun.Of("convert-blob-id", (end - 1).ToString()).Out.Trim());

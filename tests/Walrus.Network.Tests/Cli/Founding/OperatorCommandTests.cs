@@ -76,7 +76,7 @@ public sealed class OperatorCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_voting_permit_is_written_only_for_a_new_key_or_by_allow_voting()
+    public void A_voting_permit_is_written_only_for_a_new_key_or_by_the_allow_voting_command()
     {
         string file = Init("a"), permit = Path.Combine(_folder.Of("a"), "a.may-vote");
         Assert.True(File.Exists(permit));

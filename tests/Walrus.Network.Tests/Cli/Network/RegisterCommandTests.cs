@@ -21,7 +21,7 @@ public sealed class RegisterCommandTests
     }
 
     [Fact]
-    public void More_epochs_than_the_network_allows_are_refused_before_anything_is_signed()
+    public void An_epoch_count_above_the_maximum_is_rejected_before_signing()
     {
         using TemporaryFolder folder = new();
         using TestGateway gateway = new();

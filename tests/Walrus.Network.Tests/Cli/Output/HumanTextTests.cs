@@ -11,7 +11,7 @@ public sealed class HumanTextTests
     [InlineData(1_500_000, "1.43 MiB")]
     [InlineData(150L << 20, "150 MiB")]
     [InlineData(long.MaxValue, "8 EiB")]
-    public void Sizes_have_a_unit(long bytes, string text) => Assert.Equal(text, HumanText.Size((ulong)bytes));
+    public void Sizes_are_formatted_with_a_unit(long bytes, string text) => Assert.Equal(text, HumanText.Size((ulong)bytes));
 
     [Theory]
     [InlineData(0, "0 s")]

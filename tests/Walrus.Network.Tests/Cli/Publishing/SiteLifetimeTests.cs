@@ -50,7 +50,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     [InlineData("", null, true)]
     [InlineData("y", "--yes", false)]
     [InlineData("y", "--json", false)]
-    public async Task Funds_are_not_locked_unless_the_user_asks(string? answer, string? option, bool isOffered)
+    public async Task Funds_are_locked_only_on_explicit_request(string? answer, string? option, bool isOffered)
     {
         await PublishKeptSiteAsync();
         string balance = Text(await JsonAsync(["balance"]), "balance");
@@ -178,7 +178,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Site_and_collection_lists_show_gone_if_a_pack_was_deleted()
+    public async Task Site_and_collection_lists_report_content_as_gone_if_a_pack_was_deleted()
     {
         Edit();
         string id = Text(await JsonAsync(Update), "collectionId");

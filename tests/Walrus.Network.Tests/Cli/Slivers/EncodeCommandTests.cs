@@ -15,7 +15,7 @@ public sealed class EncodeCommandTests
 
     [Fact]
     [Trait("Category", "Vectors")]
-    public void Every_small_blob_encodes_to_the_known_digests()
+    public void Small_blob_digests_match_the_test_vectors()
     {
         using TemporaryFolder folder = new();
         foreach (BlobCase blob in SmallVectors.All)
@@ -24,7 +24,7 @@ public sealed class EncodeCommandTests
 
     [Fact]
     [Trait("Category", "Vectors")]
-    public void A_blob_of_a_public_network_encodes_to_the_known_digests()
+    public void Digests_match_the_test_vectors_at_the_public_shard_count()
     {
         using TemporaryFolder folder = new();
         BlobCase blob = SmallVectors.OfPublicNetwork;

@@ -14,7 +14,7 @@ public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task The_account_pays_for_a_store_through_a_relay()
+    public async Task The_account_pays_for_an_upload_through_a_relay()
     {
         string wallet = await network.CreateWalletAsync();
         string file = _folder.Write("file", "through a relay"u8.ToArray());

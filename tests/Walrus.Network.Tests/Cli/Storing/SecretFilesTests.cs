@@ -37,7 +37,7 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task Likely_secrets_get_a_warning_and_keys_are_stored_on_request()
+    public async Task Likely_secrets_produce_a_warning_and_keys_are_stored_if_explicitly_allowed()
     {
         Directory.CreateDirectory(_folder.Of(".git"));
         foreach (string name in new[] { ".env", ".git/HEAD", ".git/config", "slides.key" })

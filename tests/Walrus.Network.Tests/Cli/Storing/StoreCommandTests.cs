@@ -12,7 +12,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_stored_file_has_the_id_that_was_computed_and_belongs_to_the_account()
+    public async Task A_stored_file_has_the_expected_blob_id_and_is_owned_by_the_account()
     {
         string wallet = await network.CreateWalletAsync();
         string file = _folder.Write("hello.txt", "hello, walrus"u8.ToArray());
@@ -83,7 +83,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task One_file_that_the_gateway_refuses_does_not_stop_the_others()
+    public async Task A_rejected_file_does_not_prevent_the_other_files_from_being_stored()
     {
         string wallet = await network.CreateWalletAsync();
         using HttpMessageHandler gateway = new PickyGateway(await network.CreateHandlerAsync(), refusedLength: 5);
@@ -145,7 +145,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
-    public async Task A_dry_run_reports_the_same_cost_as_a_real_store()
+    public async Task A_dry_run_reports_the_same_cost_as_a_real_upload()
     {
         string wallet = await network.CreateWalletAsync();
         string file = _folder.Write("file", new byte[1_000]);

@@ -106,7 +106,7 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task The_blobs_of_S3_are_listed_only_on_request()
+    public async Task S3_blobs_are_listed_only_on_request()
     {
         NetworkMoment moment = (await LookAsync()).Moment;
         BlobOwner owner = Live.Network.Ledger.Read(machine => BlobOwner.Of(machine, Live.Blob.BlobId, max: 1)).First[0];

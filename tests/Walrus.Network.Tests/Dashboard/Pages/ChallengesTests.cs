@@ -10,7 +10,7 @@ public sealed class ChallengesTests(LiveNetwork live) : PageContext(live)
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task A_challenge_that_was_held_can_be_verified()
+    public async Task A_completed_challenge_can_be_verified()
     {
         IRenderedComponent<Challenges> page = await ShowAsync<Challenges>(until: ".round");
         Assert.Equal(10, page.FindAll(".proofs tbody tr").Count);

@@ -105,7 +105,7 @@ public sealed class PictureTests : BunitContext
     }
 
     [Fact]
-    public void Amounts_have_their_unit_in_small_type()
+    public void Amounts_show_their_unit_in_a_smaller_font()
     {
         Assert.Equal(
             "<b>1,500<small> WAL</small></b>",

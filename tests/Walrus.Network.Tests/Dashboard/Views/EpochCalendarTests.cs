@@ -14,7 +14,7 @@ public sealed class EpochCalendarTests
     [InlineData(24 * 14, 0, 1)]
     [InlineData(24 * 14, 24 * 13, 2)]
     [InlineData(1, 0, 168)]
-    public void Files_are_kept_for_seven_days_or_as_long_as_the_network_allows(int hours, double passed, uint epochs)
+    public void Default_storage_period_is_seven_days_capped_at_the_network_maximum(int hours, double passed, uint epochs)
     {
         TestLedger ledger = new(nodes: 4, shards: 10, epochMs: (ulong)hours * Hour);
         ledger.Sync();

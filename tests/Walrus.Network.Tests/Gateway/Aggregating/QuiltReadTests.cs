@@ -93,7 +93,7 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
     [InlineData(".", "%2E")]
     [InlineData("..", "%2E%2E")]
     [InlineData("a/../b", "a/%2E%2E/b")]
-    public async Task The_rest_of_the_path_is_used_as_the_file_name(string name, string path)
+    public async Task The_remaining_path_segments_are_used_as_the_file_name(string name, string path)
     {
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [(name, Contents), ("other", [1])]);
         Uri uri = new(

@@ -43,7 +43,7 @@ public sealed class UnavailableTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_pack_that_had_to_be_decoded_is_cached_whole()
+    public async Task A_decoded_pack_is_cached_in_full()
     {
         byte[][] files = [.. Enumerable.Range(0, 8).Select(static seed => GatewayFixture.Bytes(seed, 100_000))];
         PublishedCollection collection = await _network.Walrus.Collections.PublishAsync(

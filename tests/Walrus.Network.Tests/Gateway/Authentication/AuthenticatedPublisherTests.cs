@@ -33,7 +33,7 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
     [InlineData($"{Claims},\"epochs\":2,\"size\":3,\"send_object_to\":\"0x77\"")]
     [InlineData($"{Claims},\"max_epochs\":2,\"max_size\":3")]
     [InlineData("\"iat\":{-130},\"exp\":{-30}")]
-    public async Task A_store_with_a_matching_token_succeeds(string claims) =>
+    public async Task An_upload_with_a_matching_token_succeeds(string claims) =>
         await AssertAsync(HttpStatusCode.OK, null, _strict, Token(claims), Aim);
 
     [Theory]
@@ -75,7 +75,7 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
     }
 
     [Fact]
-    public async Task A_token_allows_one_store_and_is_not_spent_by_a_rejected_request()
+    public async Task A_token_allows_one_upload_and_is_not_consumed_by_a_rejected_request()
     {
         string token = Token($"{Claims},\"max_epochs\":1");
         await AssertAsync(HttpStatusCode.BadRequest, "INVALID_EPOCHS", _strict, token, "?epochs=2");

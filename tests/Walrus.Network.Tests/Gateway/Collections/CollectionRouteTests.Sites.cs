@@ -13,7 +13,7 @@ public sealed partial class CollectionRouteTests
     private const string Script = "Sec-Fetch-Dest: script";
 
     [Fact]
-    public async Task Only_the_subresources_of_an_open_page_come_from_the_previous_version()
+    public async Task Only_subresource_requests_fall_back_to_the_previous_site_version()
     {
         using WalrusAccount account = await fixture.Network.CreateAccountAsync();
         using WalrusClient walrus = fixture.Network.CreateClient(new() { Account = account });

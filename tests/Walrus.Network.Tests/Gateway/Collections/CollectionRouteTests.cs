@@ -102,7 +102,7 @@ public sealed partial class CollectionRouteTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task An_origin_follows_its_rules_in_order()
+    public async Task A_site_origin_applies_its_rules_in_order()
     {
         BlobId id = await PublishAsync(
             ("index.html", "app"), ("about.html", "about"), ("docs/index.html", "docs"),

@@ -13,7 +13,7 @@ public sealed class KeepingTests
         [CollectionFile.FromBytes("index.html", [1]), CollectionFile.FromBytes("b", new byte[700_000])];
 
     [Fact]
-    public async Task A_kept_collection_lasts_as_long_as_promised_and_warns_before_it_expires()
+    public async Task A_kept_collection_lasts_until_its_quoted_date_and_a_warning_precedes_its_expiry()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 7 });
         using WalrusAccount publisher = await network.CreateAccountAsync(), owner = await network.CreateAccountAsync();

@@ -9,7 +9,7 @@ public sealed class PieceCacheTests
     private readonly PieceCache _cache = new(Capacity);
 
     [Fact]
-    public void A_copy_stops_at_the_end_of_the_piece_or_the_destination()
+    public void TryCopy_stops_at_the_end_of_the_piece_or_the_destination_buffer()
     {
         byte[] copy = new byte[3];
         _cache.Add(KeyOf(1), [1, 2, 3, 4, 5]);

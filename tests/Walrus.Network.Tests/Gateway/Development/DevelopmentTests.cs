@@ -55,7 +55,7 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
     }
 
     [Fact]
-    public async Task Faults_are_injected()
+    public async Task Faults_can_be_injected_into_a_node()
     {
         Guid before = fixture.Network.Nodes[7].Store.StoreId;
         using HttpResponseMessage wipe = await PostAsync("/dev/v1/nodes/7/faults", new { kind = "wipe" });

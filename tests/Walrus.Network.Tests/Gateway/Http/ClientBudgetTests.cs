@@ -12,7 +12,7 @@ public sealed class ClientBudgetTests
     public ClientBudgetTests() => _budget = new ClientBudget(burst: 10, perSecond: 2, TimeSpan.FromSeconds(1), _time);
 
     [Fact]
-    public async Task A_client_over_its_burst_is_delayed_then_rejected_while_others_are_served()
+    public async Task A_client_over_its_burst_limit_is_throttled_without_affecting_other_clients()
     {
         Assert.True(await PayAsync("10.0.0.1", 10));
         Task<bool> waiting = PayAsync("10.0.0.1", 2);

@@ -30,7 +30,7 @@ public sealed class RequestTallyTests : IDisposable
     }
 
     [Fact]
-    public void Every_result_is_reported_as_zero_before_the_first_request() =>
+    public void All_result_counters_start_at_zero() =>
         Assert.Equal(new Dictionary<string, long> { ["done"] = 0, ["refused"] = 0, ["failed"] = 0, ["abandoned"] = 0 }, _counts);
 
     [Theory]

@@ -12,7 +12,7 @@ public sealed class ReadPayerTests(PaidFixture fixture)
     private const int MiB = PaidNetwork.MiB;
 
     [Fact]
-    public async Task The_payer_opens_a_channel_and_reads_a_blob_in_paid_steps()
+    public async Task The_payer_opens_a_channel_and_pays_for_a_blob_incrementally()
     {
         (BlobId blob, byte[] bytes) = await fixture.StoreAsync(5 * MiB / 2);
         TestReader reader = await TestReader.StartAsync(fixture.Network, deposit: 0);

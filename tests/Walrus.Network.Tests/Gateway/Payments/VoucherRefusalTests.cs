@@ -57,7 +57,7 @@ public sealed class VoucherRefusalTests(PaidFixture fixture)
     }
 
     [Fact]
-    public async Task A_voucher_must_cover_what_is_read()
+    public async Task A_voucher_that_does_not_cover_the_read_is_rejected()
     {
         (BlobId blob, byte[] bytes) = await fixture.StoreAsync(5000);
         TestReader reader = await TestReader.StartAsync(fixture.Network, deposit: 10_000);

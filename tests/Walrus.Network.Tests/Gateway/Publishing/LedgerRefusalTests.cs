@@ -50,7 +50,7 @@ public sealed class LedgerRefusalTests
     }
 
     [Fact]
-    public async Task A_store_on_a_sold_out_network_returns_429()
+    public async Task An_upload_to_a_sold_out_network_returns_429()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 220 });
         // The votes of a quorum determine the next epoch's capacity.
@@ -61,7 +61,7 @@ public sealed class LedgerRefusalTests
     }
 
     [Fact]
-    public async Task A_store_by_a_publisher_without_funds_returns_400()
+    public async Task An_upload_returns_400_if_the_publisher_has_no_funds()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 221 });
         // Vote for a price that no account can afford.

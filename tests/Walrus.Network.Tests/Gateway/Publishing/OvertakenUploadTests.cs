@@ -46,7 +46,7 @@ public sealed class OvertakenUploadTests
     }
 
     [Fact]
-    public async Task A_connection_that_fails_just_as_the_epoch_ends_does_not_fail_the_store()
+    public async Task An_upload_succeeds_if_a_connection_fails_just_as_the_epoch_ends()
     {
         await using WalrusNetwork network = await StartAsync(seed: 219);
         CommitteeWork work = new(network.Ledger, network.Services(0).GetRequiredService<CommitteeDirectory>());
@@ -84,7 +84,7 @@ public sealed class OvertakenUploadTests
     }
 
     [Fact]
-    public async Task A_store_fails_if_its_lifetime_ends_during_the_upload()
+    public async Task An_upload_fails_if_the_blob_expires_before_it_completes()
     {
         await using WalrusNetwork network = await StartAsync(seed: 215);
         TestPublisher publisher =

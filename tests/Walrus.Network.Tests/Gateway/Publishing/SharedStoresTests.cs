@@ -19,7 +19,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     private const int Size = 40_000;
 
     [Fact]
-    public async Task Identical_concurrent_stores_pay_once_and_share_the_result()
+    public async Task Identical_concurrent_uploads_pay_once_and_share_the_result()
     {
         TestPublisher publisher = new(fixture.Network);
         ulong balance = publisher.Balance;
@@ -33,7 +33,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_slower_identical_store_gets_the_same_result()
+    public async Task A_slower_identical_upload_gets_the_same_result()
     {
         TestPublisher publisher = new(fixture.Network);
         byte[] bytes = GatewayFixture.Bytes(66, Size);
@@ -47,7 +47,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Different_stores_of_a_blob_register_separately_and_upload_the_slivers_once()
+    public async Task Requests_with_different_options_register_separately_but_upload_the_slivers_once()
     {
         SliverUploads uploads = new();
         TestPublisher publisher = new(fixture.Network, uploads.Look);
@@ -62,7 +62,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_canceled_store_is_resumed_by_the_next_store_without_paying_again()
+    public async Task A_canceled_upload_is_resumed_by_the_next_request_without_paying_again()
     {
         SliverUploads uploads = new(hold: true);
         TestPublisher publisher = new(fixture.Network, uploads.Look);
@@ -81,7 +81,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task An_unfinished_store_is_resumed_after_a_gateway_restart()
+    public async Task An_unfinished_upload_is_resumed_after_a_gateway_restart()
     {
         byte[] bytes = GatewayFixture.Bytes(65, Size);
         TestPublisher before = new(fixture.Network, static request => Task.FromResult<HttpResponseMessage?>(
@@ -114,7 +114,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task Two_leaders_that_both_send_a_registration_pay_once()
+    public async Task Only_one_registration_is_paid_for_when_two_leaders_race()
     {
         Func<Task> registering = Rendezvous(), certifying = Rendezvous();
         TestPublisher[] gateways = [.. Enumerable.Range(0, 2).Select(
@@ -141,7 +141,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_store_blocked_by_another_payment_replans_after_each_block()
+    public async Task An_upload_blocked_by_another_payment_is_replanned_after_each_block()
     {
         const int Blocks = 12;
         long clearsAt = fixture.Network.Ledger.Position + Blocks;
@@ -157,7 +157,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_store_blocked_by_another_payment_replans_even_if_no_block_arrives()
+    public async Task An_upload_blocked_by_another_payment_is_replanned_even_if_no_block_arrives()
     {
         FakeTimeProvider time = new();
         int payments = 0;
@@ -174,7 +174,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     [Theory]
     [InlineData(1, 15)]
     [InlineData(5, 10)]
-    public async Task A_store_whose_plans_are_always_stale_fails_after_ten_plans_and_fifteen_seconds(int secondsPerPlan, int plans)
+    public async Task An_upload_whose_plans_are_always_stale_fails_after_ten_plans_and_fifteen_seconds(int secondsPerPlan, int plans)
     {
         FakeTimeProvider time = new();
         TestPublisher overtaken = new(fixture.Network, time: time) { IsStale = TakeTimeAndRefuse };
@@ -202,7 +202,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     [InlineData("?permanent=true&force=true", "?permanent=true&share=true&force=true", false)]
     [InlineData("?permanent=true&force=true", "", false)]
     [InlineData("?epochs=5", "?epochs=4", false)]
-    public async Task Only_identical_stores_share_a_result_even_if_the_grain_is_lost(string first, string second, bool isShared)
+    public async Task Only_identical_uploads_share_a_result_even_if_the_grain_is_lost(string first, string second, bool isShared)
     {
         foreach (string activation in new[] { "", "lost" })
         {

@@ -68,7 +68,7 @@ public sealed class RelayTests(GatewayFixture fixture)
         Assert.Equal(reason, await AssertTextAsync([1], query, HttpStatusCode.BadRequest));
 
     [Fact]
-    public async Task A_proof_of_a_tip_is_accepted_although_it_is_not_required()
+    public async Task An_optional_tip_proof_is_accepted()
     {
         RegisteredBlob blob =
             await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(66, 500), isDeletable: true);

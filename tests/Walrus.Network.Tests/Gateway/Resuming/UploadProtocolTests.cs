@@ -124,7 +124,7 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
     }
 
     [Fact]
-    public async Task A_rejected_store_still_marks_the_upload_as_complete()
+    public async Task An_upload_is_marked_as_complete_even_if_storing_it_is_rejected()
     {
         string file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, $"{(await fixture.Network.Client.StoreAsync(Bytes)).BlobId}\n", Test);

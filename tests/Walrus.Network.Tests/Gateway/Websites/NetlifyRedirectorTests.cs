@@ -39,7 +39,7 @@ public sealed class NetlifyRedirectorTests
     private sealed record Site(string Rules, string[] Paths);
 
     [Fact]
-    public async Task Generated_rules_give_the_same_result_or_a_warning()
+    public async Task Generated_rules_match_the_Netlify_result_or_produce_a_warning()
     {
         Site[] generated = [.. Enumerable.Range(0, Sites).Select(_ => DrawSite())];
         Site[] silent = Array.FindAll(generated, HasNoWarning);

@@ -22,7 +22,7 @@ public sealed class BlobGrainTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Waiting_store_shares_the_leaders_result_if_identical_and_otherwise_becomes_leader(bool succeeds)
+    public async Task Waiting_request_shares_an_identical_result_or_becomes_the_next_leader(bool succeeds)
     {
         Assert.True(await LeadsAsync(_leader) && await LeadsAsync(_leader));
         Task<StoreTurn> equal = _grain.JoinAsync(Claim(), wait: true),

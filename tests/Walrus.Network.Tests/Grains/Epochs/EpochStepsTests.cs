@@ -15,13 +15,14 @@ public sealed class EpochStepsTests
     private static readonly TimeSpan Half = TimeSpan.FromMinutes(30);
 
     [Fact]
-    public Task Killing_the_second_silo_skips_no_epoch_step() => Killing_a_silo_in_any_phase_skips_no_epoch_step(victim: 1);
+    public Task No_epoch_step_is_skipped_when_the_second_silo_is_killed() =>
+        No_epoch_step_is_skipped_when_a_silo_is_killed_in_any_phase(victim: 1);
 
     [Theory]
     [Suite(Suite.Epochs)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Killing_a_silo_in_any_phase_skips_no_epoch_step(int victim)
+    public async Task No_epoch_step_is_skipped_when_a_silo_is_killed_in_any_phase(int victim)
     {
         await using WalrusNetwork network =
             await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 4, Seed = (ulong)(60 + victim) });

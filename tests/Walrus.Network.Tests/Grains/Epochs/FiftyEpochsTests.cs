@@ -25,7 +25,7 @@ public sealed class FiftyEpochsTests
 
     [Fact]
     [Suite(Suite.Epochs)]
-    public async Task Committee_follows_stake_while_blobs_are_stored_extended_and_deleted()
+    public async Task Committee_tracks_stake_changes_while_blobs_are_stored_extended_and_deleted()
     {
         await using WalrusNetwork network =
             await WalrusNetwork.StartAsync(new() { Nodes = 10, Newcomers = 3, Shards = Shards, Silos = 2, Seed = 50 });

@@ -60,7 +60,7 @@ public sealed class LedgerGrainTests(NetworkFixture fixture) : IClassFixture<Net
     }
 
     [Fact]
-    public async Task A_used_nonce_is_refused_and_nothing_changes()
+    public async Task Transaction_with_a_used_nonce_is_rejected_without_side_effects()
     {
         using Ed25519Account sender = await FundedAsync(3);
         Address receiver = Address.Parse("0x5003");

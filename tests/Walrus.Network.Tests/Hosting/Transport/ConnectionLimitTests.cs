@@ -39,7 +39,7 @@ public sealed class ConnectionLimitTests
     }
 
     [Fact]
-    public void Closing_a_connection_frees_a_slot_immediately_but_closing_a_file_takes_a_second()
+    public void A_closed_connection_frees_its_slot_immediately_and_a_closed_file_after_a_second()
     {
         ConnectionLimit room = Create(limit: 1024);
         List<LinkedListNode<Action>> places = Fill(room);

@@ -119,7 +119,7 @@ public sealed class LendingPipeTests
     }
 
     [Fact]
-    public async Task A_normal_end_delivers_buffered_data_but_an_error_is_thrown_immediately()
+    public async Task Completion_delivers_buffered_data_but_an_error_is_thrown_immediately()
     {
         await _pipe.WriteAsync("ab"u8.ToArray(), Cancellation);
         _pipe.End(reason: null);
@@ -156,7 +156,7 @@ public sealed class LendingPipeTests
     }
 
     [Fact]
-    public async Task Data_written_before_a_canceled_read_is_advanced_is_not_lost()
+    public async Task Data_written_between_a_canceled_read_and_AdvanceTo_is_not_lost()
     {
         Task<ReadResult> waiting = _pipe.ReadAsync(Cancellation).AsTask();
         _pipe.CancelPendingRead();

@@ -131,7 +131,7 @@ public sealed class ChallengeAnswererTests
     }
 
     [Fact]
-    public async Task Disks_are_read_at_the_same_time()
+    public async Task Disks_are_read_concurrently()
     {
         MemorySliverStore[] disks = [new(), new(), new()];
         SplitStore store = new(disks);

@@ -90,7 +90,7 @@ public sealed class HardDiskChallengeTests : IAsyncLifetime
     [Theory]
     [InlineData(Tiny)]
     [InlineData(S3)]
-    public async Task Individually_uploaded_slivers_are_read_within_the_last_round(ulong size)
+    public async Task Individually_uploaded_slivers_are_read_within_the_time_limit_of_the_last_round(ulong size)
     {
         DiskUsage usage = await ReadAsync(await StoreAsync(size, weight: 76, bundleBytes: 0), ShardsOf(76));
 

@@ -218,7 +218,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
 
     [Fact]
     [Suite(Suite.Epochs)]
-    public Task A_transfer_of_ten_epochs_does_not_make_a_node_absent() => TransferForTenEpochsAsync(isOpen: true);
+    public Task A_node_is_not_marked_absent_during_a_transfer_that_lasts_ten_epochs() => TransferForTenEpochsAsync(isOpen: true);
 
     [Fact]
     public async Task The_status_lists_a_former_member_until_its_shards_have_been_transferred()

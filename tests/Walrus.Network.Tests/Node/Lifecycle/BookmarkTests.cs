@@ -16,7 +16,7 @@ public sealed class BookmarkTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_bookmark_moves_for_a_renewal_but_not_for_an_empty_block()
+    public async Task The_bookmark_advances_after_a_renewal_but_not_after_an_empty_block()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 4 });
         StoredBlob blob = await network.Client.StoreAsync(Content.Of(1, 500), epochs: 2, owner: network.Holder.Address);

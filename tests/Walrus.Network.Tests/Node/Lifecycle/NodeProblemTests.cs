@@ -76,7 +76,7 @@ public sealed class NodeProblemTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_nodes_new_url_takes_effect_in_the_same_epoch()
+    public async Task A_changed_node_URL_takes_effect_in_the_same_epoch()
     {
         CommitteeDirectory committees = Services.GetRequiredService<CommitteeDirectory>();
         CommitteeSnapshot before = committees.Current;

@@ -29,7 +29,7 @@ public sealed class RestingCostTests
     public Task Growing_from_20000_to_200000_blobs_at_most_doubles_background_work() => CompareAsync(blobs: 20_000, idleSeconds: 60);
 
     [Fact]
-    public async Task Uploads_are_confirmed_while_an_epochs_blobs_are_renewed_and_deleted()
+    public async Task Uploads_are_confirmed_while_expiring_blobs_are_renewed_and_deleted()
     {
         await using RestingNetwork resting = await RestingNetwork.StartAsync(OneNode);
         var blobs = await resting.FillAsync(1000, epochs: 1);

@@ -21,7 +21,7 @@ public sealed class SavedCursorTests
     [InlineData("an old copy")]
     [InlineData("a lost segment")]
     [InlineData("damage that was dropped before a crash")]
-    public async Task Data_lost_behind_the_saved_cursor_is_healed_after_a_restart(string loss)
+    public async Task Data_lost_from_an_already_checked_range_is_healed_after_a_restart(string loss)
     {
         await using RestingNetwork resting = await RestingNetwork.StartAsync(new() { Nodes = 4 }, new() { SegmentBytes = 16 << 10 });
         MemoryDevice old = resting.Disk.Copy();

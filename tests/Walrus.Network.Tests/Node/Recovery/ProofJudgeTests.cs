@@ -62,7 +62,7 @@ public sealed class ProofJudgeTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_stopped_node_does_not_sign_an_in_flight_proof()
+    public async Task A_node_that_is_stopped_while_verifying_a_proof_does_not_sign_it()
     {
         TestBlob blob = await fixture.WithMetadataAsync(fixture.NewBlob().WithWrongRoot(Row));
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member));

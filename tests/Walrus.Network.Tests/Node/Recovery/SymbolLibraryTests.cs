@@ -58,7 +58,7 @@ public sealed class SymbolLibraryTests(NodeFixture fixture)
     [InlineData("recoverySymbols?id=0-0&id=0-1&id=0-2&id=0-3&id=0-4&id=0-5&id=0-6&id=0-7&id=0-8&id=0-9&id=1-0", "INVALID_FILTER")]
     [InlineData("decodingSymbols?targetSlivers=1&targetSlivers=4&targetType=primary", "RECOVERY_SYMBOL_OUT_OF_RANGE")]
     [InlineData("decodingSymbols?targetSlivers=7&targetType=secondary", "RECOVERY_SYMBOL_OUT_OF_RANGE")]
-    public async Task Symbols_that_do_not_exist_are_refused(string query, string reason)
+    public async Task Requests_for_nonexistent_symbols_are_rejected(string query, string reason)
     {
         using NodeApi api = fixture.Api(fixture.Member);
         (await api.GetAsync($"{Path(fixture.Old)}/{query}")).AssertRefused(400, reason);

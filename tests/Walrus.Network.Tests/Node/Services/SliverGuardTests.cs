@@ -49,7 +49,7 @@ public sealed class SliverGuardTests(NodeFixture fixture)
     }
 
     [Fact]
-    public async Task A_sliver_of_the_other_axis_is_refused()
+    public async Task A_sliver_with_the_wrong_axis_is_rejected()
     {
         TestBlob blob = await fixture.WithMetadataAsync();
         SliverPairIndex pair = fixture.PairOf(fixture.Member, blob);

@@ -70,7 +70,7 @@ public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), ID
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task A_store_with_the_same_idempotency_key_returns_the_original_name(bool verifies)
+    public async Task An_upload_with_the_same_idempotency_key_returns_the_original_name(bool verifies)
     {
         using WalrusAccount account = await Network.CreateAccountAsync();
         using WalrusClient walrus = Network.CreateClient(Options(verifies) with { Account = account });

@@ -27,7 +27,7 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Theory, InlineData("bytes"), InlineData("epochs"), InlineData("permanence")]
-    public async Task A_gateway_that_changes_the_content_or_options_of_a_store_is_detected(string changed)
+    public async Task A_gateway_that_changes_the_content_or_options_of_an_upload_is_detected(string changed)
     {
         using WalrusClient walrus = Intercept(Options(true), (request, forward) =>
         {

@@ -13,7 +13,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     public static MatrixTheoryData<bool, bool> Modes => new([false, true], [false, true]);
 
     [Fact]
-    public async Task A_stream_at_its_end_is_rejected_and_a_failed_store_restores_the_position()
+    public async Task An_exhausted_stream_is_rejected_and_a_failed_upload_restores_the_stream_position()
     {
         using WalrusClient walrus = Network.CreateClient(Options(false));
         using WalrusClient failing = Intercept(Options(false), static async (request, forward) =>
@@ -85,7 +85,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Theory, MemberData(nameof(Modes))]
-    public async Task A_store_is_charged_once_when_its_responses_are_lost(bool verifies, bool callerRepeats)
+    public async Task An_upload_is_charged_once_when_its_responses_are_lost(bool verifies, bool callerRepeats)
     {
         using WalrusAccount account = await Network.CreateAccountAsync();
         int losses = callerRepeats ? 4 : 3;
@@ -185,7 +185,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
-    public async Task A_store_does_not_wait_for_nodes_that_the_test_has_stopped()
+    public async Task An_upload_does_not_wait_for_stopped_nodes()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync();
         foreach (WalrusTestNode node in network.Nodes.Take(4))

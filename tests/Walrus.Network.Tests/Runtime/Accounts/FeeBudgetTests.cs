@@ -26,7 +26,7 @@ public sealed class FeeBudgetTests
     }
 
     [Fact]
-    public void Default_budget_can_pay_a_tenth_of_a_WAL_per_store_for_ten_minutes()
+    public void Default_budget_covers_ten_minutes_of_uploads_at_a_tenth_of_a_WAL_each()
     {
         Assert.InRange(_budget.TryOffer(Quote(FloorFee), MaxDelay)!.MaxFee, Wal / 2, Wal);
         for (int store = 0; store < 150; store++, _time.Advance(TimeSpan.FromSeconds(4)))
@@ -57,7 +57,7 @@ public sealed class FeeBudgetTests
     }
 
     [Fact]
-    public void Continuous_stores_do_not_starve_a_more_expensive_renewal()
+    public void Continuous_uploads_do_not_starve_a_more_expensive_renewal()
     {
         FeeQuote renewal = Quote(Wal) with { Priority = FeePriority.Renewal };
         for (int second = 1; second <= 86_400; second++, _time.Advance(TimeSpan.FromSeconds(1)))
@@ -79,7 +79,7 @@ public sealed class FeeBudgetTests
 
     /// <summary>Simulates the ledger's pricing rule with its default target, and a client that tries to store 16 blobs a second.</summary>
     [Fact]
-    public void A_bulk_upload_slows_to_the_ledgers_target_and_stays_cheap()
+    public void Bulk_upload_is_throttled_to_the_target_rate_so_that_fees_stay_low()
     {
         const ulong Target = 256_000_000, Floor = 40_000, Units = 500, Bytes = 1400;
         Load state = new(Target, Allowance: Target / 64, Excess: 0);

@@ -36,7 +36,7 @@ public sealed class FeeLimitTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     [Fact]
-    public async Task A_gateway_stops_at_its_budget_and_a_retry_reuses_the_registration()
+    public async Task Upload_fails_when_the_fee_budget_is_spent_and_a_retry_reuses_the_registration()
     {
         ObjectId due = (await _network.Client.StoreAsync(new byte[100], epochs: 1)).Object!.Value;
         await RaiseStoreFeeAsync(3 * Wal / 2);

@@ -41,7 +41,7 @@ public sealed class ChallengeMemberTests : IAsyncLifetime
     [Theory]
     [InlineData(-100, true)]
     [InlineData(-1_000_000, false)]
-    public async Task A_node_proves_its_shards_after_one_wrong_reading_of_the_clock(int errorDays, bool waitsForTime)
+    public async Task Node_passes_the_challenge_despite_one_incorrect_clock_reading(int errorDays, bool waitsForTime)
     {
         ChallengeMember member = _network.Services(0).GetRequiredService<ChallengeMembers>().For(Node);
         Node.ClockError = TimeSpan.FromDays(errorDays);

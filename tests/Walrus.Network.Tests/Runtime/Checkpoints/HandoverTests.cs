@@ -79,7 +79,7 @@ public sealed class HandoverTests
     }
 
     [Fact]
-    public async Task Following_cluster_gets_signatures_from_the_ordering_clusters_gateway()
+    public async Task Follower_cluster_gets_signatures_from_the_gateway_of_the_ordering_cluster()
     {
         await using WalrusNetwork network = await StartAsync(seed: 44);
         StoredBlob blob = await network.Client.StoreAsync(Content.Of(1, 500), epochs: 3);
@@ -99,7 +99,7 @@ public sealed class HandoverTests
     }
 
     [Fact]
-    public async Task Waiting_for_an_unsigned_handover_times_out_and_a_future_one_returns_immediately()
+    public async Task Waiting_times_out_for_an_unsigned_handover_and_returns_immediately_for_a_future_epoch()
     {
         await using WalrusNetwork network = await StartAsync(seed: 45);
         await using FollowingProcess follower =

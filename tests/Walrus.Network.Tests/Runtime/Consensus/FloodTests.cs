@@ -116,7 +116,7 @@ public sealed class FloodTests : IDisposable
     }
 
     [Fact]
-    public void Transaction_flood_that_raises_fees_does_not_starve_payments_because_blocks_shrink()
+    public void Smaller_blocks_keep_a_transaction_flood_from_starving_payments()
     {
         Stranger stranger = new(_world);
         stranger.FloodWithBytes(count: 19, periodMs: 60_000);

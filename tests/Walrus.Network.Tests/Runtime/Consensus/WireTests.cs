@@ -47,7 +47,7 @@ public sealed class WireTests
     }
 
     [Fact]
-    public void Credential_is_valid_for_only_one_network_receiver_and_body()
+    public void Credential_is_bound_to_its_network_receiver_and_body()
     {
         using Ed25519Account account = Ed25519Account.FromSeed(new byte[32]);
         (NetworkId network, ObjectId from, ObjectId to) = (new(Id(1).Bytes), Id(2), Id(3));

@@ -10,7 +10,7 @@ namespace Walrus.Grains.Tests.Placement;
 public sealed class NodePinnedTests(NetworkFixture fixture) : IClassFixture<NetworkFixture>
 {
     [Fact]
-    public async Task Node_and_sliver_grains_live_on_the_silo_of_their_node()
+    public async Task Node_and_sliver_grains_are_placed_on_the_silo_that_hosts_their_node()
     {
         IManagementGrain management = fixture.Network.Cluster.Client.GetGrain<IManagementGrain>(0);
         for (int index = 0; index < 10; index++)
@@ -32,7 +32,7 @@ public sealed class NodePinnedTests(NetworkFixture fixture) : IClassFixture<Netw
     }
 
     [Fact]
-    public void A_cluster_knows_which_nodes_it_hosts()
+    public void Cluster_reports_the_nodes_that_it_hosts()
     {
         for (int silo = 0; silo < 4; silo++)
         {

@@ -160,7 +160,7 @@ public sealed class AccountSubmitterTests
     }
 
     [Fact]
-    public async Task Dead_leaders_pending_payment_is_rejected_after_its_successor_pays()
+    public async Task Pending_payment_of_a_dead_leader_is_rejected_after_its_successor_pays()
     {
         await using Ledger ledger = await Ledger.StartAsync(TimeSpan.FromMinutes(5));
         PaymentFence fence = new(default, ledger.Sequencer.Head);

@@ -38,7 +38,7 @@ public sealed class LedgerSequencerTests
     }
 
     [Fact]
-    public async Task A_journal_of_another_network_is_refused()
+    public async Task Journal_from_another_network_is_rejected()
     {
         await using MemoryLedgerJournal journal = new();
         await using LedgerSequencer first = await StartAsync(journal, seed: 3);

@@ -49,7 +49,7 @@ public sealed class OperatorSimulationTests
     /// Verifies that the protections in the pool, the proposer's budget and the fetcher work without a vote for new rules.
     /// </summary>
     [Fact]
-    public void First_five_scenarios_pass_under_the_rules_of_release_1_0()
+    public void Five_attack_scenarios_pass_under_the_rules_of_release_1_0()
     {
         foreach (int seed in Enumerable.Range(0, 5))
             Play(seed, isOpen: false);
@@ -58,7 +58,8 @@ public sealed class OperatorSimulationTests
     [Theory]
     [InlineData(5)]
     [InlineData(6)]
-    public void Other_scenarios_need_OpenNetwork(int seed) => Assert.Throws<InvalidOperationException>(() => Play(seed, isOpen: false));
+    public void Remaining_attack_scenarios_require_the_OpenNetwork_feature(int seed) =>
+        Assert.Throws<InvalidOperationException>(() => Play(seed, isOpen: false));
 
     [Fact]
     public void Same_seed_produces_the_same_run() => Assert.Equal(Play(0), Play(0));

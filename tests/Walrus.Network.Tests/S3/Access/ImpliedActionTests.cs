@@ -145,7 +145,7 @@ public sealed class ImpliedActionTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_listing_does_not_show_the_MD5_of_an_object_with_a_customers_key()
+    public async Task A_listing_hides_the_MD5_of_an_object_encrypted_with_a_customer_key()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         const string Name = "x-amz-server-side-encryption-customer";

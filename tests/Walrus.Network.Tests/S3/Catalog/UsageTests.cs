@@ -77,7 +77,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public Task Periodic_queries_do_not_slow_with_more_blobs(Database database) => CompareAsync(database, blobs: 4000, repeats: 1);
+    public Task Periodic_query_cost_does_not_grow_with_the_blob_count(Database database) => CompareAsync(database, blobs: 4000, repeats: 1);
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks)), Suite(Suite.Scale)]
     public async Task Periodic_work_for_three_million_blobs_takes_at_most_twice_as_long_as_for_300_000(Database database)

@@ -20,7 +20,7 @@ public sealed class LyingNodeTests(Networks networks)
     [InlineData(NodeFaultKind.Lie, false)]
     [InlineData(NodeFaultKind.Lie, true)]
     [InlineData(NodeFaultKind.BitRot, false)]
-    public async Task Objects_and_ranges_read_back_whichever_node_is_faulty(NodeFaultKind fault, bool isPublic)
+    public async Task Objects_and_ranges_are_read_correctly_when_any_one_node_is_faulty(NodeFaultKind fault, bool isPublic)
     {
         // The default in-process transport would read slivers directly, without a request.
         using SocketTransport transport = new();

@@ -12,7 +12,7 @@ public sealed class RelayTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Segment_starts_near_the_end_of_the_previous_one_and_writes_after_it()
+    public async Task Next_segment_is_prefetched_near_the_end_of_the_previous_one_and_written_in_order()
     {
         Segment first = new(1, Length: Relay.LeadBytes + 2), second = new(2), third = new(3);
         second.Finish.SetResult();
@@ -33,7 +33,7 @@ public sealed class RelayTests
     }
 
     [Fact]
-    public async Task Only_a_few_downloads_start_segments_early()
+    public async Task The_number_of_prefetching_downloads_is_limited()
     {
         for (int round = 0; round < 2; round++)
         {

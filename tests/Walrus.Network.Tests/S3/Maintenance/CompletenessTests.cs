@@ -59,7 +59,7 @@ public sealed class CompletenessTests(Networks networks)
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Snapshots_save_every_table_that_holds_users_data(Database database)
+    public async Task Snapshots_include_every_table_with_user_data(Database database)
     {
         string query = database == Database.Sqlite
             ? "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite%'"

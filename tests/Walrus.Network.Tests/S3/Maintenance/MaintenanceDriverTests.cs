@@ -9,7 +9,7 @@ namespace Walrus.S3.Tests.Maintenance;
 public sealed class MaintenanceDriverTests(Networks networks)
 {
     [Fact]
-    public async Task Snapshots_do_not_wait_for_a_bucket_with_long_work()
+    public async Task Snapshots_do_not_wait_for_slow_bucket_maintenance()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);

@@ -52,7 +52,7 @@ public sealed class PacingTests(Networks networks)
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Lifecycle_walk_resumes_within_a_key_and_pauses_while_nothing_is_due(Database database)
+    public async Task Lifecycle_scan_resumes_between_versions_and_pauses_while_nothing_is_due(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await CreateWithoutMaintenanceAsync(network);

@@ -53,7 +53,7 @@ public sealed class ReconcilerTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_file_in_a_blob_of_another_account_is_stored_again()
+    public async Task File_is_stored_again_if_its_blob_belongs_to_another_account()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -71,7 +71,7 @@ public sealed class ReconcilerTests(Networks networks)
     }
 
     [Fact]
-    public async Task Blob_transferred_back_to_the_account_is_kept_again()
+    public async Task Blob_transferred_back_to_the_account_is_tracked_again()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);

@@ -56,7 +56,7 @@ public sealed class SnapshotTests(Networks networks)
 
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task A_snapshot_of_SQLite_loads_into_PostgreSQL_and_a_wrong_key_or_version_is_refused()
+    public async Task SQLite_snapshot_loads_into_PostgreSQL_unless_its_key_or_version_is_wrong()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         await bucket.PutAsync("key", [1], "x-amz-meta-a: é");
@@ -80,7 +80,7 @@ public sealed class SnapshotTests(Networks networks)
     }
 
     [Fact]
-    public async Task Many_small_increments_are_merged_instead_of_saving_all_rows_again()
+    public async Task Small_incremental_snapshots_are_merged_instead_of_taking_a_full_snapshot()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);

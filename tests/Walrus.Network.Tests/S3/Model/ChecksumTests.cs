@@ -18,7 +18,7 @@ public sealed class ChecksumTests(Networks networks)
     [InlineData(
         "sha512", "abc",
         "ddaf35a193617abacc417349ae20413112e6fa4e89a97ea20a9eeee64b55d39a2192992a274fc1a836ba3c23a3feebbd454d4423643ce80e2a9ac94fa54ca49f")]
-    public async Task A_checksum_is_verified_and_kept(string algorithm, string text, string hex)
+    public async Task Checksum_is_verified_and_stored(string algorithm, string text, string hex)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         (string header, string value) = ($"x-amz-checksum-{algorithm}", Convert.ToBase64String(Convert.FromHexString(hex)));

@@ -38,7 +38,7 @@ public sealed class AccessTests(Networks networks)
     private static readonly string[] All = [.. OfObjects, .. BucketChanges];
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Nothing_is_allowed_by_default(Database database)
+    public async Task Access_is_denied_by_default(Database database)
     {
         Callers callers = await CreateAsync(database);
 

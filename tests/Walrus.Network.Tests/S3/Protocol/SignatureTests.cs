@@ -17,7 +17,7 @@ public sealed class SignatureTests(Networks networks)
     [InlineData("STREAMING-AWS4-HMAC-SHA256-PAYLOAD")]
     [InlineData("STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER")]
     [InlineData("STREAMING-UNSIGNED-PAYLOAD-TRAILER")]
-    public async Task A_request_with_one_byte_changed_anywhere_stores_nothing(string form)
+    public async Task Request_with_any_modified_byte_is_not_stored(string form)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         Uri server = await bucket.Network.S3.ListenAsync();

@@ -93,7 +93,7 @@ public sealed class VersionTests(Networks networks)
 
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task An_older_release_can_write_only_until_a_bucket_has_settings()
+    public async Task Writes_from_an_older_release_are_rejected_once_a_bucket_has_settings()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Postgres);
         TestBucket bucket = await TestBucket.CreateAsync(network);

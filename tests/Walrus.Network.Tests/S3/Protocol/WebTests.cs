@@ -127,7 +127,7 @@ public sealed class WebTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_listing_and_a_read_give_the_same_time_and_storage_class()
+    public async Task Listing_and_read_return_the_same_timestamp_and_storage_class()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         await bucket.PutAsync("key", [1], "x-amz-storage-class: STANDARD_IA");

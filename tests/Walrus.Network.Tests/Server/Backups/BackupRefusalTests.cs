@@ -149,7 +149,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task No_server_starts_after_a_restore_that_was_interrupted()
+    public async Task The_server_refuses_to_start_after_an_interrupted_restore()
     {
         // S3's catalog cannot be written, because a file exists at the path of its folder.
         string names = Path.Combine(_network.Data, "s3");

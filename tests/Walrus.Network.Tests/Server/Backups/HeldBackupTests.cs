@@ -16,7 +16,7 @@ public sealed class HeldBackupTests(PostgresServer postgres, ITestOutputHelper o
 
     [Fact]
     [Suite(Suite.Backups)]
-    public Task A_backup_with_a_hold_of_300_MB_of_photos_is_under_one_percent_of_their_size()
+    public Task A_held_backup_of_300_MB_of_photos_is_under_one_percent_of_their_size()
     {
         _network.Options[^1] = "100";
         return RunMonthAsync(files: 120, fileBytes: 2_500_000, epoch: "1d");

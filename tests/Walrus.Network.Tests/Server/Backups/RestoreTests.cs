@@ -69,7 +69,7 @@ public sealed class RestoreTests(PostgresServer postgres) : IAsyncDisposable
     [Fact]
     [Suite(Suite.Backups)]
     [Needs(Tool.Postgres, Tool.Azurite)]
-    public async Task A_network_moves_from_files_to_PostgreSQL_and_Azure()
+    public async Task A_network_can_be_migrated_from_local_files_to_PostgreSQL_and_Azure()
     {
         await using AzuriteServer azure = new();
         Task<string> account = azure.GetConnectionStringAsync();

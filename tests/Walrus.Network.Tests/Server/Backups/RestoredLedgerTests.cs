@@ -116,7 +116,7 @@ public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposa
 
     [Fact]
     [Needs(Tool.Azurite)]
-    public async Task Slivers_in_Azure_are_never_taken_from_a_running_server()
+    public async Task Taking_over_slivers_in_Azure_is_rejected_while_their_server_is_running()
     {
         await using AzuriteServer azure = new();
         _network.Environment["ConnectionStrings__blobs"] = await azure.GetConnectionStringAsync();

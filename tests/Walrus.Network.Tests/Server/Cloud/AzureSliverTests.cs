@@ -42,7 +42,7 @@ public sealed class AzureSliverTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_megabyte_takes_few_requests_to_store_read_and_challenge()
+    public async Task Storing_reading_and_challenging_a_1_MB_blob_needs_few_Azure_requests()
     {
         byte[] bytes = Bytes.Random(1, 1_000_000), other = Bytes.Random(2, 1_000_000);
         BlobId blob = default, second;
@@ -129,7 +129,7 @@ public sealed class AzureSliverTests : IAsyncDisposable
     [Fact]
     [Suite(Suite.Scale)]
     [LinuxOnly]
-    public async Task Requests_and_memory_at_a_restart_do_not_grow_with_the_blobs()
+    public async Task Restart_requests_and_memory_do_not_grow_with_the_blob_count()
     {
         (int fewRequests, long littleMemory) = await FillAndRestartAsync(from: 0, to: 2_000);
         (int requests, long memory) = await FillAndRestartAsync(from: 2_000, to: 20_000);

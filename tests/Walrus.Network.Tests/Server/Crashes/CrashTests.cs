@@ -11,7 +11,7 @@ public sealed class CrashTests
     private static readonly string[] SmallNetwork = ["--nodes", "10", "--shards", "10"];
 
     [Fact]
-    public Task Six_uploaded_blobs_survive_a_kill_of_the_server() =>
+    public Task Uploaded_blobs_are_readable_after_the_server_is_killed() =>
         A_kill_during_uploads_keeps_acknowledged_blobs_and_leaves_no_partial_ones(6, disks: 0);
 
     [Theory]

@@ -20,7 +20,7 @@ public sealed class DiskPlanTests
     [InlineData("d c b a - -", "d c b a a b")]
     [InlineData("a b c a", "a b c d")]
     [InlineData("a b c", "a b cd")]
-    public void Nodes_are_spread_evenly_and_keep_their_disks_if_they_can(string before, string after)
+    public void Nodes_are_spread_evenly_and_keep_their_disks_where_possible(string before, string after)
     {
         Assert.Equal(after, Plan(before));
         Assert.Equal(after, Plan(after));

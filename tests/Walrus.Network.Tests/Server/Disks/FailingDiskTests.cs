@@ -68,7 +68,7 @@ public sealed class FailingDiskTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Adding_as_many_disks_as_advised_restores_writes()
+    public async Task Adding_the_recommended_number_of_disks_restores_writes()
     {
         SimulatedDisk[] disks = await StartAsync();
         Array.ForEach(disks[1..], static disk => disk.Fill());

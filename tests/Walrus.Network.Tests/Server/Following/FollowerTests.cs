@@ -35,7 +35,7 @@ public sealed class FollowerTests
     }
 
     [Fact]
-    public async Task A_follower_accepts_future_dated_blocks_only_with_clock_catch_up()
+    public async Task A_follower_accepts_future_dated_blocks_only_with_the_clock_catch_up_option()
     {
         await using TwoOperators operators = await TwoOperators.StartAsync();
         string contacts = $"http://127.0.0.1:{FreePorts.Take()},{operators.NodeUrl(0)}";

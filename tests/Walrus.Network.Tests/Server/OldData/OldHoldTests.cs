@@ -17,7 +17,7 @@ public sealed class OldHoldTests
 
     [Theory]
     [InlineData("v6")]
-    public async Task A_hold_of_an_earlier_version_lasts_and_its_backup_restores_deleted_files(string version)
+    public async Task A_hold_from_an_earlier_version_stays_active_and_its_backup_restores_deleted_files(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Held);
         string[] arguments = [.. ServerProcessHandle.Arguments(ServerPorts.Find(), network.Data, OldBuckets.ServerOptions())];

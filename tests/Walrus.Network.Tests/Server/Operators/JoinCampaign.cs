@@ -28,7 +28,7 @@ public sealed class JoinCampaign : IAsyncLifetime
 
     /// <summary>The first epoch has no snapshot, so the new operator replays every block.</summary>
     [Fact]
-    public async Task A_new_operator_joins_ten_thousand_blocks_late_although_its_link_drops_twice()
+    public async Task A_new_operator_catches_up_on_ten_thousand_blocks_despite_two_disconnects()
     {
         await _network.FoundAsync(operators: 1, epoch: "24h");
         (HostedOperator founder, HostedOperator erin) = (_network.All[0], _network.Add());

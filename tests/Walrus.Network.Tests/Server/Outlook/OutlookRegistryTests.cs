@@ -66,7 +66,7 @@ public sealed class OutlookRegistryTests
     }
 
     [Fact, LinuxOnly]
-    public void Folders_are_grouped_by_the_disk_that_their_links_lead_to()
+    public void Folders_are_grouped_by_disk_after_resolving_symbolic_links()
     {
         using DataFolder data = new();
         const string mounted = "/proc";

@@ -88,7 +88,7 @@ public sealed class OutlookTests
     }
 
     [Fact]
-    public async Task A_server_without_the_S3_role_warns_before_and_after_the_blobs_of_S3_expire()
+    public async Task A_server_without_the_S3_role_warns_before_and_after_S3_blobs_expire()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();

@@ -13,7 +13,7 @@ public sealed class RestrictedGatewayTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Packs_shrink_to_the_largest_body_that_the_gateway_accepts()
+    public async Task Packs_are_sized_to_fit_the_body_limit_of_the_gateway()
     {
         await using HostedServer server = await StartAsync("--max-body-size", "2MiB");
         using WalrusClient walrus = new(server.Gateway);

@@ -31,7 +31,7 @@ public sealed class OfficialSdkTests(OfficialSdkTests.Gateway gateway) : IClassF
     }
 
     [Fact]
-    public async Task Quilts_of_the_sdk_are_read_through_the_gateway()
+    public async Task Quilts_stored_by_the_sdk_are_readable_through_the_gateway()
     {
         string file = await gateway.WriteAsync("quilt", []);
         await gateway.RunAsync("pack", file, "a/ä.txt=first", "b=second");
@@ -46,7 +46,7 @@ public sealed class OfficialSdkTests(OfficialSdkTests.Gateway gateway) : IClassF
     }
 
     [Fact]
-    public async Task Quilts_of_the_gateway_are_read_by_the_sdk()
+    public async Task Quilts_stored_by_the_gateway_are_readable_by_the_sdk()
     {
         // Use as many files as the quilt has columns, because this SDK version reads one column too few if a file spans several columns.
         using MultipartFormDataContent form = [];

@@ -11,7 +11,7 @@ public sealed class FileLimitTests
 
     [Fact]
     [Suite(Suite.Crashes)]
-    public async Task Stores_succeed_after_more_idle_connections_than_the_file_limit_allows()
+    public async Task Uploads_succeed_when_idle_connections_exceed_the_open_file_limit()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();

@@ -9,7 +9,7 @@ namespace Walrus.Server.Tests;
 public sealed class PortChangeTests
 {
     [Fact]
-    public async Task Nodes_on_new_ports_update_the_ledger_and_serve_stores_and_reads()
+    public async Task Nodes_on_new_ports_update_the_ledger_and_serve_uploads_and_reads()
     {
         using DataFolder data = new();
         ServerPorts before = ServerPorts.Find(), after = ServerPorts.Find();

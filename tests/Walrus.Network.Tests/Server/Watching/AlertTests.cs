@@ -72,7 +72,7 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
 
     [Fact]
     [Needs(Tool.Promtool)]
-    public async Task A_node_that_stops_raises_its_alerts_and_no_others()
+    public async Task Stopping_a_node_raises_only_the_expected_alerts()
     {
         await network.StoreAndReadAsync(seed: 3);
         Scrape before = await Scrape.TakeAsync(network.Gateway);

@@ -13,7 +13,7 @@ public sealed class ClockLeapTests
 
     [Fact]
     [Suite(Suite.Crashes)]
-    public async Task Stores_continue_after_the_wall_clock_jumps_and_health_reports_the_jump()
+    public async Task Uploads_continue_after_the_wall_clock_jumps_and_health_reports_the_jump()
     {
         using DataFolder data = new();
         string offset = Path.Combine(data.Path, "offset");

@@ -38,7 +38,7 @@ public sealed class ReleaseProblemTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Independent_operators_are_told_each_step_towards_the_new_rules()
+    public async Task Independent_operators_are_shown_the_next_step_for_adopting_the_new_rules()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { Operators = 4, WithoutNewRules = true });
         Assert.Null(await FindOutdatedAsync(network, isDevelopment: true));
@@ -69,7 +69,7 @@ public sealed class ReleaseProblemTests
     }
 
     [Fact]
-    public async Task A_process_stops_at_a_block_of_a_later_release_and_still_serves_its_slivers()
+    public async Task A_process_stops_following_at_a_block_from_a_later_release_but_still_serves_slivers()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options);
         StoredBlob blob = await network.Client.StoreAsync("kept"u8.ToArray());

@@ -3,7 +3,7 @@ namespace Walrus.Server.Tests.Watching;
 public sealed class RoleOffTests
 {
     [Fact]
-    public async Task A_server_that_has_lost_the_key_of_its_buckets_is_degraded()
+    public async Task A_server_with_a_missing_buckets_key_reports_degraded_health()
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();

@@ -20,7 +20,7 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
     }
 
     [Fact]
-    public async Task Each_call_of_an_actor_is_traced_once()
+    public async Task Each_grain_call_is_traced_once()
     {
         await network.StoreAndReadAsync(seed: 8);
         await Until("a store is traced", () => Lacking().Length == 0);
@@ -41,7 +41,7 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
     }
 
     [Fact]
-    public async Task Traces_begin_with_a_request()
+    public async Task The_root_span_of_each_trace_is_a_request()
     {
         await network.StoreAndReadAsync(seed: 7);
         await Until("a store is traced", () => Lacking().Length == 0);

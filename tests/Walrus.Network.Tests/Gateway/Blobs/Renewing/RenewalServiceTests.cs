@@ -108,7 +108,7 @@ public sealed class RenewalServiceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Overlapping_plans_of_one_account_pay_once(bool hasNewRules)
+    public void Overlapping_renewal_plans_of_one_account_do_not_pay_twice(bool hasNewRules)
     {
         Bench bench = new(hasNewRules);
         Epoch until = bench.Ledger.Machine.Epoch.Plus(20);
@@ -160,7 +160,7 @@ public sealed class RenewalServiceTests
     [Theory]
     [InlineData(2u, true)]
     [InlineData(1u, false)]
-    public void Renewals_keep_up_only_if_the_earliest_end_advances_with_the_epoch(uint progressInTwoEpochs, bool keepsUp)
+    public void Renewals_are_reported_as_behind_unless_the_earliest_end_epoch_advances(uint progressInTwoEpochs, bool keepsUp)
     {
         Bench bench = new(hasNewRules: true);
         for (uint epoch = 0; epoch < 5; epoch++)

@@ -10,10 +10,13 @@ public sealed class DiskSimulationTests
     [InlineData(1, Accident.AllBlank, Accident.OlderCopy, Accident.Outage)]
     [InlineData(2, Accident.Backup, Accident.ReadOnly, Accident.Backup, Accident.Time)]
     [InlineData(3, Accident.Unplug, Accident.Swap, Accident.Blank)]
-    public Task Nothing_is_lost_and_the_status_is_true(int seed, params Accident[] accidents) => DiskSimulation.RunAsync(seed, accidents);
+    public Task Failures_lose_no_data_and_the_status_stays_accurate(int seed, params Accident[] accidents) =>
+        DiskSimulation.RunAsync(seed, accidents);
 }
 
-/// <summary>Runs random failure scenarios. To repeat a seed, set <c>WALRUS_TEST_SEED</c> and run <see cref="One_seed_passes"/>.</summary>
+/// <summary>
+/// Runs random failure scenarios. To repeat a seed, set <c>WALRUS_TEST_SEED</c> and run <see cref="Configured_seed_passes"/>.
+/// </summary>
 [Suite(Suite.Disks)]
 public sealed class DiskSimulationCampaign
 {
@@ -25,10 +28,10 @@ public sealed class DiskSimulationCampaign
     private static readonly TimeSpan Duration = TimeSpan.FromMinutes(20);
 
     [Fact]
-    public Task One_seed_passes() => RunAsync(TestSeed.Value);
+    public Task Configured_seed_passes() => RunAsync(TestSeed.Value);
 
     [Fact]
-    public async Task New_seeds_pass_for_twenty_minutes()
+    public async Task Simulation_passes_with_new_seeds_for_twenty_minutes()
     {
         long start = Stopwatch.GetTimestamp();
         int first = Random.Shared.Next(1 << 30), runs = 0;
