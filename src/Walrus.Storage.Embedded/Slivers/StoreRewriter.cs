@@ -176,7 +176,8 @@ internal sealed class StoreRewriter : IAsyncDisposable
             if (log != _writer.Log)
                 return;
             List<LogEntry> entries = Arrange(
-                await _writer.Index.QueryInOrderAsync(contents => copies.FindAll(copy => contents.Catalog.IsLive(copy.Header, copy.Location))));
+                await _writer.Index.QueryInOrderAsync(
+                    contents => copies.FindAll(copy => contents.Catalog.IsLive(copy.Header, copy.Location))));
             await _writer.AppendAsync(entries);
             Interlocked.Add(ref _rewrittenBytes, entries.Sum(static entry => (long)entry.HeaderLength + entry.Payload.Length));
         });

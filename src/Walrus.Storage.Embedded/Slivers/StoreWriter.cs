@@ -70,7 +70,8 @@ internal sealed class StoreWriter : IAsyncDisposable
     {
         int removed = 0;
         await Queue.RunAsync(
-            async () => removed = await AppendNotesAsync(await Index.QueryInOrderAsync(contents => choose(contents.Catalog))), cancellationToken);
+            async () => removed = await AppendNotesAsync(await Index.QueryInOrderAsync(contents => choose(contents.Catalog))),
+            cancellationToken);
         return removed;
     }
 
