@@ -205,7 +205,7 @@ public static class ActorExtensions
         services.AddHostedService(static provider => provider.GetRequiredService<ClockWatch>());
         services.AddHostedService<LedgerStarter>();
         services.AddHostedService<EpochDriver>();
-        services.AddHostedService<ChallengeOpener>();
+        services.AddHostedService<PreimageSupplier>();
     }
 
     private static void AddCheckpointWorkers(this IServiceCollection services)

@@ -64,7 +64,7 @@ internal sealed partial class EpochDriver(
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "The grain of epoch {Epoch} cannot be woken and is tried again: {Reason}")]
+        [LoggerMessage(1, LogLevel.Warning, "The grain of epoch {Epoch} could not be woken, and the call will be retried: {Reason}")]
         public static partial void NotWoken(ILogger logger, Epoch epoch, string reason);
     }
 }

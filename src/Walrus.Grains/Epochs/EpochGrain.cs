@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orleans.Runtime.Placement;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Challenges;
 using Walrus.Grains.Contracts.Epochs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Placement;
@@ -13,60 +14,93 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Grains.Epochs;
 
 /// <summary>
-/// Drives one epoch (control plane 4.4). It raises an alarm if shard transfers take too long, ends voting halfway through the epoch, and
-/// pays subsidies and starts the next epoch at the end. It reads the local replica on every call, so a crash, a duplicate activation or a
-/// race with another process costs only a rejected transaction.
+/// The epoch grain's method for the storage challenge. It is separate because adding methods to <see cref="IEpochGrain"/> would break
+/// programs that implement it.
 /// </summary>
+[Alias("walrus.challenge-rounds")]
+internal interface IChallengeRounds : IGrainWithIntegerKey
+{
+    /// <summary>Opens a pending round with its element of the hash chain. Returns false if the round is still pending afterwards.</summary>
+    /// <param name="position">The journal position at which the caller saw the pending round.</param>
+    [Alias("open-round")]
+    Task<bool> OpenRoundAsync(byte round, byte[] preimage, long position);
+}
+
+/// <summary>Runs one epoch: the rotation of the committee (control plane 4.4) and the storage challenge (proof of storage 2).</summary>
+/// <remarks>
+/// <list type="number">
+/// <item>The new committee takes over its shards. If that takes too long, the grain raises an alarm.</item>
+/// <item>Halfway through the epoch, the grain ends the voting. The ledger selects the next committee by stake, and sets its prices.</item>
+/// <item>
+/// Near the end, the nodes pause reads and reveal their nonces. Once a quorum has done so, the grain opens a round of the challenge, which
+/// fixes the questions. The nodes commit to their answers, and dispute wrong ones. An epoch has up to three rounds.
+/// </item>
+/// <item>At the end, the grain changes the epoch. The ledger pays the shards that were proven, and the next committee takes over.</item>
+/// </list>
+/// Each process's <see cref="EpochDriver"/> wakes the grain. The grain persists nothing and reads the local replica on every call, so a
+/// crash, a duplicate activation or a race with another operator costs only a rejected transaction.
+/// </remarks>
 internal sealed partial class EpochGrain(
     LedgerReplica replica, AccountSubmitters submitters, NetworkClock clock, ISiloStatusOracle silos, ILogger<EpochGrain> logger)
-    : Grain, IEpochGrain
+    : Grain, IEpochGrain, IChallengeRounds
 {
     private readonly OverdueSync _sync = new(replica, submitters, clock, logger);
-    private readonly RefusalBackoff<EpochStage> _backoff = new(clock, TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(8));
+    private readonly RefusalBackoff<EpochStage> _rotationBackoff = new(clock, TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(8));
+    private readonly RefusalBackoff<PendingRound> _roundBackoff = new(clock, TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(1));
+
+    private Epoch Epoch => new((uint)this.GetPrimaryKeyLong());
 
     public async Task<EpochReport> WakeAsync()
     {
         this.MoveIfCutOff(replica);
-        EpochReport report = Inspect();
-        if (report.Due is not { } due || due > clock.GetUtcNow() || _backoff.FindWait(report.Stage) is not null)
-            return report;
-        try
-        {
-            await TakeStepAsync(report.Stage);
-        }
-        catch (LedgerRefusedException refused) when (refused.Reason == Reason.EInsufficientBalance)
-        {
-            _backoff.RecordRefusal();
-            MoveToNextProcess();
-        }
-        catch (LedgerRefusedException)
-        {
-            // Either another process submitted the step first, or this clock is ahead of the orderer's. Catch up to find out which.
-            _backoff.RecordRefusal();
-            await replica.CatchUpAsync();
-        }
+        await RotateCommitteeAsync();
+        await OpenRoundWithoutChainAsync();
 
-        return Inspect();
+        EpochReport rotation = InspectRotation();
+        DateTimeOffset?[] deadlines = [rotation.Due, FindPendingRound()?.OpensWithoutChainAt];
+        return rotation with { Due = deadlines.Min() };
+    }
+
+    /// <summary>Opens a round in the usual way, with the preimage from the <see cref="PreimageSupplier"/>.</summary>
+    public async Task<bool> OpenRoundAsync(byte round, byte[] preimage, long position)
+    {
+        this.MoveIfCutOff(replica);
+        if (replica.Position < position)
+            await replica.CatchUpAsync();
+        if (FindPendingRound() is { } pending && pending.Number == round)
+            await OpenAsync(pending, new Bytes32(preimage));
+        return replica.Position >= position && FindPendingRound()?.Number != round;
     }
 
     /// <summary>
-    /// Migrates the grain to the next process because this process's account is empty, as it is on a host that has not been added yet.
+    /// Opens the last round if no preimage has arrived in time, so that losing the hash chain does not end the challenges. In a network
+    /// without a chain, every round opens this way.
     /// </summary>
-    private void MoveToNextProcess()
+    private async Task OpenRoundWithoutChainAsync()
     {
-        SiloAddress[] active = [.. silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Order()];
-        if (active.Length < 2)
-            return;
-        RequestContext.Set(IPlacementDirector.PlacementHintKey, active[(Array.IndexOf(active, silos.SiloAddress) + 1) % active.Length]);
-        MigrateOnIdle();
+        if (FindPendingRound() is { } pending && IsDue(pending.OpensWithoutChainAt))
+            await OpenAsync(pending, preimage: default);
     }
 
-    private Task TakeStepAsync(EpochStage stage) => stage switch
+    private Task OpenAsync(PendingRound round, Bytes32 preimage) =>
+        AttemptAsync(_roundBackoff, round, () => SubmitAsync(new OpenChallenge(Epoch, round.Number, preimage)));
+
+    /// <summary>Takes the next step toward the next committee, if that step is due.</summary>
+    private async Task RotateCommitteeAsync()
     {
-        EpochStage.Syncing => _sync.RaiseAsync(),
-        EpochStage.Open => SubmitAsync(new VotingEnd()),
-        _ => ChangeEpochAsync(),
-    };
+        EpochReport rotation = InspectRotation();
+        if (!IsDue(rotation.Due))
+            return;
+        Func<Task> step = rotation.Stage switch
+        {
+            EpochStage.Syncing => _sync.RaiseAsync,
+            EpochStage.Open => EndVotingAsync,
+            _ => ChangeEpochAsync,
+        };
+        await AttemptAsync(_rotationBackoff, rotation.Stage, step);
+    }
+
+    private async Task EndVotingAsync() => await SubmitAsync(new VotingEnd());
 
     /// <summary>
     /// Pays the subsidies for all storage sold in the epoch, and starts the next epoch. If the subsidies cannot be paid, the epoch changes
@@ -88,8 +122,59 @@ internal sealed partial class EpochGrain(
         catch (LedgerRefusedException refused) when (refused.Reason is Reason.EInsufficientFundsInPool or Reason.EOverflow)
         {
             await SubmitAsync(new InitiateEpochChange());
-            Log.NotSubsidized(logger, Mine, refused.Reason);
+            Log.NotSubsidized(logger, Epoch, refused.Reason);
         }
+    }
+
+    private EpochReport InspectRotation()
+    {
+        EpochStatus status = replica.Read(static machine => machine.EpochStatus);
+        if (status.Epoch != Epoch)
+            return new EpochReport(status.Epoch < Epoch ? EpochStage.Future : EpochStage.Over, null);
+        return status.Phase.Kind switch
+        {
+            EpochPhaseKind.ChangeDone => new EpochReport(EpochStage.Open, status.NextDeadline()),
+            EpochPhaseKind.NextSelected => new EpochReport(EpochStage.Closing, status.NextDeadline()),
+            _ => new EpochReport(EpochStage.Syncing, _sync.FindDue()),
+        };
+    }
+
+    private PendingRound? FindPendingRound() => replica.Read(PendingRound.Find) is { } round && round.Epoch == Epoch ? round : null;
+
+    private bool IsDue(DateTimeOffset? deadline) => deadline <= clock.GetUtcNow();
+
+    /// <summary>Runs a step, unless the ledger has just rejected it.</summary>
+    private async Task AttemptAsync<TStep>(RefusalBackoff<TStep> backoff, TStep step, Func<Task> run) where TStep : struct
+    {
+        if (backoff.FindWait(step) is not null)
+            return;
+        try
+        {
+            await run();
+        }
+        catch (LedgerRefusedException refused) when (refused.Reason == Reason.EInsufficientBalance)
+        {
+            backoff.RecordRefusal();
+            MoveToNextProcess();
+        }
+        catch (LedgerRefusedException)
+        {
+            // Either another process submitted the step first, or this clock is ahead of the orderer's. Catch up to find out which.
+            backoff.RecordRefusal();
+            await replica.CatchUpAsync();
+        }
+    }
+
+    /// <summary>
+    /// Migrates the grain to the next process because this process's account is empty, as it is on a host that has not been added yet.
+    /// </summary>
+    private void MoveToNextProcess()
+    {
+        SiloAddress[] active = [.. silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Order()];
+        if (active.Length < 2)
+            return;
+        RequestContext.Set(IPlacementDirector.PlacementHintKey, active[(Array.IndexOf(active, silos.SiloAddress) + 1) % active.Length]);
+        MigrateOnIdle();
     }
 
     private Task<TransactionEffects> SubmitAsync(params ReadOnlySpan<Command> steps)
@@ -98,21 +183,6 @@ internal sealed partial class EpochGrain(
         foreach (Command step in steps)
             transaction.Add(step);
         return submitters.Steps.SubmitAsync(transaction);
-    }
-
-    private Epoch Mine => new((uint)this.GetPrimaryKeyLong());
-
-    private EpochReport Inspect()
-    {
-        EpochStatus status = replica.Read(static machine => machine.EpochStatus);
-        if (status.Epoch != Mine)
-            return new EpochReport(status.Epoch < Mine ? EpochStage.Future : EpochStage.Over, null);
-        return status.Phase.Kind switch
-        {
-            EpochPhaseKind.ChangeDone => new EpochReport(EpochStage.Open, status.NextDeadline()),
-            EpochPhaseKind.NextSelected => new EpochReport(EpochStage.Closing, status.NextDeadline()),
-            _ => new EpochReport(EpochStage.Syncing, _sync.FindDue()),
-        };
     }
 
     private static partial class Log

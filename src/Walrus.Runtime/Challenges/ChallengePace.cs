@@ -1,4 +1,3 @@
-using Walrus.Core.Parameters;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Placement;
@@ -101,8 +100,7 @@ public sealed class ChallengePace(
         }
     }
 
-    private static bool HasNonces(LedgerMachine machine) => machine.RunningRound is { Opening: null } round
-        && ShardWeights.IsQuorum(round.Nonces.Keys.Sum(node => machine.CurrentCommittee.Find(node)?.Weight ?? 0), machine.Genesis.Shards);
+    private static bool HasNonces(LedgerMachine machine) => PendingRound.Find(machine) is not null;
 
     private IEnumerable<ulong> InstantsOf(LedgerMachine machine)
     {

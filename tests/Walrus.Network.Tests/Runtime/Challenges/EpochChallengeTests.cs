@@ -6,6 +6,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Development;
 using Walrus.Grains.Challenges;
+using Walrus.Grains.Epochs;
 using Walrus.Grains.Tests.Networks;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Events;
@@ -57,10 +58,10 @@ public sealed class EpochChallengeTests
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Seed = 73 });
         await NodeMonitor.StoreAsync(network, 300);
-        ChallengeOpener opener = network.Services(0).GetServices<IHostedService>().OfType<ChallengeOpener>().Single();
+        PreimageSupplier supplier = network.Services(0).GetServices<IHostedService>().OfType<PreimageSupplier>().Single();
         ChallengePace pace = network.Services(0).GetRequiredService<ChallengePace>();
         Assert.True(pace.OpensHere);
-        await opener.StopAsync(Test);
+        await supplier.StopAsync(Test);
         Assert.False(pace.OpensHere);
         pace.OpensHere = true;
 
@@ -71,7 +72,7 @@ public sealed class EpochChallengeTests
         await Assert.ThrowsAsync<TimeoutException>(() => advancing.WaitAsync(TimeSpan.FromSeconds(7), Test));
         Assert.Equal(waiting, network.Clock.Read());
 
-        await opener.StartAsync(Test);
+        await supplier.StartAsync(Test);
         await advancing;
         Assert.All(Settlements.Of(network).Single().Members, static member => Assert.Empty(member.Unproven));
     }

@@ -1,0 +1,122 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Challenges;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Placement;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Challenges;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Grains.Epochs;
+
+/// <summary>
+/// Gives the <see cref="EpochGrain"/> the element of the hash chain that opens a round of the storage challenge (proof of storage 2). Only
+/// a process whose account founded the network can compute the chain. An element leaves that process only after its own replica shows a
+/// quorum of nonces, so no node can learn the questions early.
+/// </summary>
+internal sealed partial class PreimageSupplier(
+    LedgerReplica replica, ProcessAccount process, IGrainFactory grains, ClusterRelease release, AccountSubmitters submitters,
+    ChallengePace pace, NetworkClock clock, ILogger<PreimageSupplier> logger) : BackgroundService
+{
+    private static readonly TimeSpan GrainTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly RefusalBackoff<PendingRound> _backoff = new(clock, TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(1));
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        await replica.WaitForPositionAsync(1, stoppingToken);
+        if (FindChain(replica.Read(static machine => machine.Genesis)) is not { } chain)
+            return;
+        try
+        {
+            while (!stoppingToken.IsCancellationRequested)
+            {
+                Task moved = replica.NextMove();
+                if (await SupplyAsync(chain, stoppingToken) is { } retryDelay)
+                    await Task.WhenAny(moved, Task.Delay(retryDelay, clock.Underlying, stoppingToken));
+                else
+                    await moved.WaitAsync(stoppingToken);
+            }
+        }
+        finally
+        {
+            pace.OpensHere = false;
+        }
+    }
+
+    /// <summary>Returns the hash chain if this process's account founded the network, and null otherwise.</summary>
+    private ChallengeChain? FindChain(Genesis genesis)
+    {
+        if (genesis.ChallengeChainEnd == default)
+            return null;
+        ChallengeChain chain = ChallengeChain.Of(process.Account, genesis.Name);
+        return chain.End == genesis.ChallengeChainEnd ? chain : null;
+    }
+
+    /// <summary>Serves the pending round, if any. Returns the delay before the next attempt, or null to wait for the next block.</summary>
+    private async Task<TimeSpan?> SupplyAsync(ChallengeChain chain, CancellationToken cancellationToken)
+    {
+        if (replica.Read(PendingRound.Find) is not { } round)
+        {
+            pace.OpensHere = true;
+            return null;
+        }
+
+        if (_backoff.FindWait(round) is { } wait)
+            return wait;
+        Bytes32? element = round.UsesChain ? chain.Preimage(round.Epoch, round.Number) : null;
+        pace.OpensHere = element is not null;
+        if (element is not { } preimage)
+            return null;
+        try
+        {
+            if (!await TrySendToGrainAsync(round, preimage, cancellationToken))
+                await OpenWithoutGrainAsync(round, preimage, cancellationToken);
+            return null;
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            // Another process has opened the round, or the round has ended. The next attempt finds out which.
+            Log.NotOpened(logger, round.Number, round.Epoch, failure.Message);
+            pace.OpensHere = false;
+            _backoff.RecordRefusal();
+            return TimeSpan.Zero;
+        }
+    }
+
+    private async Task<bool> TrySendToGrainAsync(PendingRound round, Bytes32 preimage, CancellationToken cancellationToken)
+    {
+        // The grain may be active in a process of release 1.2, which does not accept preimages.
+        if (!release.IsCurrent)
+            return false;
+        try
+        {
+            IChallengeRounds grain = grains.GetGrain<IChallengeRounds>(round.Epoch.Value);
+            Task<bool> opening = grain.OpenRoundAsync(round.Number, preimage.ToArray(), replica.Position);
+            return await opening.WaitAsync(GrainTimeout, clock.Underlying, cancellationToken);
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            Log.NotOpened(logger, round.Number, round.Epoch, failure.Message);
+            return false;
+        }
+    }
+
+    /// <summary>Reads are paused while a round is pending, so it cannot wait until the grain has moved to a working process.</summary>
+    private async Task OpenWithoutGrainAsync(PendingRound round, Bytes32 preimage, CancellationToken cancellationToken)
+    {
+        if (replica.Read(PendingRound.Find) != round)
+            return;
+        OpenChallenge opening = new(round.Epoch, round.Number, preimage);
+        await submitters.Steps.SubmitAsync(new TransactionBuilder().Add(opening), cancellationToken);
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(1, LogLevel.Debug, "Round {Round} of the storage challenge in epoch {Epoch} was not opened: {Reason}")]
+        public static partial void NotOpened(ILogger logger, byte round, Epoch epoch, string reason);
+    }
+}

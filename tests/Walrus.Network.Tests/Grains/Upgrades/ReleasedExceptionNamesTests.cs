@@ -1,0 +1,25 @@
+using System.Text;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Serialization;
+using Walrus.Grains.Ledger;
+using Walrus.Testing;
+
+namespace Walrus.Grains.Tests.Upgrades;
+
+public sealed class ReleasedExceptionNamesTests
+{
+    [Fact]
+    public async Task Exceptions_travel_between_silos_under_the_assembly_name_of_release_1_2()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 4 });
+        Serializer serializer = network.Services(0).GetRequiredService<Serializer>();
+
+        byte[] sent = serializer.SerializeToArray<Exception>(new LedgerBehindException(new LedgerHaltedException("halted")));
+
+        string text = Encoding.UTF8.GetString(sent);
+        Assert.Contains("Walrus.Grains.Ledger.LedgerBehindException,Walrus.Grains", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("Walrus.Runtime", text, StringComparison.Ordinal);
+        LedgerBehindException received = Assert.IsType<LedgerBehindException>(serializer.Deserialize<Exception>(sent));
+        Assert.IsType<LedgerHaltedException>(received.InnerException);
+    }
+}
