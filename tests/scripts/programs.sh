@@ -3,6 +3,10 @@
 
 processors=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
 hang_timeout=5m
+# This project is not in the solution, so that `dotnet test` does not build it.
+system_tests=Walrus.System.Tests
+# The namespaces of its tests with clusters of processes. They have deadlines, so they run last.
+clusters='Walrus.Cluster.*'
 # The projects whose selected tests need root.
 privileged=
 # Hundreds of short-lived programs share few processors. Remapping compiled code and spinning for work are a tenth of their time.
@@ -44,8 +48,9 @@ build() {
 build_projects() {
   local project list=
   for project; do
-    list+="${list:+, }\"tests/$project/$project.csproj\""
+    if [ "$project" = $system_tests ]; then build "tests/$project"; else list+="${list:+, }\"tests/$project/$project.csproj\""; fi
   done
+  [ -n "$list" ] || return 0
   echo "{ \"solution\": { \"path\": \"$PWD/Walrus.Cloud.sln\", \"projects\": [$list] } }" >"$results/projects.slnf"
   build "$results/projects.slnf"
 }

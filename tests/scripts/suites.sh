@@ -99,10 +99,9 @@ run_suite() {
 
 # run_marked_tests SUITE PROJECT...: as in the gate, clusters of processes run last, because they have deadlines.
 run_marked_tests() {
-  local filter=(--filter-trait "Suite=$1") clusters=Walrus.Cluster.Tests others
-  read -ra others <<<"$(printf '%s\n' "${@:2}" | sed "/^$clusters$/d" | xargs)"
-  [ ${#others[@]} = 0 ] || run_side_by_side "${others[@]}" -- "${filter[@]}"
-  [[ " ${*:2} " != *" $clusters "* ]] || run $clusters $clusters "${filter[@]}"
+  local filter=(--filter-trait "Suite=$1" --ignore-exit-code 8)
+  run_side_by_side "${@:2}" -- "${filter[@]}" --filter-not-namespace "$clusters"
+  [[ " ${*:2} " != *" $system_tests "* ]] || run clusters $system_tests "${filter[@]}" --filter-namespace "$clusters"
 }
 
 # run_new_seeds PROJECT...: the classes that have properties, and all the codec's tests on the other processors.
