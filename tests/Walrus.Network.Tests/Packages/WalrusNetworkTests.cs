@@ -78,7 +78,7 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
 
     [Fact]
     [Suite(Suite.Epochs)]
-    public async Task Latency_of_network_startup_stores_and_reads_is_reported()
+    public async Task Fifty_timed_stores_and_reads_return_the_stored_bytes()
     {
         List<WalrusNetwork> networks = [];
         List<BlobId> blobs = [];
@@ -87,7 +87,9 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
         double read = await MeasureAsync("read", 50, async index =>
         {
             await using Stream content = await networks[0].Walrus.OpenReadAsync(blobs[index]);
-            await content.CopyToAsync(Stream.Null);
+            using MemoryStream bytes = new();
+            await content.CopyToAsync(bytes);
+            Assert.Equal(CreateContent(index), bytes.ToArray());
         });
         await Task.WhenAll(networks.Select(network => network.DisposeAsync().AsTask()));
 
@@ -96,11 +98,14 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
         Timing.Report("a read in a test network", TimeSpan.FromMilliseconds(read), TimeSpan.FromMilliseconds(10));
     }
 
-    private static async Task<BlobId> StoreAsync(WalrusNetwork network, int seed)
+    private static async Task<BlobId> StoreAsync(WalrusNetwork network, int seed) =>
+        (await network.Walrus.StoreAsync(new MemoryStream(CreateContent(seed)))).BlobId;
+
+    private static byte[] CreateContent(int seed)
     {
         byte[] bytes = new byte[1024];
         new Random(seed).NextBytes(bytes);
-        return (await network.Walrus.StoreAsync(new MemoryStream(bytes))).BlobId;
+        return bytes;
     }
 
     /// <summary>Returns the time of the fastest run in milliseconds, because that run is least affected by background activity.</summary>

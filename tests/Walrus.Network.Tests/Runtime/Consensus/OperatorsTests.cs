@@ -177,20 +177,24 @@ public sealed class OperatorsTests
         await SwitchToCommitteeAsync(network);
         await network.Client.StoreAsync("decided"u8.ToArray(), epochs: 5);
 
-        // Stopped nodes stand in for nodes whose voters do not exist yet.
-        await Task.WhenAll(network.Nodes.Select(static node => node.StopAsync()));
         LocalVoters voters = ActivatorUtilities.CreateInstance<LocalVoters>(network.Services(0));
-        using CommitteeContact contact = ActivatorUtilities.CreateInstance<CommitteeContact>(network.Services(0), voters);
+        RecordingTime time = new();
+        using CommitteeContact contact =
+            ActivatorUtilities.CreateInstance<CommitteeContact>(network.Services(0), voters, new NetworkClock(time));
 
         Task confirming = contact.ConfirmAsync(Cancellation);
+
+        // Querying the members would start a timer at once.
+        Assert.Empty(time.WaitsMs);
+        Assert.False(confirming.IsCompleted);
         await voters.LoadAsync(isFirstHeight: false, Cancellation);
         network.Ledger.Read(machine =>
         {
             voters.Follow(machine);
             return true;
         });
-        await Task.WhenAll(network.Nodes.Select(static node => node.StartAsync()));
         await confirming;
+        Assert.True(contact.IsConfirmed);
     }
 
     [Fact]

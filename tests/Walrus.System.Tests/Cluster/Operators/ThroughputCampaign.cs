@@ -21,7 +21,7 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
     private const int Accounts = 1000, EachInRound = 4, WarmUpRounds = 6, Rounds = 5, LoneInRound = 12;
 
     [Fact]
-    public async Task A_four_operator_network_is_no_slower_than_on_release_1_0()
+    public async Task Every_transfer_succeeds_while_throughput_is_compared_with_release_1_0()
     {
         await using OperatorNetwork current = await OperatorNetwork.CreateAsync(output), old = await OperatorNetwork.CreateAsync(output);
         Load[] loads = [await Load.StartAsync(current, Release.Current), await Load.StartAsync(old, await Release.BuildFirstAsync())];
