@@ -20,7 +20,7 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
     /// </summary>
     public Task<PooledBytes> DownloadAsync(string path, int limit, TimeSpan timeout, CancellationToken cancellationToken) => SendAsync(
         HttpMethod.Get, path, content: null, timeout,
-        (response, token) => ReadBytesAsync(RequireOk(response), limit, token, _downloads.Note), cancellationToken, progress: _downloads);
+        (response, token) => ReadBytesAsync(RequireOk(response), limit, token, _downloads.Record), cancellationToken, progress: _downloads);
 
     public Task<PooledBytes> GetBytesAsync(
         string path, int limit, TimeSpan timeout, CancellationToken cancellationToken, Action<HttpRequestHeaders>? addHeaders = null) =>

@@ -37,7 +37,7 @@ internal sealed partial class NodeSampler(INodeProbe probe, NetworkClock clock, 
         try
         {
             if (clock.Underlying.GetElapsedTime(_last.Taken) >= MaxAge)
-                Observe(await probe.QueryAsync(cancellationToken));
+                Observe(await probe.AskAsync(cancellationToken));
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {

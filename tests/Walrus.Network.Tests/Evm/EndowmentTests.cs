@@ -108,7 +108,7 @@ public sealed class EndowmentTests
         await rig.RunAsync("order", $"--collection={id}", "--for", "5d");
         rig.Proxy.Before = static (method, _) => Task.FromResult(method == "eth_getLogs" ? "later" : null);
         var contents = new RootContents([BlobId.Parse(id)], IsCollection: true);
-        Order order = rig.Get<Keeper.Books.EscrowIndex>().Orders.Single().Terms;
+        Order order = rig.Get<Keeper.Indexing.EscrowIndex>().Orders.Single().Terms;
         Endowment terms =
             new(KeeperRig.User, KeeperRig.Keeper, default, order.Root, order.Size, order.Amount, Endowment.Day, 0, 99 * order.Amount);
         await rig.SendAsync(rig.Escrow.Endow(terms, contents.ToBytes()));
@@ -149,7 +149,7 @@ public sealed class EndowmentTests
 
         await rig.SendAsync(rig.Escrow.RaiseRate(1, order.Amount, default, 0));
         await rig.AdvanceNetworkAsync("""{"seconds":1}""");
-        Assert.Equal(order.Amount, rig.Get<Keeper.Books.EscrowIndex>().Endowments.Single().Terms!.RatePerDay);
+        Assert.Equal(order.Amount, rig.Get<Keeper.Indexing.EscrowIndex>().Endowments.Single().Terms!.RatePerDay);
         Assert.Equal(end, rig.FindEnd(blob));
     }
 

@@ -198,7 +198,7 @@ internal sealed class LargeNetwork : IAsyncDisposable
 
     private sealed class AllAnswer(LedgerReplica replica) : INodeProbe
     {
-        public Task<ImmutableDictionary<ObjectId, NodeSign>> QueryAsync(CancellationToken cancellation) => Task.FromResult(
+        public Task<ImmutableDictionary<ObjectId, NodeSign>> AskAsync(CancellationToken cancellation) => Task.FromResult(
             replica.Read(static machine => machine.CurrentCommittee).Members
                 .ToImmutableDictionary(static member => member.Node, static _ => new NodeSign(Answers: true)));
     }

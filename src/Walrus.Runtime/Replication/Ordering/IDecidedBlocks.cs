@@ -1,4 +1,5 @@
 using Orleans.Concurrency;
+using Walrus.Grains.Contracts.Ledger;
 
 namespace Walrus.Grains.Ledger;
 
