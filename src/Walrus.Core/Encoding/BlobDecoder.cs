@@ -1,3 +1,4 @@
+using Walrus.Core.Compact;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Slivers;
@@ -5,7 +6,8 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Reconstructs a blob from verified slivers of one axis: any k1 primary slivers or any k2 secondary slivers. This type is thread-safe.
+/// Reconstructs a blob from verified slivers of one axis: any k1 primary slivers or any k2 secondary slivers. A compact blob needs any
+/// k2 columns, and its rows are always verified, because their hashes define its content. This type is thread-safe.
 /// </summary>
 /// <param name="metadata">The blob's metadata.</param>
 public sealed class BlobDecoder(VerifiedBlobMetadata metadata)
@@ -28,6 +30,14 @@ public sealed class BlobDecoder(VerifiedBlobMetadata metadata)
         if (target.Length != metadata.UnencodedLength)
             throw new ArgumentException($"The blob has {metadata.UnencodedLength} bytes, the target {target.Length}.", nameof(target));
         Sliver[] chosen = Choose(slivers);
+        if (metadata.IsCompact)
+        {
+            CompactRows.DecodeBlob(metadata, chosen, target, options);
+            if (check == ConsistencyCheck.Strict)
+                new DecodedBlobCheck(metadata, target, options).Require(check, chosen);
+            return;
+        }
+
         BlobMatrixTarget matrix = new(metadata.Parameters, target);
         if (chosen[0].Axis == Axis.Primary)
             PrimaryDecoding.Run(matrix, chosen, options);
@@ -58,7 +68,7 @@ public sealed class BlobDecoder(VerifiedBlobMetadata metadata)
         }
 
         Axis axis = slivers.Count == 0 ? Axis.Primary : slivers.First().Axis;
-        int required = metadata.Parameters.SymbolsPerSliver(axis.Orthogonal());
+        int required = metadata.IsCompact ? metadata.Geometry.SourceColumns : metadata.Parameters.SymbolsPerSliver(axis.Orthogonal());
         Sliver[] distinct = [.. slivers.DistinctBy(sliver => sliver.Index).OrderBy(sliver => sliver.Index).Take(required)];
         return distinct.Length == required ? distinct : throw new NotEnoughSliversException(distinct.Length, required);
     }

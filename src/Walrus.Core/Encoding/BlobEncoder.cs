@@ -1,3 +1,4 @@
+using Walrus.Core.Compact;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
@@ -14,6 +15,13 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
     /// <summary>The network's parameters.</summary>
     public RedStuffParameters Parameters => parameters;
 
+    /// <summary>The encoding, which is RS2 by default. A compact blob has only primary slivers, which are its columns.</summary>
+    public EncodingType EncodingType
+    {
+        get;
+        init => field = Enum.IsDefined(value) ? value : throw new ArgumentOutOfRangeException(nameof(value), value, "Unknown encoding.");
+    } = EncodingType.RS2;
+
     /// <summary>
     /// The maximum number of bytes of parity columns to keep in memory while computing metadata. A lower limit causes the blob to be read
     /// in smaller pieces.
@@ -25,6 +33,8 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
     /// <exception cref="OperationCanceledException">The operation was cancelled.</exception>
     public VerifiedBlobMetadata ComputeMetadata(IBlobSource source, EncodingOptions? options = null)
     {
+        if (EncodingType == EncodingType.Compact)
+            return EncodeCompact(source, pairs: null, sink: null, options);
         BlobMatrix matrix = new(parameters, source);
         return EncodeAndHash(matrix, SliverOutput.None(matrix), options ?? EncodingOptions.Default);
     }
@@ -34,6 +44,8 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
     /// <exception cref="OperationCanceledException">The operation was cancelled.</exception>
     public VerifiedBlobMetadata Encode(IBlobSource source, ISliverSink sink, EncodingOptions? options = null)
     {
+        if (EncodingType == EncodingType.Compact)
+            return EncodeCompact(source, pairs: null, sink, options);
         BlobMatrix matrix = new(parameters, source);
         return EncodeAndHash(matrix, SliverOutput.All(matrix, sink), options ?? EncodingOptions.Default);
     }
@@ -47,11 +59,29 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
     public void EncodeSlivers(IBlobSource source, IEnumerable<SliverPairIndex> pairs, ISliverSink sink, EncodingOptions? options = null)
     {
         options ??= EncodingOptions.Default;
+        if (EncodingType == EncodingType.Compact)
+        {
+            CompactGeometry geometry = new(parameters, source.Length);
+            CompactEncoding.Run(geometry, source, SliverOutput.OfColumns(parameters, geometry.ColumnLength, pairs, sink), null, options);
+            return;
+        }
+
         BlobMatrix matrix = new(parameters, source);
         SliverOutput output = SliverOutput.Of(matrix, pairs, sink);
         Run(
             matrix, Slab.Of(matrix, MaxParity), new RowPass(matrix, parity: null, output),
             new ColumnPass(matrix, parity: null, hashes: null, output), options);
+    }
+
+    /// <summary>Computes a compact blob's metadata, and writes the columns of the given pairs, or all if that is null.</summary>
+    internal VerifiedBlobMetadata EncodeCompact(
+        IBlobSource source, IEnumerable<SliverPairIndex>? pairs, ISliverSink? sink, EncodingOptions? options)
+    {
+        options ??= EncodingOptions.Default;
+        CompactGeometry geometry = new(parameters, source.Length);
+        using CompactHashes hashes = new(geometry);
+        CompactEncoding.Run(geometry, source, SliverOutput.OfColumns(parameters, geometry.ColumnLength, pairs, sink), hashes, options);
+        return VerifiedBlobMetadata.FromEncoding(hashes.ToMetadata(options), parameters);
     }
 
     private VerifiedBlobMetadata EncodeAndHash(BlobMatrix matrix, SliverOutput output, EncodingOptions options)

@@ -15,12 +15,15 @@ internal sealed class DecodedBlobCheck(VerifiedBlobMetadata metadata, IBlobSourc
         {
             ConsistencyCheck.Skip => true,
             ConsistencyCheck.Default => IsPaddingZero(inputs) && RowsMatch(inputs),
-            ConsistencyCheck.Strict => new BlobEncoder(metadata.Parameters).ComputeMetadata(blob, options).BlobId == metadata.BlobId,
+            ConsistencyCheck.Strict => ComputeBlobId() == metadata.BlobId,
             _ => throw new ArgumentOutOfRangeException(nameof(check)),
         };
         if (!isConsistent)
             throw new InconsistentBlobException(metadata.BlobId);
     }
+
+    private BlobId ComputeBlobId() =>
+        new BlobEncoder(metadata.Parameters) { EncodingType = metadata.EncodingType }.ComputeMetadata(blob, options).BlobId;
 
     // Returns whether the systematic input slivers contain only zeros past the end of the blob. The decoded blob is padded with zeros, so
     // an input with other padding does not match it, even though that input passed verification.

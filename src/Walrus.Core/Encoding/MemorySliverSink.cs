@@ -14,22 +14,29 @@ public sealed class MemorySliverSink : ISliverMemory
 
     /// <summary>Allocates memory for all sliver pairs of a blob of <paramref name="blobSize"/> bytes.</summary>
     public MemorySliverSink(RedStuffParameters parameters, long blobSize)
-        : this(parameters, blobSize, Enumerable.Range(0, parameters.Shards).Select(p => new SliverPairIndex(p))) { }
+        : this(parameters, blobSize, EncodingType.RS2, pairs: null) { }
 
     /// <summary>Allocates memory for the selected sliver pairs of a blob of <paramref name="blobSize"/> bytes.</summary>
     /// <exception cref="ArgumentOutOfRangeException">A pair index is out of range.</exception>
     /// <exception cref="BlobTooLargeException">The blob exceeds the maximum size for this number of shards.</exception>
     public MemorySliverSink(RedStuffParameters parameters, long blobSize, IEnumerable<SliverPairIndex> pairs)
+        : this(parameters, blobSize, EncodingType.RS2, pairs) { }
+
+    /// <summary>Allocates memory for the selected sliver pairs of a blob in the given encoding, or for all if that is null.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">A pair index is out of range.</exception>
+    /// <exception cref="BlobTooLargeException">The blob exceeds the maximum size for this number of shards.</exception>
+    public MemorySliverSink(RedStuffParameters parameters, long blobSize, EncodingType encodingType, IEnumerable<SliverPairIndex>? pairs)
     {
+        pairs ??= Enumerable.Range(0, parameters.Shards).Select(pair => new SliverPairIndex(pair));
         _parameters = parameters;
-        _symbolSize = parameters.SymbolSize(blobSize);
+        _symbolSize = parameters.SymbolSize(blobSize, encodingType);
         _primary = new byte[parameters.Shards][];
         _secondary = new byte[parameters.Shards][];
         foreach (SliverPairIndex pair in pairs)
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(pair.Value, parameters.Shards, nameof(pairs));
-            _primary[pair.Value] = new byte[parameters.SecondarySymbols * _symbolSize];
-            _secondary[pair.Value] = new byte[parameters.PrimarySymbols * _symbolSize];
+            _primary[pair.Value] = new byte[parameters.SliverLength(Axis.Primary, blobSize, encodingType)];
+            _secondary[pair.Value] = new byte[parameters.SliverLength(Axis.Secondary, blobSize, encodingType)];
         }
     }
 

@@ -18,12 +18,14 @@ internal sealed class SliverOutput
 
     // A null wantedPairs selects all sliver pairs, unless the sink is also null.
     private SliverOutput(BlobMatrix matrix, ISliverSink? sink, bool[]? wantedPairs)
+        : this(matrix.Parameters, (long)matrix.SliverLength(Axis.Primary) + matrix.SliverLength(Axis.Secondary), sink, wantedPairs) { }
+
+    private SliverOutput(RedStuffParameters parameters, long bytesPerPair, ISliverSink? sink, bool[]? wantedPairs)
     {
-        _parameters = matrix.Parameters;
+        _parameters = parameters;
         _sink = sink;
         _memory = sink as ISliverMemory;
         _wantedPairs = wantedPairs;
-        long bytesPerPair = (long)matrix.SliverLength(Axis.Primary) + matrix.SliverLength(Axis.Secondary);
         int pairs = wantedPairs?.Count(static isWanted => isWanted) ?? _parameters.Shards;
         _isStreamed = _memory is not null && pairs * bytesPerPair >= MinStreamed;
     }
@@ -36,16 +38,25 @@ internal sealed class SliverOutput
 
     /// <summary>Creates an output that writes both slivers of the given pairs.</summary>
     /// <exception cref="ArgumentOutOfRangeException">A pair index is out of range.</exception>
-    public static SliverOutput Of(BlobMatrix matrix, IEnumerable<SliverPairIndex> pairs, ISliverSink sink)
+    public static SliverOutput Of(BlobMatrix matrix, IEnumerable<SliverPairIndex> pairs, ISliverSink sink) =>
+        new(matrix, sink, Select(matrix.Parameters, pairs));
+
+    /// <summary>Creates an output that writes a compact blob's columns: those of the given pairs, or all if that is null.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">A pair index is out of range.</exception>
+    public static SliverOutput OfColumns(
+        RedStuffParameters parameters, int length, IEnumerable<SliverPairIndex>? pairs, ISliverSink? sink) =>
+        new(parameters, length, sink, pairs is null ? null : Select(parameters, pairs));
+
+    private static bool[] Select(RedStuffParameters parameters, IEnumerable<SliverPairIndex> pairs)
     {
-        bool[] wanted = new bool[matrix.Parameters.Shards];
+        bool[] wanted = new bool[parameters.Shards];
         foreach (SliverPairIndex pair in pairs)
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(pair.Value, wanted.Length, nameof(pairs));
             wanted[pair.Value] = true;
         }
 
-        return new SliverOutput(matrix, sink, wanted);
+        return wanted;
     }
 
     /// <summary>

@@ -4,7 +4,13 @@ namespace Walrus.Core.Identifiers;
 public enum EncodingType : byte
 {
     /// <summary>
-    /// RedStuff with Reed-Solomon codes, the only supported encoding. Type 0, which used RaptorQ, is obsolete and is rejected.
+    /// RedStuff with Reed-Solomon codes, the default encoding. Type 0, which used RaptorQ, is obsolete and is rejected.
     /// </summary>
     RS2 = 1,
+
+    /// <summary>
+    /// A Reed-Solomon code with one dimension, which stores about 1.5 bytes for each byte. Every shard must confirm such a blob, and it
+    /// survives the loss of fewer than a third of the shards. Other implementations of Walrus do not support it.
+    /// </summary>
+    Compact = 64,
 }

@@ -16,7 +16,7 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
     private const int Version1 = 0;
     private const int LeafSize = 2 * Bytes32.Length;
 
-    /// <summary>Creates metadata from its parts.</summary>
+    /// <summary>Creates the metadata of an RS2 blob from its parts.</summary>
     /// <param name="encodingType">The blob's encoding.</param>
     /// <param name="unencodedLength">The length of the blob in bytes.</param>
     /// <param name="pairs">The sliver roots, ordered by sliver pair index.</param>
@@ -30,18 +30,44 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
         Pairs = pairs;
     }
 
+    /// <summary>Creates the metadata of a compact blob.</summary>
+    internal BlobMetadata(ulong unencodedLength, ImmutableArray<Bytes32> columnRoots, ImmutableArray<Bytes32> rowHashes)
+    {
+        EncodingType = EncodingType.Compact;
+        UnencodedLength = unencodedLength;
+        ColumnRoots = columnRoots;
+        RowHashes = rowHashes;
+    }
+
     /// <summary>The blob's encoding.</summary>
     public EncodingType EncodingType { get; }
 
     /// <summary>The length of the blob in bytes.</summary>
     public ulong UnencodedLength { get; }
 
-    /// <summary>The sliver roots. Entry p holds the roots of primary sliver p and secondary sliver n - 1 - p.</summary>
-    public ImmutableArray<SliverPairMetadata> Pairs { get; }
+    /// <summary>
+    /// The sliver roots. Entry p holds the roots of primary sliver p and secondary sliver n - 1 - p. A compact blob has no entries.
+    /// </summary>
+    public ImmutableArray<SliverPairMetadata> Pairs { get; } = [];
 
-    /// <summary>Computes the root of the Merkle tree over the sliver pairs.</summary>
+    /// <summary>The Merkle root of each column of a compact blob.</summary>
+    internal ImmutableArray<Bytes32> ColumnRoots { get; } = [];
+
+    /// <summary>The hash of each row of a compact blob.</summary>
+    internal ImmutableArray<Bytes32> RowHashes { get; } = [];
+
+    /// <summary>The number of shards for which the blob was encoded.</summary>
+    internal int Shards => EncodingType == EncodingType.Compact ? ColumnRoots.Length : Pairs.Length;
+
+    /// <summary>Computes the root of the Merkle tree over the sliver pairs, or over a compact blob's columns and rows.</summary>
     public Bytes32 ComputeRoot()
     {
+        if (EncodingType == EncodingType.Compact)
+        {
+            Bytes32[] hashes = [.. ColumnRoots.AsSpan(), .. RowHashes.AsSpan()];
+            return MerkleHasher.RootOf(MemoryMarshal.AsBytes(hashes.AsSpan()));
+        }
+
         byte[] memory = ArrayPool<byte>.Shared.Rent(Pairs.Length * (LeafSize + Bytes32.Length));
         Span<byte> leaves = memory.AsSpan(0, Pairs.Length * LeafSize);
         Span<byte> digests = memory.AsSpan(leaves.Length, Pairs.Length * Bytes32.Length);
@@ -66,7 +92,15 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
         writer.Uleb(Version1);
         writer.Uleb((uint)EncodingType);
         writer.U64(UnencodedLength);
-        writer.Vector(Pairs);
+        if (EncodingType == EncodingType.Compact)
+        {
+            WriteHashes(writer, ColumnRoots);
+            WriteHashes(writer, RowHashes);
+        }
+        else
+        {
+            writer.Vector(Pairs);
+        }
     }
 
     /// <inheritdoc/>
@@ -76,6 +110,8 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
         if (version != Version1)
             throw new BcsException($"{version} is not a known version of blob metadata.");
         int encodingType = reader.Uleb();
+        if (encodingType == (int)EncodingType.Compact)
+            return new BlobMetadata(reader.U64(), ReadHashes(ref reader), ReadHashes(ref reader));
         if (encodingType != (int)EncodingType.RS2)
             throw new BcsException($"{encodingType} is not a supported encoding type.");
         ulong unencodedLength = reader.U64();
@@ -84,5 +120,19 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
         if (pairs.Length == 0)
             throw new BcsException("Blob metadata names no sliver pairs.");
         return new BlobMetadata(EncodingType.RS2, unencodedLength, ImmutableCollectionsMarshal.AsImmutableArray(pairs));
+    }
+
+    private static void WriteHashes(BcsWriter writer, ImmutableArray<Bytes32> hashes)
+    {
+        writer.Uleb((uint)hashes.Length);
+        writer.Fixed(MemoryMarshal.AsBytes(hashes.AsSpan()));
+    }
+
+    private static ImmutableArray<Bytes32> ReadHashes(ref BcsReader reader)
+    {
+        Bytes32[] hashes = reader.Vector(static (ref BcsReader r) => r.Bytes32(), Bytes32.Length);
+        return hashes.Length > 0
+            ? ImmutableCollectionsMarshal.AsImmutableArray(hashes)
+            : throw new BcsException("The metadata of a compact blob must have at least one column and one row.");
     }
 }

@@ -11,4 +11,7 @@ public enum MetadataFault
 
     /// <summary>The metadata belongs to another blob id.</summary>
     BlobIdMismatch,
+
+    /// <summary>The number of row hashes does not match the length of a compact blob.</summary>
+    WrongRowCount,
 }

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Walrus.Core.Compact;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 
@@ -9,12 +11,15 @@ namespace Walrus.Core.Metadata;
 /// </summary>
 public sealed class VerifiedBlobMetadata
 {
+    private readonly CompactGeometry? _geometry;
+
     private VerifiedBlobMetadata(BlobId blobId, BlobMetadata metadata, RedStuffParameters parameters)
     {
         BlobId = blobId;
         Metadata = metadata;
         Parameters = parameters;
-        SymbolSize = parameters.SymbolSize((long)metadata.UnencodedLength);
+        _geometry = IsCompact ? new CompactGeometry(parameters, UnencodedLength) : null;
+        SymbolSize = _geometry?.SymbolSize ?? parameters.SymbolSize(UnencodedLength);
     }
 
     /// <summary>The id of the blob.</summary>
@@ -32,13 +37,30 @@ public sealed class VerifiedBlobMetadata
     /// <summary>The size of one symbol in bytes.</summary>
     public int SymbolSize { get; }
 
-    /// <summary>Returns the length in bytes of the data of each sliver on <paramref name="axis"/>.</summary>
-    public int SliverLength(Axis axis) => Parameters.SymbolsPerSliver(axis) * SymbolSize;
+    /// <summary>The blob's encoding.</summary>
+    public EncodingType EncodingType => Metadata.EncodingType;
+
+    internal bool IsCompact => EncodingType == EncodingType.Compact;
+
+    /// <summary>The axes on which each shard holds a sliver of the blob.</summary>
+    internal ImmutableArray<Axis> Axes => EncodingType.Axes();
+
+    /// <exception cref="InvalidOperationException">The blob is not compact.</exception>
+    internal CompactGeometry Geometry => _geometry ?? throw new InvalidOperationException($"Blob {BlobId} is not compact.");
+
+    /// <summary>
+    /// Returns the length in bytes of the data of each sliver on <paramref name="axis"/>. A compact blob's columns are its primary slivers,
+    /// and the length of its secondary slivers is 0, because it has none.
+    /// </summary>
+    public int SliverLength(Axis axis) => _geometry?.SliverLength(axis) ?? Parameters.SymbolsPerSliver(axis) * SymbolSize;
 
     /// <summary>Returns the Merkle root of an expanded sliver.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such sliver.</exception>
+    /// <exception cref="InvalidOperationException">The blob is compact, so its slivers cannot be expanded.</exception>
     public Bytes32 RootOf(SliverIndex sliver, Axis axis)
     {
+        if (IsCompact)
+            throw new InvalidOperationException($"Blob {BlobId} is compact, and this operation needs the encoding RS2.");
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(sliver.Value, Parameters.Shards);
         return Metadata.Pairs[Parameters.PairOf(sliver, axis).Value].Root(axis);
     }
@@ -63,11 +85,11 @@ public sealed class VerifiedBlobMetadata
 
     private static void RequireShape(BlobMetadata metadata, RedStuffParameters parameters)
     {
-        if (metadata.Pairs.Length != parameters.Shards)
+        if (metadata.Shards != parameters.Shards)
         {
             throw new InvalidMetadataException(
                 MetadataFault.WrongPairCount,
-                $"The metadata has {metadata.Pairs.Length} sliver pairs; the network has {parameters.Shards} shards.");
+                $"The metadata has {metadata.Shards} sliver pairs; the network has {parameters.Shards} shards.");
         }
 
         if (metadata.UnencodedLength > (ulong)parameters.MaxBlobSize)
@@ -75,6 +97,15 @@ public sealed class VerifiedBlobMetadata
             throw new InvalidMetadataException(
                 MetadataFault.BlobTooLarge,
                 $"The metadata names {metadata.UnencodedLength} bytes; {parameters.Shards} shards hold at most {parameters.MaxBlobSize}.");
+        }
+
+        if (metadata.EncodingType != EncodingType.Compact)
+            return;
+        int rows = new CompactGeometry(parameters, (long)metadata.UnencodedLength).Rows;
+        if (metadata.RowHashes.Length != rows)
+        {
+            throw new InvalidMetadataException(
+                MetadataFault.WrongRowCount, $"The metadata has {metadata.RowHashes.Length} row hashes, but the blob has {rows} rows.");
         }
     }
 }

@@ -40,6 +40,8 @@ public sealed class InconsistencyProof
     /// <exception cref="InvalidSymbolException">A symbol does not belong to the blob.</exception>
     public void Verify(VerifiedBlobMetadata metadata)
     {
+        if (metadata.IsCompact)
+            throw new InvalidInconsistencyProofException($"Blob {metadata.BlobId} is compact, and this proof applies only to RS2.");
         int required = metadata.Parameters.SymbolsPerSliver(Axis);
         if (Target.Value >= metadata.Parameters.Shards)
             throw new InvalidInconsistencyProofException($"There is no {Axis} sliver {Target}.");

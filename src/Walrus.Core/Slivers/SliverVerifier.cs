@@ -1,3 +1,4 @@
+using Walrus.Core.Compact;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
@@ -25,8 +26,8 @@ public static class SliverVerifier
         SliverFault[] faults = new SliverFault[slivers.Count];
         for (int i = 0; i < faults.Length; i++)
             faults[i] = CheckShape(slivers[i], metadata);
-        CheckRoots(Axis.Primary, slivers, faults, metadata, options ?? EncodingOptions.Default);
-        CheckRoots(Axis.Secondary, slivers, faults, metadata, options ?? EncodingOptions.Default);
+        foreach (Axis axis in metadata.Axes)
+            CheckRoots(axis, slivers, faults, metadata, options ?? EncodingOptions.Default);
         return faults;
     }
 
@@ -35,7 +36,7 @@ public static class SliverVerifier
     {
         if (sliver.Index.Value >= metadata.Parameters.Shards)
             return SliverFault.IndexOutOfRange;
-        if (sliver.Data.Length != metadata.SliverLength(sliver.Axis))
+        if (sliver.Data.IsEmpty || sliver.Data.Length != metadata.SliverLength(sliver.Axis))
             return SliverFault.WrongLength;
         return sliver.SymbolSize == metadata.SymbolSize ? SliverFault.None : SliverFault.WrongSymbolSize;
     }
@@ -56,11 +57,14 @@ public static class SliverVerifier
             checks.Add((i, distinct.Count - 1));
         }
 
-        Bytes32[] roots =
-            SliverRoots.Compute(metadata.Parameters, axis, metadata.SymbolSize, distinct.Count, new SliverLines([.. distinct]), options);
+        Bytes32[] roots = metadata.IsCompact
+            ? CompactColumns.RootsOf(metadata.Geometry, distinct, options)
+            : SliverRoots.Compute(metadata.Parameters, axis, metadata.SymbolSize, distinct.Count, new SliverLines([.. distinct]), options);
         foreach ((int sliver, int root) in checks)
         {
-            if (roots[root] != metadata.RootOf(slivers[sliver].Index, axis))
+            SliverIndex index = slivers[sliver].Index;
+            Bytes32 expected = metadata.IsCompact ? metadata.Metadata.ColumnRoots[index.Value] : metadata.RootOf(index, axis);
+            if (roots[root] != expected)
                 faults[sliver] = SliverFault.RootMismatch;
         }
     }

@@ -1,0 +1,63 @@
+using Walrus.Core.Buffers;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Metadata;
+using Walrus.Core.Slivers;
+
+namespace Walrus.Core.Compact;
+
+/// <summary>
+/// Decodes a compact blob and encodes it again, one row at a time. The input must be whole columns that <see cref="SliverVerifier"/>
+/// accepted. Otherwise a damaged column would make a correct blob look inconsistent.
+/// </summary>
+internal static class CompactRepair
+{
+    /// <summary>Returns the columns of the wanted pairs, in the same order. They match their roots.</summary>
+    /// <exception cref="NotEnoughSliversException">There are fewer than k distinct columns.</exception>
+    /// <exception cref="InconsistentBlobException">Encoding the blob again gives another id.</exception>
+    public static Sliver[] Rebuild(
+        VerifiedBlobMetadata metadata, IEnumerable<Sliver> columns, IReadOnlyList<SliverPairIndex> wanted, EncodingOptions? options = null)
+    {
+        MemorySliverSink sink = new(metadata.Parameters, metadata.UnencodedLength, EncodingType.Compact, wanted);
+        return TryRebuild(metadata, columns, wanted, sink, options)
+            ? [.. wanted.Select(pair => sink[pair, CompactGeometry.ColumnAxis])]
+            : throw new InconsistentBlobException(metadata.BlobId);
+    }
+
+    /// <summary>Returns whether encoding the blob again gives the same id. Every choice of k columns gives the same answer.</summary>
+    /// <exception cref="NotEnoughSliversException">There are fewer than k distinct columns.</exception>
+    public static bool IsConsistent(VerifiedBlobMetadata metadata, IEnumerable<Sliver> columns, EncodingOptions? options = null) =>
+        TryRebuild(metadata, columns, wanted: [], sink: null, options);
+
+    /// <summary>Writes the wanted columns to a sink. If the blob is inconsistent, returns false, and they must not be used.</summary>
+    /// <exception cref="NotEnoughSliversException">There are fewer than k distinct columns.</exception>
+    public static bool TryRebuild(
+        VerifiedBlobMetadata metadata, IEnumerable<Sliver> columns, IEnumerable<SliverPairIndex> wanted, ISliverSink? sink,
+        EncodingOptions? options = null)
+    {
+        DecodedRows source = new(new ColumnSet(metadata.Geometry, columns, metadata.Geometry.Rows));
+        return new BlobEncoder(metadata.Parameters).EncodeCompact(source, wanted, sink, options).BlobId == metadata.BlobId;
+    }
+
+    /// <summary>Decodes each row when the encoder reads it. The encoder reads one row at a time, from its start.</summary>
+    private sealed class DecodedRows(ColumnSet columns) : IBlobSource
+    {
+        public long Length => columns.Geometry.BlobSize;
+
+        public void Read(long offset, Span<byte> destination)
+        {
+            int rowLength = columns.Geometry.RowLength;
+            int row = (int)(offset / rowLength);
+            using RowDecoder decoder = new(columns);
+            if (destination.Length == rowLength)
+            {
+                decoder.Decode(row, destination);
+                return;
+            }
+
+            using NativeMemoryBlock padded = NativePool.Rent(rowLength);
+            decoder.Decode(row, padded.Span(0, rowLength));
+            padded.Span(0, destination.Length).CopyTo(destination);
+        }
+    }
+}
