@@ -96,7 +96,7 @@ public static class LedgerInvariants
             BlobObject? blob = item as BlobObject ?? (item as SharedBlob)?.Blob;
             if (blob is null)
                 continue;
-            if ((ulong)state.Rules.Encoding.EncodedLength((long)blob.Size) > blob.Storage.Size)
+            if (state.Rules.EncodedSize(blob.EncodingType, blob.Size) > blob.Storage.Size)
                 yield return $"S6: blob object {blob.Id} does not fit in its reservation";
             if (blob.CertifiedEpoch is { } certified && (certified < blob.RegisteredEpoch || certified >= blob.End))
                 yield return $"S6: blob object {blob.Id} was certified in epoch {certified}, outside its life";

@@ -31,7 +31,15 @@ internal static class AdoptRulesCommand
             List<Tally> tallies = [];
             foreach (Feature feature in Features.NewRules)
             {
-                SetParameterCommand.RequireAgreement(market.Body, new GovernedChange.Activate(feature));
+                // The rules of an earlier release can be adopted before all members run this one.
+                GovernedChange change = new GovernedChange.Activate(feature);
+                if (tallies.Count > 0 && SetParameterCommand.ExplainLagging(market.Body, change) is { } reason)
+                {
+                    console.Error.WriteLine($"Adopting the remaining rules {reason}");
+                    break;
+                }
+
+                SetParameterCommand.RequireAgreement(market.Body, change);
                 if (market.Body.FindMissing(feature.ToString()) is { } missing)
                     tallies.Add(await VoteAsync(owner, market, missing, cancellationToken));
             }

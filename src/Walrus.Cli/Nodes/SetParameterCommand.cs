@@ -99,13 +99,22 @@ internal static class SetParameterCommand
                 $"{set.Parameter} needs the feature {feature}.", "Run `walrus node adopt-rules`, and try again two epochs later.");
         }
 
+        if (ExplainLagging(network, change) is { } reason)
+        {
+            throw new CommandFailedException(
+                $"This change {reason}",
+                "Nothing was changed. A node states its release by itself, once every process of its cluster has been upgraded.");
+        }
+    }
+
+    /// <summary>Returns the end of a sentence that names the outdated members, or null if all members support a change.</summary>
+    public static string? ExplainLagging(StakingBody network, GovernedChange change)
+    {
         string[]? names = FindLagging(network, change);
         if (names is [])
-            return;
+            return null;
         string lagging = names is null ? "this gateway" : string.Join(", ", names.Order(StringComparer.Ordinal));
-        throw new CommandFailedException(
-            $"This change needs release {ReleaseAgreement.RequiredFor(change)} on every member, and still waits for {lagging.Visible()}.",
-            "Nothing was changed. A node states its release by itself, once every process of its cluster has been upgraded.");
+        return $"needs release {ReleaseAgreement.RequiredFor(change)} on every member, and still waits for {lagging.Visible()}.";
     }
 
     public static async Task<ObjectId> OpenProposalAsync(
@@ -136,7 +145,14 @@ internal static class SetParameterCommand
             return [];
         if (change is not GovernedChange.Activate activation || !Features.NewRules.Contains(activation.Feature))
             return network.LaggingNodes;
-        return network.MissingRules is null ? null : network.FindMissing(activation.Feature.ToString())?.LaggingNodes ?? [];
+        if (network.MissingRules is null)
+            return null;
+        if (network.FindMissing(activation.Feature.ToString()) is { } missing)
+            return missing.LaggingNodes;
+
+        // A gateway lists neither the features of later releases nor those that need a separate vote.
+        Release required = Release.Introducing(activation.Feature);
+        return [.. network.Nodes.Where(node => node.Shards > 0 && Release.Parse(node.Release) < required).Select(static node => node.Name)];
     }
 
     private static async Task<IReport> ProposeAsync(

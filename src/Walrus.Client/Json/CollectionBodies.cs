@@ -16,7 +16,8 @@ internal sealed record HoldingsBody(
 internal sealed record HoldingBody(
     BlobId BlobId, [Description("null: the blob is not certified.")] uint? EndEpoch, uint? PermanentEndEpoch,
     [Description("The owner's certified objects, at most the 16 that end last.")] OwnedCopyBody[] Owned, KeptCopyBody? Kept,
-    [Description("The latest end of a shared permanent copy, which anyone can extend."), OmitNull] uint? SharedEndEpoch = null);
+    [Description("The latest end of a shared permanent copy, which anyone can extend."), OmitNull] uint? SharedEndEpoch = null,
+    [Description("Compact for a compact blob, and otherwise absent."), OmitNull] string? EncodingType = null);
 
 internal sealed record OwnedCopyBody(ObjectId ObjectId, uint EndEpoch, bool Deletable, string? ContentType);
 

@@ -1,3 +1,4 @@
+using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
@@ -49,6 +50,8 @@ public static class CommandWords
 
     private static Phrase? OfBlob(Command command) => command switch
     {
+        RegisterBlob { EncodingType: (byte)EncodingType.Compact } c =>
+            $"registers {(c.Deletable ? "deletable " : "")}compact blob {c.BlobId} of {Words.Bytes(c.Size)}",
         RegisterBlob c => $"registers {(c.Deletable ? "deletable " : "")}blob {c.BlobId} of {Words.Bytes(c.Size)}",
         CertifyBlob c => $"certifies blob object {c.Blob}",
         ExtendBlob c => $"extends blob object {c.Blob} by {Words.Count(c.Epochs, "epoch")}",

@@ -18,6 +18,8 @@ public static class EventWords
 
     private static Phrase? OfBlob(EventBody body) => body switch
     {
+        BlobRegistered { EncodingType: (byte)EncodingType.Compact } e =>
+            $"Compact blob {e.BlobId} of {Words.Bytes(e.Size)} was registered through epoch {Last(e.EndEpoch)}.",
         BlobRegistered e => $"Blob {e.BlobId} of {Words.Bytes(e.Size)} was registered through epoch {Last(e.EndEpoch)}.",
         BlobCertified { IsExtension: true } e => $"Blob {e.BlobId} was extended through epoch {Last(e.EndEpoch)}.",
         BlobCertified e => $"Blob {e.BlobId} was certified through epoch {Last(e.EndEpoch)}.",

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Walrus.Core.Identifiers;
-using Walrus.Core.Parameters;
 using Walrus.Ledger;
 using Walrus.Ledger.Blobs;
 
@@ -34,6 +33,7 @@ public sealed record BlobView(
         (Level level, string state) = info switch
         {
             { Invalid: not null } => (Level.Alarm, "Invalid: the blob was encoded incorrectly and cannot be read."),
+            { IsCompact: true } when isCertified => (Level.Good, "Certified: every node has stored its part of this compact blob."),
             _ when isCertified => (Level.Good, "Certified: a quorum of the nodes has stored it."),
             _ when machine.IsRegistered(id) => (Level.Notice, "Pending: the blob is paid for, but not certified yet."),
             _ => (Level.Unknown, "Expired, or blocked by a deny list."),
@@ -43,7 +43,7 @@ public sealed record BlobView(
         IEnumerable<Epoch> registered = info.Objects.Values.Select(static item => item.RegisteredEpoch);
         return new BlobView(
             id, level, state, size,
-            size is { } bytes ? (ulong)new RedStuffParameters(machine.Genesis.Shards).EncodedLength((long)bytes) : null,
+            size is { } bytes ? machine.State.Rules.EncodedSize(info.EncodingType, bytes) : null,
             registered.Any() ? registered.Min().Value : info.InitialCertifiedEpoch?.Value,
             isCertified ? info.InitialCertifiedEpoch?.Value : null,
             machine.FindEnd(id)?.Value)

@@ -107,8 +107,11 @@ internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock
                 MaxBlobSize = (ulong?)options.Reading.MaxBlobSize,
             };
 
-            HoldingBody Describe(BlobId blob) =>
-                ToBody(machine.FindHolding(blob, owner), keeping) with { SharedEndEpoch = machine.FindSharedCopy(blob)?.Blob.End.Value };
+            HoldingBody Describe(BlobId blob) => ToBody(machine.FindHolding(blob, owner), keeping) with
+            {
+                SharedEndEpoch = machine.FindSharedCopy(blob)?.Blob.End.Value,
+                EncodingType = machine.IsCompact(blob) ? nameof(EncodingType.Compact) : null,
+            };
         });
     }
 }

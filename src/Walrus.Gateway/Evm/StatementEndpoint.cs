@@ -80,8 +80,14 @@ internal sealed class StatementEndpoint(LedgerReads reads, LedgerReplica replica
             return $"this node has seen no block for over {MaxHeadAgeMs / 1000} s";
         if (request.End <= request.Epoch)
             return $"the end, epoch {request.End}, has passed";
-        return request.Blobs.Where(blob => !(machine.FindPermanentEnd(blob) >= request.End))
-            .Select(blob => $"the blob {blob} is not permanent until epoch {request.End}")
-            .FirstOrDefault();
+        foreach (BlobId blob in request.Blobs)
+        {
+            if (machine.IsCompact(blob))
+                return $"the blob {blob} is compact, and contracts support only RS2";
+            if (!(machine.FindPermanentEnd(blob) >= request.End))
+                return $"the blob {blob} is not permanent until epoch {request.End}";
+        }
+
+        return null;
     }
 }

@@ -53,7 +53,7 @@ internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, C
                 node.Votes.NodeCapacity, machine.ExpectedBalance(node.Id, effective), machine.ReleaseOf(node).ToString(),
                 machine.IsAbsent(node.Id)))],
             machine.IsActive(Feature.OpenNetwork), [.. machine.LaggingMembers().Select(static node => node.Name)],
-            [.. Features.NewRules.Where(feature => !machine.HasAdopted(feature)).Select(feature => DescribeMissing(machine, feature))]);
+            [.. machine.MissingRules().Select(feature => DescribeMissing(machine, feature))]);
 
         ulong Until(ulong time) => time - Math.Min(time, now);
     }
@@ -63,7 +63,7 @@ internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, C
         Proposal? open = machine.FindProposal(feature);
         return new MissingRuleBody(
             feature.ToString(),
-            [.. machine.LaggingMembers(Release.OfNewRules).Select(static node => node.Name)],
+            [.. machine.LaggingMembers(Release.Introducing(feature)).Select(static node => node.Name)],
             open?.Id,
             [.. open?.NodeVotes.Keys ?? []],
             open is null ? 0 : ProposalTally.Of(machine.State, machine.CurrentCommittee, open).NodesFor);

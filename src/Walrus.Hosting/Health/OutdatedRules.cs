@@ -22,19 +22,26 @@ internal static class OutdatedRules
     /// </summary>
     private static string? ExplainNewRules(LedgerMachine machine)
     {
-        if (Features.NewRules.All(machine.HasAdopted))
+        Feature[] missing = [.. machine.MissingRules().Where(static feature => DescribeRisk(feature) is not null)];
+        if (missing is not [var oldest, ..])
             return null;
-        IReadOnlyList<StorageNode> lagging = machine.LaggingMembers(Release.OfNewRules);
+        Release release = Release.Introducing(oldest);
+        IReadOnlyList<StorageNode> lagging = machine.LaggingMembers(release);
         int laggingShards = lagging.Sum(node => machine.CurrentCommittee.Find(node.Id)?.Weight ?? 0);
         if (!ShardWeights.IsQuorum(machine.Genesis.Shards - laggingShards, machine.Genesis.Shards))
             return null;
-        string risk = machine.HasAdopted(Feature.AssuredRenewals)
-            ? "a node with much data can lose its shards to a deadline"
-            : "anybody who buys up an epoch can block renewals";
-        return $"This network lacks the rules of release {Release.OfNewRules}, so {risk}. "
+        return $"This network lacks the rules of release {release}, so {DescribeRisk(oldest)}. "
             + (lagging.Count > 0 ? $"Upgrade {NamesOf(lagging)} first. " : "")
             + "All operators should run `walrus node adopt-rules --keys DIR` in the same epoch.";
     }
+
+    /// <summary>Describes what can go wrong without a feature. Returns null if the feature is only a convenience.</summary>
+    private static string? DescribeRisk(Feature feature) => feature switch
+    {
+        Feature.AssuredRenewals => "anybody who buys up an epoch can block renewals",
+        Feature.SizedChallenges or Feature.DeclaredRepairs => "a node with much data can lose its shards to a deadline",
+        _ => null,
+    };
 
     private static string NamesOf(IEnumerable<StorageNode> nodes) =>
         string.Join(", ", nodes.Select(static node => node.Name).Order(StringComparer.Ordinal));

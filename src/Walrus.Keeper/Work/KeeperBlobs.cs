@@ -34,12 +34,22 @@ internal sealed class KeeperBlobs(
     public bool IsCertified(BlobId blob) => replica.Read(machine => machine.IsCertified(blob));
 
     /// <summary>
-    /// Finds a blob that cannot be stored, in which case paying for the others would be wasted. The blocklist does not apply to renewals.
+    /// Explains why a blob cannot be stored or proven, in which case paying for the others would be wasted. Returns null if all can.
+    /// The blocklist does not apply to renewals.
     /// </summary>
-    public BlobId? FindRefused(IEnumerable<BlobId> blobs, bool isNew) => replica.Read(machine => blobs
-        .Where(blob => machine.FindBlob(blob)?.IsClosed == true || (isNew && services.Blocklist?.Contains(blob) == true))
-        .Cast<BlobId?>()
-        .FirstOrDefault());
+    public string? ExplainRefusal(IEnumerable<BlobId> blobs, bool isNew) => replica.Read(machine =>
+    {
+        foreach (BlobId blob in blobs)
+        {
+            BlobInfo? info = machine.FindBlob(blob);
+            if (info is { IsClosed: true } || (isNew && services.Blocklist?.Contains(blob) == true))
+                return $"the blob {blob} is blocked or invalid";
+            if (info is { IsCompact: true })
+                return $"the blob {blob} is compact, and contracts support only RS2";
+        }
+
+        return null;
+    });
 
     public async Task<IEnumerable<BlobId>> ListAsync(BlobId collection, CancellationToken cancellationToken) =>
         (await services.UnfilteredCollections.OpenAsync(collection, cancellationToken)).Blobs;

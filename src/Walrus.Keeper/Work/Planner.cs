@@ -266,8 +266,7 @@ internal sealed class Planner(
         entry.Flaw
         ?? (settings.Prices.Find(token) is null ? $"the keeper does not accept the token {token.ToTokenName()}"
         : entry.Tree is { } tree && tree.Root != root ? "its root is not that of its contents"
-        : blobs.FindRefused(entry.Blobs, isNew: entry is OrderEntry) is { } refused ? $"the blob {refused} is blocked or invalid"
-        : null);
+        : blobs.ExplainRefusal(entry.Blobs, isNew: entry is OrderEntry));
 
     /// <summary>
     /// Checks that the owner cannot redirect the payment after the keeper has bought the storage. Returns the risk, or null.

@@ -12,7 +12,7 @@ internal readonly record struct Occupancy(StorageReservation Storage, ulong Live
     public ulong EmptyBytes => Pricing.Units(Storage.Size) == Pricing.Units(LiveBytes) ? 0 : Storage.Size - LiveBytes;
 
     public static Occupancy Of(LedgerState state, BlobObject blob) =>
-        new(blob.Storage, (ulong)state.Rules.Encoding.EncodedLength((long)blob.Size));
+        new(blob.Storage, state.Rules.EncodedSize(blob.EncodingType, blob.Size));
 
     public static Occupancy Of(StoragePool pool) => new(pool.Storage, pool.UsedBytes);
 

@@ -1,6 +1,7 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Events;
+using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Blobs;
 
@@ -17,15 +18,19 @@ public sealed partial record BlobInfo
     public bool IsClosed => Invalid is not null || Denied is not null;
 
     internal BlobInfo DeniedAt(Epoch at, EventPlace place) =>
-        IsClosed ? this : new BlobInfo(BlobId) { Denied = new DeniedBlob(at, place.Id) };
+        IsClosed ? this : new BlobInfo(BlobId) { EncodingType = EncodingType, Denied = new DeniedBlob(at, place.Id) };
 
-    private void WriteDenied(BcsWriter writer)
+    private void WriteDenialAndEncoding(BcsWriter writer)
     {
-        writer.Bool(Denied is not null);
+        FlagPair.Write(writer, Denied is not null, IsCompact);
         Denied?.Write(writer);
     }
 
-    private BlobInfo WithDenied(ref BcsReader reader) => reader.Bool() ? this with { Denied = DeniedBlob.Read(ref reader) } : this;
+    private BlobInfo WithDenialAndEncoding(ref BcsReader reader) => this with
+    {
+        Denied = FlagPair.Read(ref reader, out bool isCompact) ? DeniedBlob.Read(ref reader) : null,
+        EncodingType = isCompact ? EncodingType.Compact : EncodingType.RS2,
+    };
 }
 
 /// <summary>Records when a blob was denied network-wide.</summary>

@@ -17,6 +17,9 @@ public sealed partial record BlobInfo
     /// <summary>The blob.</summary>
     public BlobId BlobId { get; }
 
+    /// <summary>The blob's encoding. An id that became invalid or denied before it was registered counts as RS2.</summary>
+    public EncodingType EncodingType { get; internal init; } = EncodingType.RS2;
+
     /// <summary>Set once the id is certified as invalid. All later changes to the blob are ignored.</summary>
     public InvalidBlob? Invalid { get; private init; }
 
@@ -54,6 +57,8 @@ public sealed partial record BlobInfo
     /// objects.
     /// </summary>
     internal ulong? BurnedSize { get; init; }
+
+    internal bool IsCompact => EncodingType == EncodingType.Compact;
 
     /// <summary>Whether the entry holds no information and can be removed.</summary>
     internal bool IsEmpty => !IsClosed && Objects.IsEmpty && Pooled.IsEmpty;
@@ -104,7 +109,7 @@ public sealed partial record BlobInfo
     internal BlobInfo ExpiredAt(Epoch now) => Without([.. Objects.Values.Where(item => item.End <= now)]);
 
     internal BlobInfo Invalidated(Epoch at, EventPlace place) =>
-        Invalid is not null ? this : new BlobInfo(BlobId) { Invalid = new InvalidBlob(at, place.Id) };
+        Invalid is not null ? this : new BlobInfo(BlobId) { EncodingType = EncodingType, Invalid = new InvalidBlob(at, place.Id) };
 
     internal void Write(BcsWriter writer)
     {
@@ -124,7 +129,7 @@ public sealed partial record BlobInfo
         WriteOptional(writer, PermanentCertified);
         writer.Vector(Objects, static (w, item) => item.Value.Write(w));
         WritePooled(writer);
-        WriteDenied(writer);
+        WriteDenialAndEncoding(writer);
     }
 
     /// <summary>Reads the format that <see cref="Write"/> produces. The counts are recomputed from the objects.</summary>
@@ -147,7 +152,7 @@ public sealed partial record BlobInfo
             DeletableTotal = info.Objects.Values.Count(static item => item.Deletable),
             DeletableCertified = info.Objects.Values.Count(static item => item.Deletable && item.CertifiedEpoch is not null),
         };
-        return info.WithPooled(ref reader).WithDenied(ref reader);
+        return info.WithPooled(ref reader).WithDenialAndEncoding(ref reader);
     }
 
     private BlobInfo Without(IReadOnlyList<BlobObjectInfo> gone)

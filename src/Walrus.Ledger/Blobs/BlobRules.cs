@@ -19,17 +19,18 @@ internal static class BlobRules
     {
         StorageReservation storage = context.Owned<StorageReservation>(command.Reservation);
         LedgerException.Require(storage.Covers(context.Now), Reason.EResourceBounds);
-        LedgerException.Require(command.EncodingType == (byte)EncodingType.RS2, Reason.EInvalidEncodingType);
-        ulong encodedSize = EncodedSize(context, command.Size);
+        EncodingType type = (EncodingType)command.EncodingType;
+        LedgerException.Require(IsSupported(context, type), Reason.EInvalidEncodingType);
+        ulong encodedSize = EncodedSize(context, type, command.Size);
         LedgerException.Require(encodedSize <= storage.Size, Reason.EResourceSize);
-        BlobId derived = BlobIdDerivation.Derive(EncodingType.RS2, command.Size, command.RootHash);
+        BlobId derived = BlobIdDerivation.Derive(type, command.Size, command.RootHash);
         LedgerException.Require(derived == command.BlobId, Reason.EInvalidBlobId);
-        BlobInfo info = BlobRegistry.GetAllowed(context.State, command.BlobId);
+        BlobInfo info = BlobRegistry.GetAllowed(context.State, command.BlobId) with { EncodingType = type };
         LiveSpace.Admit(context.State, storage.End, encodedSize);
         context.Pay(SpaceMarket.TakeWriteFee(context.State, encodedSize), CostKind.Write);
 
         BlobObject blob = new(
-            context.NewObjectId(), context.Sender, context.Now, command.BlobId, command.Size, EncodingType.RS2,
+            context.NewObjectId(), context.Sender, context.Now, command.BlobId, command.Size, type,
             CertifiedEpoch: null, storage, command.Deletable, Attributes: null);
         context.Remove(storage.Id);
         context.Put(blob);
@@ -42,12 +43,17 @@ internal static class BlobRules
     public static void Certify(TransactionContext context, CertifyBlob command)
     {
         BlobObject blob = context.Owned<BlobObject>(command.Blob);
-        StorageConfirmation message = context.Certified<StorageConfirmation>(command.Certificate, IntentType.StorageConfirmation);
+        CertifiedMessage certified = context.Verify(command.Certificate, IntentType.StorageConfirmation);
+        StorageConfirmation message = (StorageConfirmation)certified.Message.Body;
         LedgerException.Require(message.BlobId == blob.BlobId, Reason.EInvalidBlobId);
         LedgerException.Require(blob.CertifiedEpoch is null, Reason.EAlreadyCertified);
         LedgerException.Require(context.Now < blob.End, Reason.EResourceBounds);
         LedgerException.Require(message.Persistence.IsDeletable == blob.Deletable, Reason.EInvalidBlobPersistenceType);
         LedgerException.Require(!blob.Deletable || message.Persistence.DeletableObject == blob.Id, Reason.EInvalidBlobObject);
+
+        // A compact blob needs n - f honest shards, and f of the signers may be lying.
+        if (blob.EncodingType == EncodingType.Compact)
+            LedgerException.Require(certified.Weight == context.Rules.Shards, Reason.ENotEnoughStake);
 
         context.Put(blob with { CertifiedEpoch = context.Now });
         EventPlace place = context.Emit(new BlobCertified(
@@ -83,7 +89,7 @@ internal static class BlobRules
         LedgerException.Require(context.Now < blob.End, Reason.EResourceBounds);
         context.Remove(blob.Id);
         context.Put(blob.Storage);
-        LiveSpace.Remove(context.State, blob.End, EncodedSize(context, blob.Size));
+        LiveSpace.Remove(context.State, blob.End, EncodedSize(context, blob.EncodingType, blob.Size));
         context.Emit(new BlobDeleted(context.Now, blob.BlobId, blob.End, blob.Id, blob.CertifiedEpoch is not null));
         BlobRegistry.Put(context.State, BlobRegistry.Get(context.State, blob.BlobId).Deleted(blob.Id));
     }
@@ -93,7 +99,8 @@ internal static class BlobRules
         BlobObject blob = context.Owned<BlobObject>(command.Blob);
         context.Remove(blob.Id);
         context.Emit(new BlobBurned(context.Now, blob.BlobId, blob.Id));
-        if (context.State.IsActive(Feature.SizedChallenges) && context.State.Blobs.Find(blob.BlobId) is { BurnedSize: null } info)
+        bool recordsSize = blob.EncodingType == EncodingType.Compact || context.State.IsActive(Feature.SizedChallenges);
+        if (recordsSize && context.State.Blobs.Find(blob.BlobId) is { BurnedSize: null } info)
             BlobRegistry.Put(context.State, info with { BurnedSize = blob.Size });
     }
 
@@ -130,19 +137,22 @@ internal static class BlobRules
         return blob with { Storage = storage };
     }
 
-    /// <summary>Checks that a blob's id, size and encoding are consistent, and returns its encoded size.</summary>
+    /// <summary>Checks the id of a pooled blob or event blob, which must use RS2, and returns its encoded size.</summary>
     public static ulong RequireEncodable(TransactionContext context, BlobId blob, Bytes32 rootHash, ulong size, byte encodingType)
     {
         LedgerException.Require(encodingType == (byte)EncodingType.RS2, Reason.EInvalidEncodingType);
-        ulong encodedSize = EncodedSize(context, size);
+        ulong encodedSize = EncodedSize(context, EncodingType.RS2, size);
         LedgerException.Require(BlobIdDerivation.Derive(EncodingType.RS2, size, rootHash) == blob, Reason.EInvalidBlobId);
         return encodedSize;
     }
 
-    private static ulong EncodedSize(TransactionContext context, ulong size)
+    private static bool IsSupported(TransactionContext context, EncodingType type) =>
+        type == EncodingType.RS2 || (type == EncodingType.Compact && context.State.IsActive(Feature.CompactBlobs));
+
+    private static ulong EncodedSize(TransactionContext context, EncodingType type, ulong size)
     {
         // A blob that is too large for this network's shard count cannot fit in any reservation.
         LedgerException.Require(size <= (ulong)context.Rules.Encoding.MaxBlobSize, Reason.EResourceSize);
-        return (ulong)context.Rules.Encoding.EncodedLength((long)size);
+        return context.Rules.EncodedSize(type, size);
     }
 }

@@ -22,6 +22,8 @@ public sealed partial record AnnounceDenyList(ObjectId Node, Bytes32 Root, ulong
 [Command(62)]
 public sealed partial record CertifyDenyList(ObjectId Node, Certificate Certificate) : Command
 {
+    internal override (Certificate Certificate, IntentType Type)? Evidence => (Certificate, IntentType.DenyListUpdate);
+
     internal override void Execute(TransactionContext context) => DenyListRules.Certify(context, this);
 }
 
@@ -30,6 +32,8 @@ public sealed partial record CertifyDenyList(ObjectId Node, Certificate Certific
 [Command(63)]
 public sealed partial record DeleteDeniedBlob(Certificate Certificate) : Command
 {
+    internal override (Certificate Certificate, IntentType Type)? Evidence => (Certificate, IntentType.DenyListedBlobDeleted);
+
     internal override void Execute(TransactionContext context) => DenyListRules.DeleteBlob(context, this);
 }
 
@@ -39,6 +43,8 @@ public sealed partial record DeleteDeniedBlob(Certificate Certificate) : Command
 [Command(64)]
 public sealed partial record UpdateProtocolVersion(ObjectId Node, Certificate Certificate) : Command
 {
+    internal override (Certificate Certificate, IntentType Type)? Evidence => (Certificate, IntentType.ProtocolVersion);
+
     internal override void Execute(TransactionContext context) => DenyListRules.UpdateProtocolVersion(context, this);
 }
 

@@ -29,6 +29,8 @@ public sealed partial record RegisterPooledBlob(
 [Command(43)]
 public sealed partial record CertifyPooledBlob(PoolArgument Pool, BlobId BlobId, Certificate Certificate) : Command
 {
+    internal override (Certificate Certificate, IntentType Type)? Evidence => (Certificate, IntentType.StorageConfirmation);
+
     internal override void Execute(TransactionContext context) => PooledBlobRules.Certify(context, this);
 }
 

@@ -119,8 +119,11 @@ internal sealed class TransactionContext
 
     /// <summary>Verifies a certificate of the current committee and returns its content.</summary>
     /// <exception cref="InvalidCertificateException">The certificate is invalid.</exception>
-    public T Certified<T>(Certificate certificate, IntentType type) where T : MessageBody =>
-        (T)_verifiers.Certificates.Verify(certificate, State.Epochs.Value.Current.Certifying, type).Message.Body;
+    public T Certified<T>(Certificate certificate, IntentType type) where T : MessageBody => (T)Verify(certificate, type).Message.Body;
+
+    /// <summary>Verifies a certificate of the current committee, and returns its message and signers.</summary>
+    public CertifiedMessage Verify(Certificate certificate, IntentType type) =>
+        _verifiers.Certificates.Verify(certificate, State.Epochs.Value.Current.Certifying, type);
 
     /// <summary>Whether a proof of possession is valid in the current epoch.</summary>
     public bool IsProven(ProofOfPossession claim, ReadOnlySpan<byte> proof) => _verifiers.Possession.IsProven(claim, Now, proof);

@@ -38,6 +38,9 @@ public enum Feature : ushort
     /// Lets a node that is rebuilding its shards declare a repair. The node then keeps the shards for a limited time, without rewards.
     /// </summary>
     DeclaredRepairs = 6,
+
+    /// <summary>Allows blobs in the compact encoding, which take a third of the space and need a certificate from every shard.</summary>
+    CompactBlobs = 7,
 }
 
 /// <summary>The list of all known features.</summary>
@@ -48,11 +51,19 @@ public static class Features
     [
         Feature.DeniedBlobsEnd, Feature.ShortChallenges, Feature.OpenNetwork,
         Feature.AssuredRenewals, Feature.SizedChallenges, Feature.DeclaredRepairs,
+        Feature.CompactBlobs,
     ];
 
-    /// <summary>The features of release 1.2. Every new network has them, and an older network adopts them together.</summary>
-    internal static readonly ImmutableArray<Feature> NewRules = [Feature.AssuredRenewals, Feature.SizedChallenges, Feature.DeclaredRepairs];
+    /// <summary>The features since release 1.2. New networks start with them, and an older network adopts them together.</summary>
+    internal static readonly ImmutableArray<Feature> NewRules = [.. All.Where(static feature => feature >= Feature.AssuredRenewals)];
 
     /// <summary>Whether there is a feature with this number.</summary>
     public static bool IsKnown(Feature feature) => All.Contains(feature);
+
+    /// <summary>
+    /// Returns the new rules that suit a network. Independent operators vote for compact blobs separately, because one absent member
+    /// prevents every compact store.
+    /// </summary>
+    internal static IEnumerable<Feature> NewRulesFor(bool ordersByCommittee) =>
+        NewRules.Where(feature => !ordersByCommittee || feature != Feature.CompactBlobs);
 }

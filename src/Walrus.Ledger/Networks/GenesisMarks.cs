@@ -32,8 +32,12 @@ internal static class GenesisMarks
         return genesis.WithMark([.. FeaturePrefix, .. number]);
     }
 
-    /// <summary>Returns a copy of the genesis with the features that every new network has.</summary>
-    public static Genesis WithNewRules(this Genesis genesis) => Features.NewRules.Aggregate(genesis, With);
+    /// <summary>Returns a copy of the genesis with the features of a new network, which depend on who orders its ledger.</summary>
+    public static Genesis WithNewRules(this Genesis genesis)
+    {
+        bool ordersByCommittee = genesis.Parameters.Contains(new GenesisParameter(GovernedParameter.CommitteeOrdering, 1));
+        return Features.NewRulesFor(ordersByCommittee).Aggregate(genesis, With);
+    }
 
     /// <summary>
     /// Returns a copy of the genesis in which the disk speed for challenges is divided by the number of nodes that share a disk.

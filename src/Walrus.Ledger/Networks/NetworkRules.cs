@@ -16,4 +16,7 @@ internal sealed record NetworkRules(int Shards, ulong EpochDurationMs, uint MaxE
 
     /// <summary>The encoding parameters for the shard count.</summary>
     public RedStuffParameters Encoding => _encoding ??= new RedStuffParameters(Shards);
+
+    /// <summary>Returns the capacity that a blob with this unencoded size takes.</summary>
+    public ulong EncodedSize(EncodingType type, ulong size) => (ulong)Encoding.EncodedLength((long)size, type);
 }

@@ -26,6 +26,7 @@ internal sealed class LedgerIndexes
         Reservations = new(session, Section.Reservations);
         Published = new(session);
         Marks = new(session);
+        Compact = new(session);
         session?.Mirror(Section.CertifiedBytes, _certifiedBytes, Total.Format);
     }
 
@@ -38,6 +39,8 @@ internal sealed class LedgerIndexes
     public PublishedObjects Published { get; }
 
     public MarkSweeper Marks { get; }
+
+    public CompactIndex Compact { get; }
 
     public ulong CertifiedBytes => _certifiedBytes.Value.Value;
 
@@ -108,6 +111,8 @@ internal sealed class LedgerIndexes
             _certified.Replace((blob, size), null);
             _certifiedByPosition.Replace((former, blob), null);
             _certifiedBytes.Value = new Total(unchecked(CertifiedBytes - size));
+            if (before.IsCompact)
+                Compact.Remove(state.Rules, blob, former, size);
         }
 
         if (after?.CertifiedPosition is { } position)
@@ -116,6 +121,8 @@ internal sealed class LedgerIndexes
             _certified.Replace(null, (after.BlobId, size));
             _certifiedByPosition.Replace(null, (position, after.BlobId));
             _certifiedBytes.Value = new Total(unchecked(CertifiedBytes + size));
+            if (after.IsCompact)
+                Compact.Add(state.Rules, after.BlobId, position, size);
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Releases;
 
@@ -12,11 +13,8 @@ internal readonly record struct Release(ushort Major, ushort Minor) : IComparabl
     /// <summary>Release 1.0, whose nodes do not state their release.</summary>
     public static readonly Release First = new(1, 0);
 
-    /// <summary>The release that introduced <see cref="Networks.Feature.OpenNetwork"/>.</summary>
+    /// <summary>The release that introduced <see cref="Feature.OpenNetwork"/>.</summary>
     public static readonly Release OfOpenNetwork = new(1, 1);
-
-    /// <summary>The release that introduced <see cref="Networks.Features.NewRules"/>.</summary>
-    public static readonly Release OfNewRules = new(1, 2);
 
     /// <summary>The release of this program.</summary>
     public static readonly Release Current = new(1, 3);
@@ -29,6 +27,15 @@ internal readonly record struct Release(ushort Major, ushort Minor) : IComparabl
         CultureInfo culture = CultureInfo.InvariantCulture;
         return Max(First, new Release(ushort.Parse(major, culture), ushort.Parse(minor, culture)));
     }
+
+    /// <summary>Returns the release that introduced a feature.</summary>
+    public static Release Introducing(Feature feature) => feature switch
+    {
+        <= Feature.ShortChallenges => First,
+        Feature.OpenNetwork => OfOpenNetwork,
+        <= Feature.DeclaredRepairs => new Release(1, 2),
+        _ => new Release(1, 3),
+    };
 
     public static Release StatedIn(NodeProfile profile) => Parse(profile.Metadata.Extra.Find(ProfileKey));
 

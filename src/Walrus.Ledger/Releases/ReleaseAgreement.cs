@@ -24,7 +24,7 @@ internal static class ReleaseAgreement
     public static Release RequiredFor(GovernedChange change)
     {
         if (change is GovernedChange.Activate activation && Features.NewRules.Contains(activation.Feature))
-            return Release.OfNewRules;
+            return Release.Introducing(activation.Feature);
         return IsKnownToFirstRelease(change) ? Release.First : Release.OfOpenNetwork;
     }
 
@@ -43,12 +43,8 @@ internal static class ReleaseAgreement
     /// </summary>
     public static Release Of(LedgerState state, StorageNode node) => Release.Max(Release.StatedIn(node.Profile), Implied(state));
 
-    private static Release Implied(LedgerState state)
-    {
-        if (Features.NewRules.Any(state.IsActive))
-            return Release.OfNewRules;
-        return state.IsActive(Feature.OpenNetwork) ? Release.OfOpenNetwork : Release.First;
-    }
+    private static Release Implied(LedgerState state) =>
+        Features.All.Where(state.IsActive).Select(Release.Introducing).Aggregate(Release.First, Release.Max);
 
     /// <summary>
     /// Lists the members of the current and next committees. Until the next one is chosen, it is forecast from the current stakes.

@@ -5,11 +5,15 @@ namespace Walrus.Ledger.Stores;
 /// <summary>Persists the small parts of the state that stay in memory. The stored copies are read only when the ledger is opened.</summary>
 internal static class Mirrors
 {
-    public static void Mirror<T>(this StoreSession session, Section section, Cell<T> cell, ValueFormat<T> format) where T : class
+    /// <summary>Persists a cell. An optional cell is not stored until it changes, so older stores need not have it.</summary>
+    public static void Mirror<T>(this StoreSession session, Section section, Cell<T> cell, ValueFormat<T> format, bool isOptional = false)
+        where T : class
     {
         byte[] key = [(byte)section];
         T? saved = null;
-        if (!session.IsNew)
+        if (isOptional && session.Find(key) is null)
+            saved = cell.Value;
+        else if (!session.IsNew)
             cell.Value = saved = session.Get(key, format);
         session.Saving += () =>
         {

@@ -1,6 +1,9 @@
 namespace Walrus.Ledger.Stores;
 
-/// <summary>The first byte of each key in a store. Any change here needs a new <see cref="StoredHead.LayoutVersion"/>.</summary>
+/// <summary>
+/// The first byte of each key in a store. A change needs a new <see cref="StoredHead.LayoutVersion"/>, unless it appends a section that
+/// would be empty in all existing stores.
+/// </summary>
 internal enum Section : byte
 {
     Head,
@@ -64,4 +67,8 @@ internal enum Section : byte
     SitesAndKeptByOwner,
     Snapshots,
     SnapshotsByOwner,
+
+    // Sections that release 1.2 does not have
+    CompactByPosition,
+    CompactSums,
 }

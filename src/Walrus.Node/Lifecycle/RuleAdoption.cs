@@ -27,7 +27,7 @@ internal sealed partial class RuleAdoption(
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        if (replica.Read(static machine => Features.NewRules.All(machine.HasAdopted)))
+        if (replica.Read(static machine => machine.MissingRules() is []))
             return StepResult.Finished;
         if (replica.Read(FindNext) is not { } ballot)
             return StepResult.Done;
@@ -40,14 +40,14 @@ internal sealed partial class RuleAdoption(
 
     private Ballot? FindNext(LedgerMachine machine)
     {
-        if (machine.EpochStatus.StartMs is null || machine.LaggingMembers(Release.OfNewRules).Count > 0)
+        if (machine.EpochStatus.StartMs is null || machine.LaggingMembers(Release.Current).Count > 0)
             return null;
         ObjectId[] members = [.. machine.CurrentCommittee.Members.Select(static member => member.Node)];
         ObjectId[] voters = [.. members.Where(HasOwnVote)];
         if (voters is [] || members.Any(member => FindLocal(member) is null))
             return null;
 
-        foreach (Feature feature in Features.NewRules.Where(feature => !machine.HasAdopted(feature)))
+        foreach (Feature feature in machine.MissingRules())
         {
             if (machine.FindProposal(feature) is not { } proposal)
                 return new Ballot(FindLocal(voters[0])!, new ProposeChange(voters[0], new GovernedChange.Activate(feature), default));

@@ -42,7 +42,7 @@ internal sealed partial class StorageProver(
     /// <summary>
     /// Returns a proof that the blobs are stored until the first of them expires. Identical requests within a few seconds share one proof.
     /// </summary>
-    /// <exception cref="BlobNotPermanentException">One of the blobs is not permanent.</exception>
+    /// <exception cref="BlobNotPermanentException">One of the blobs is not permanent, or is compact.</exception>
     /// <exception cref="ProofUnavailableException">Too few nodes signed.</exception>
     /// <exception cref="LedgerBehindException">This process's replica is not up to date.</exception>
     public Task<StorageProof> ProveAsync(BlobTree tree, CancellationToken cancellationToken) =>
@@ -70,8 +70,13 @@ internal sealed partial class StorageProver(
         }
     }
 
-    private static BlobNotPermanentException NotPermanent(LedgerMachine machine, BlobId blob) => new(
-        blob, machine.IsCertified(blob) ? "is deletable; store it as permanent" : "is unknown, expired, not certified or invalid");
+    private static Epoch RequireProvableEnd(LedgerMachine machine, BlobId blob)
+    {
+        if (machine.IsCompact(blob))
+            throw new BlobNotPermanentException(blob, "is compact, and contracts support only RS2; store it with that encoding");
+        return machine.FindPermanentEnd(blob) ?? throw new BlobNotPermanentException(
+            blob, machine.IsCertified(blob) ? "is deletable; store it as permanent" : "is unknown, expired, not certified or invalid");
+    }
 
     private static string Explain(IEnumerable<Response> responses) =>
         responses.Select(static response => response.Refusal).OfType<string>().FirstOrDefault() is { } refusal
@@ -80,7 +85,7 @@ internal sealed partial class StorageProver(
 
     private (StatementRequest, CommitteeRoster) Draft(LedgerMachine machine, BlobTree tree)
     {
-        Epoch end = tree.Blobs.Min(blob => machine.FindPermanentEnd(blob) ?? throw NotPermanent(machine, blob));
+        Epoch end = tree.Blobs.Min(blob => RequireProvableEnd(machine, blob));
         StatementRequest request = new(machine.Head.Height, machine.Epoch, clock.GetUnixMilliseconds(), end, tree.Blobs);
         return (request, CommitteeRoster.Of(machine.CurrentCommittee));
     }

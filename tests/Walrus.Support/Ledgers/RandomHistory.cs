@@ -21,7 +21,7 @@ internal sealed class RandomHistory(TestLedger ledger, Random random)
     {
         Genesis genesis = Make.Genesis(epochMs: TestLedger.DayMs);
         Genesis withFees = genesis.With(Feature.OpenNetwork) with { Parameters = [new(GovernedParameter.CommitteeOrdering, 1)] };
-        TestLedger ledger = new((seed % 3) switch { 0 => genesis, 1 => withFees, _ => withFees.WithNewRules() });
+        TestLedger ledger = new((seed % 3) switch { 0 => genesis, 1 => withFees, _ => withFees.WithNewRules().With(Feature.CompactBlobs) });
         RandomHistory history = new(ledger, new Random(seed));
         for (int epoch = 0; epoch < epochs; epoch++)
             history.RunEpoch(isSpike: epoch % 4 is 1 or 2);
@@ -70,7 +70,10 @@ internal sealed class RandomHistory(TestLedger ledger, Random random)
     private void Publish()
     {
         Ed25519Account owner = ledger.Developer;
-        BlobObject blob = ledger.Certify(owner, ledger.Register(owner, NextRoot(), random.Next(3) == 0, (uint)random.Next(1, 4)));
+        bool isCompact = ledger.Machine.IsActive(Feature.CompactBlobs) && _blobs.Count % 2 == 0;
+        EncodingType type = isCompact ? EncodingType.Compact : EncodingType.RS2;
+        BlobObject registered = ledger.Register(owner, NextRoot(), random.Next(3) == 0, (uint)random.Next(1, 4), type: type);
+        BlobObject blob = ledger.Certify(owner, registered);
         (string Key, string Value)[] attributes =
         [
             (PublishedObjects.TypeAttribute, PublishedObjects.RootType),

@@ -75,13 +75,14 @@ public sealed partial class TestLedger
         Assert.Equal(reason, Run(account, commands).Status.AbortReason);
 
     /// <summary>Buys space and registers a blob in one transaction.</summary>
-    public BlobObject Register(Ed25519Account account, ulong root, bool deletable = false, uint epochs = 3, ulong size = 1000)
+    public BlobObject Register(
+        Ed25519Account account, ulong root, bool deletable = false, uint epochs = 3, ulong size = 1000,
+        EncodingType type = EncodingType.RS2)
     {
-        ulong encoded = (ulong)new Core.Parameters.RedStuffParameters(Machine.Genesis.Shards).EncodedLength((long)size);
         TransactionEffects effects = Ok(
             account,
-            new ReserveSpace(encoded, epochs),
-            new RegisterBlob(ObjectArgument.Created(0), Make.Blob(root, size), Make.Bytes(root), size, 1, deletable));
+            new ReserveSpace(Machine.State.Rules.EncodedSize(type, size), epochs),
+            new RegisterBlob(ObjectArgument.Created(0), Make.Blob(root, size, type), Make.Bytes(root), size, (byte)type, deletable));
         return effects.Created.Select(Machine.FindBlobObject).OfType<BlobObject>().Single();
     }
 

@@ -52,6 +52,12 @@ public sealed class OpenNetworkTests
 
         await network.Clock.AdvanceEpochsAsync(2, Cancel);
         Assert.True(network.Ledger.Read(static machine => machine.IsActive(Feature.AssuredRenewals)));
+        (await AdoptAsync(all)).AssertFails(1, "needs release 1.3 on every member, and still waits for node-0, node-1, node-2, node-3.");
+
+        await StateAsync(network, "1.3", 0, 1, 2, 3);
+        Assert.Contains("CompactBlobs: 40 of 40 shards", (await AdoptAsync(all)).Out, StringComparison.Ordinal);
+        await network.Clock.AdvanceEpochsAsync(2, Cancel);
+        Assert.True(network.Ledger.Read(static machine => Features.NewRules.All(machine.IsActive)));
         Assert.Contains("already", (await AdoptAsync(all)).Out, StringComparison.Ordinal);
 
         Task<CliRun> AdoptAsync(string keys, params string[] more) => live.RunAsync(["node", "adopt-rules", "--keys", keys, .. more]);
