@@ -2,6 +2,7 @@ using BenchmarkDotNet.Running;
 using Walrus.Benchmarks;
 using Walrus.Benchmarks.Aged;
 using Walrus.Benchmarks.Challenges;
+using Walrus.Benchmarks.Encoding;
 using Walrus.Benchmarks.Ledger;
 using Walrus.Benchmarks.Network;
 using Walrus.Benchmarks.S3;
@@ -12,6 +13,8 @@ if (args is ["ledger", ..])
     return await LedgerBenchmark.RunAsync(args[1..]);
 if (args is ["store", ..])
     return await StoreThroughput.RunAsync(args[1..]);
+if (args is ["compact"])
+    return CompactCosts.Run();
 if (args is ["space"])
     return await StoreSpace.RunAsync();
 if (args is ["challenge", ..])

@@ -3,7 +3,6 @@ using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Merkle;
-using Walrus.Core.Metadata;
 using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Compact;
@@ -16,12 +15,6 @@ internal static class CompactColumns
 
     /// <summary>Returns the tree of a whole column. Its proof of leaf r is the Merkle path of the symbol in row r.</summary>
     public static MerkleTree TreeOf(Sliver column) => MerkleTree.FromLeaves(column.Data.Span, column.SymbolSize);
-
-    /// <summary>Returns whether the path proves that the symbol is in this column and row of the blob.</summary>
-    public static bool VerifySymbol(VerifiedBlobMetadata metadata, int column, int row, ReadOnlySpan<byte> symbol, MerkleProof path) =>
-        symbol.Length == metadata.SymbolSize
-        && path.Path.Length == MerkleColumns.Height(metadata.Geometry.Rows)
-        && path.Verify(metadata.Metadata.ColumnRoots[column], symbol, row, metadata.Geometry.Rows);
 
     /// <summary>Computes the roots of whole columns, which must have the geometry's length.</summary>
     public static Bytes32[] RootsOf(CompactGeometry geometry, IReadOnlyList<Sliver> columns, EncodingOptions options)
