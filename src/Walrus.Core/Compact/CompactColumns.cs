@@ -1,6 +1,6 @@
-using System.Runtime.InteropServices;
 using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
+using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Merkle;
 using Walrus.Core.Slivers;
@@ -58,7 +58,7 @@ internal static class CompactColumns
             }
 
             MerkleColumns.RootsOf(leaves, count, geometry.Rows);
-            MemoryMarshal.Cast<byte, Bytes32>(leaves)[..count].CopyTo(roots.AsSpan(first));
+            Digests.Read(leaves, roots.AsSpan(first, count));
         }
     }
 }

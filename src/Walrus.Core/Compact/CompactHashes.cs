@@ -1,5 +1,5 @@
-using System.Runtime.InteropServices;
 using Walrus.Core.Encoding;
+using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Merkle;
 using Walrus.Core.Metadata;
@@ -20,14 +20,17 @@ internal sealed class CompactHashes(CompactGeometry geometry) : IDisposable
     {
         int stride = geometry.Columns * Bytes32.Length;
         Span<Bytes32> hashes = _rowHashes.AsSpan(block * BlockRows, leaves.Length / stride);
-        MerkleHasher.HashLeaves(leaves, geometry.SourceColumns * Bytes32.Length, stride, hashes.Length, MemoryMarshal.AsBytes(hashes));
+        Span<byte> digests = stackalloc byte[BlockRows * Bytes32.Length];
+        MerkleHasher.HashLeaves(leaves, geometry.SourceColumns * Bytes32.Length, stride, hashes.Length, digests);
+        Digests.Read(digests, hashes);
         _columnTrees.Add(block, leaves);
     }
 
     public BlobMetadata ToMetadata(EncodingOptions options)
     {
-        ReadOnlySpan<Bytes32> roots = MemoryMarshal.Cast<byte, Bytes32>(_columnTrees.Roots(options));
-        return new BlobMetadata((ulong)geometry.BlobSize, [.. roots], ImmutableCollectionsMarshal.AsImmutableArray(_rowHashes));
+        Bytes32[] roots = new Bytes32[geometry.Columns];
+        Digests.Read(_columnTrees.Roots(options), roots);
+        return new BlobMetadata((ulong)geometry.BlobSize, [.. roots], [.. _rowHashes]);
     }
 
     public void Dispose() => _columnTrees.Dispose();

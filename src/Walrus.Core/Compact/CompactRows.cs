@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
@@ -65,9 +64,9 @@ internal static class CompactRows
     {
         Span<byte> leaves = stackalloc byte[geometry.SourceColumns * Bytes32.Length];
         MerkleHasher.HashLeaves(row, geometry.SymbolSize, geometry.SymbolSize, geometry.SourceColumns, leaves);
-        Bytes32 hash = default;
-        MerkleHasher.HashLeaves(leaves, leaves.Length, leaves.Length, count: 1, MemoryMarshal.AsBytes(new Span<Bytes32>(ref hash)));
-        return hash;
+        Span<byte> hash = stackalloc byte[Bytes32.Length];
+        MerkleHasher.HashLeaves(leaves, leaves.Length, leaves.Length, count: 1, hash);
+        return new Bytes32(hash);
     }
 
     private static int CountRows(CompactGeometry geometry, int length) => length % geometry.RowLength == 0

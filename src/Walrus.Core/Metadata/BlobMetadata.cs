@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using Walrus.Core.Bcs;
+using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Merkle;
 
@@ -64,8 +65,10 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
     {
         if (EncodingType == EncodingType.Compact)
         {
-            Bytes32[] hashes = [.. ColumnRoots.AsSpan(), .. RowHashes.AsSpan()];
-            return MerkleHasher.RootOf(MemoryMarshal.AsBytes(hashes.AsSpan()));
+            byte[] hashes = new byte[(ColumnRoots.Length + RowHashes.Length) * Bytes32.Length];
+            Digests.Write(ColumnRoots.AsSpan(), hashes);
+            Digests.Write(RowHashes.AsSpan(), hashes.AsSpan(ColumnRoots.Length * Bytes32.Length));
+            return MerkleHasher.RootOf(hashes);
         }
 
         byte[] memory = ArrayPool<byte>.Shared.Rent(Pairs.Length * (LeafSize + Bytes32.Length));
@@ -125,7 +128,8 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
     private static void WriteHashes(BcsWriter writer, ImmutableArray<Bytes32> hashes)
     {
         writer.Uleb((uint)hashes.Length);
-        writer.Fixed(MemoryMarshal.AsBytes(hashes.AsSpan()));
+        foreach (Bytes32 hash in hashes)
+            writer.Bytes32(hash);
     }
 
     private static ImmutableArray<Bytes32> ReadHashes(ref BcsReader reader)
