@@ -1,4 +1,6 @@
 using Walrus.Core.Bcs;
+using Walrus.Core.Challenges;
+using Walrus.Core.Compact;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Merkle;
 using Walrus.Core.Messages;
@@ -7,6 +9,7 @@ using Walrus.Core.Quilts;
 using Walrus.Core.Recovery;
 using Walrus.Core.Signatures;
 using Walrus.Core.Slivers;
+using Walrus.Core.Tests.Compact;
 using Walrus.Core.Tests.Messages;
 using Walrus.Core.Tests.Signatures;
 using Walrus.Support.Blobs;
@@ -31,7 +34,16 @@ internal static class BinaryForms
     private static readonly ProtocolMessage Confirmation =
         new(new Epoch(1), new StorageConfirmation(Blob.Metadata.BlobId, BlobPersistence.Deletable(default)));
 
-    public static IEnumerable<BinaryForm> All => [.. Values(), .. Symbols(), .. Messages(), .. Others()];
+    public static IEnumerable<BinaryForm> All => [.. Values(), .. Symbols(), .. Messages(), .. CompactForms(), .. Others()];
+
+    private static IEnumerable<BinaryForm> CompactForms()
+    {
+        CompactBlob blob = CompactBlob.Of(7, 11_000);
+        PickedSymbol symbol = new(new byte[] { 1, 2 }, CompactColumns.TreeOf(blob.Columns[0]).Proof(2));
+        yield return Of(blob.Metadata.Metadata) with { Name = "metadata of a compact blob" };
+        yield return Of(symbol);
+        yield return Of(new CompactAnswer(blob.Metadata.BlobId.Bytes, [symbol, .. Enumerable.Repeat(PickedSymbol.Absent, 11)]));
+    }
 
     private static IEnumerable<BinaryForm> Values()
     {
