@@ -9,7 +9,8 @@ export type { ListOptions, WalrusCollection } from './collections/collection.js'
 export type { WalrusCollectionClient } from './collections/collection-client.js';
 export type { CollectionFile, CollectionFiles } from './collections/files.js';
 export type { CollectionEntry } from './collections/page.js';
-export type { PublishedCollection, PublishOptions, PublishProgress } from './collections/publish.js';
+export type { PublishedCollection } from './collections/publish.js';
+export type { PublishOptions, PublishProgress } from './collections/publish-options.js';
 export { WalrusError, type WalrusErrorCode } from './errors.js';
 export type { Lifetime } from './lifetime.js';
 export type * from './options.js';

@@ -1,5 +1,6 @@
 import type { Bytes } from '../encoding/bytes.js';
 import { WalrusError } from '../errors.js';
+import { isReportedCompact } from '../ledger/queries.js';
 import type { Network } from '../network.js';
 import { collect, type Range, WHOLE } from '../streams.js';
 import { download } from './download.js';
@@ -26,7 +27,11 @@ export async function* readBlob(
 /** A gateway gains nothing by lying about the shards: other bytes have another id with any number of them. */
 export async function requireBlob(network: Network, blobId: string, bytes: Bytes, signal: AbortSignal | undefined): Promise<void> {
   const fits = bytes.length <= maxBlobSize(await network.getShards(signal));
-  if (!fits || (await network.computeBlobId(bytes, signal)) !== blobId) {
-    throw new WalrusError('VerificationFailed', `The gateway sent bytes that do not match blob ${blobId}.`);
+  if (fits && (await network.computeBlobId(bytes, signal)) === blobId) return;
+  if (await isReportedCompact(network.gateway, blobId, signal)) {
+    const problem = `The gateway reports that blob ${blobId} is compact, and this client can verify only full (RS2) blobs.`;
+    const advice = 'Verify it with `walrus read --genesis` or the .NET client, or set trustGateway to read it without verification.';
+    throw new WalrusError('VerificationFailed', `${problem} ${advice}`, { reason: 'UNSUPPORTED_ENCODING' });
   }
+  throw new WalrusError('VerificationFailed', `The gateway sent bytes that do not match blob ${blobId}.`);
 }

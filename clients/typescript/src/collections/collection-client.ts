@@ -6,7 +6,8 @@ import type { Network } from '../network.js';
 import type { BlobRef, CallOptions, TrustOptions } from '../options.js';
 import { WalrusCollection } from './collection.js';
 import type { CollectionFiles } from './files.js';
-import { type PublishedCollection, type PublishOptions, publish } from './publish.js';
+import { type PublishedCollection, publish } from './publish.js';
+import type { PublishOptions } from './publish-options.js';
 import { findBlobsOf, getBlobsOf, ManifestReader } from './reader.js';
 
 /** Publishes files under one id, and reads, extends, keeps and deletes them. The last three need an account. */

@@ -11,7 +11,7 @@ import type { Term } from './copies.js';
 import { hashFiles, type InputFile } from './files.js';
 import { chunkSizeOf, layOut } from './layout.js';
 import { readPrevious } from './previous.js';
-import type { PublishOptions } from './publish.js';
+import type { PublishOptions } from './publish-options.js';
 
 // Smaller packs would cost mostly overhead.
 const MIN_PACK_SIZE = 1 << 20;

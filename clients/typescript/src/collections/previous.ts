@@ -10,7 +10,7 @@ import type { HashedFile } from './files.js';
 import { MAX_PACK_SIZE } from './layout.js';
 import type { Chunk } from './manifest.js';
 import { LAST_PUBLISHED } from './pack-store.js';
-import type { PublishOptions } from './publish.js';
+import type { PublishOptions } from './publish-options.js';
 import { ManifestReader } from './reader.js';
 import { type EarlierVersion, findReusable, groupByPack } from './reuse.js';
 

@@ -87,6 +87,7 @@ export async function* listOwned(
 const holding = json.record({
   blobId: json.blobId,
   endEpoch: json.optional(json.count),
+  encodingType: json.optional(json.text),
   permanentEndEpoch: json.optional(json.count),
   owned: json.optional(
     json.list(json.record({ objectId: json.objectId, endEpoch: json.count, deletable: json.flag, contentType: json.optional(json.text) })),
@@ -117,6 +118,17 @@ export async function getHoldings(
     }
   }
   return all;
+}
+
+/** Whether the gateway reports that a blob has the compact encoding. False if the gateway does not answer the question. */
+export async function isReportedCompact(gateway: Gateway, blobId: string, signal: AbortSignal | undefined): Promise<boolean> {
+  try {
+    const [holding] = await getHoldings(gateway, [blobId], undefined, signal);
+    return holding?.encodingType === 'Compact';
+  } catch (error) {
+    if (error instanceof WalrusError) return false;
+    throw error;
+  }
 }
 
 const limits = json.record({ maxBodySize: json.optional(json.amount), maxBlobSize: json.optional(json.amount) });

@@ -2,8 +2,9 @@ import { batches } from '../arrays.js';
 import { BcsReader } from '../encoding/bcs-reader.js';
 import { type Bytes, toHex } from '../encoding/bytes.js';
 import { demand, parsing, WalrusError } from '../errors.js';
-import type { Network } from '../network.js';
-import type { Signer } from '../options.js';
+import type { Gateway } from '../gateway/gateway.js';
+import type { Signer, WalrusClientOptions } from '../options.js';
+import type { Calendar } from './calendar.js';
 import { addressOf } from './ids.js';
 import { findAccount } from './queries.js';
 import { MAX_COMMANDS, Transaction } from './transaction.js';
@@ -14,14 +15,20 @@ const BINARY = { 'Content-Type': 'application/octet-stream', Accept: 'applicatio
 // Clients that share a signer take turns, because each transaction needs the next nonce.
 const turns = new WeakMap<Signer, Promise<unknown>>();
 
+interface LedgerConnection {
+  readonly gateway: Gateway;
+  readonly options: WalrusClientOptions;
+  getState(signal: AbortSignal | undefined): Promise<{ readonly networkId: string; readonly calendar: Calendar }>;
+}
+
 /** Signs an account's transactions, and has the gateway order them. */
 export class Sender {
   readonly address: string;
-  readonly #network: Network;
+  readonly #network: LedgerConnection;
   readonly #signer: Signer;
   #height = 0;
 
-  constructor(network: Network, signer: Signer) {
+  constructor(network: LedgerConnection, signer: Signer) {
     this.address = addressOf(signer);
     this.#network = network;
     this.#signer = signer;

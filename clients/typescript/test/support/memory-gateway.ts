@@ -13,6 +13,8 @@ export function infoOf(nShards: number) {
 /** Serves blobs from a map, which a test may fill with lies. */
 export class MemoryGateway {
   readonly blobs = new Map<string, Uint8Array<ArrayBuffer>>();
+  /** The ids of the blobs that the ledger reports as compact. */
+  readonly compact = new Set<string>();
   readonly shards: number;
   sentBytes = 0;
 
@@ -42,6 +44,10 @@ export class MemoryGateway {
 
   #answer(url: URL, headers: Headers): Response {
     if (url.pathname === '/v1/ledger/info') return Response.json(infoOf(this.shards));
+    if (url.pathname === '/v1/holdings') {
+      const blobId = url.searchParams.get('blobs') ?? '';
+      return Response.json({ renewalFee: '0', blobs: [{ blobId, encodingType: this.compact.has(blobId) ? 'Compact' : undefined }] });
+    }
     const blob = this.blobs.get(url.pathname.replace('/v1/blobs/', ''));
     if (!blob) return new Response('no such blob', { status: 404 });
     const [, first, last] = /^bytes=(\d+)-(\d*)$/.exec(headers.get('Range') ?? '') ?? [];
