@@ -38,7 +38,11 @@ public sealed class CommitteeSnapshot
     }
 
     private CommitteeSnapshot(CommitteeSnapshot committee, CommitteeSnapshot fallback)
-        : this(committee.Epoch, committee.Parameters, committee.Members) => _fallback = fallback;
+        : this(committee.Epoch, committee.Parameters, committee.Members)
+    {
+        _fallback = fallback;
+        FormerMembers = fallback.FormerMembers;
+    }
 
     /// <summary>The epoch in which this committee serves.</summary>
     public Epoch Epoch { get; }
@@ -51,6 +55,9 @@ public sealed class CommitteeSnapshot
 
     /// <summary>The previous committee while shards are being transferred. Its nodes still hold the data that has not moved yet.</summary>
     public CommitteeSnapshot? Previous { get; init; }
+
+    /// <summary>Nodes that have left the committee, and may still hold columns of compact blobs.</summary>
+    internal ImmutableArray<CommitteeMember> FormerMembers { get; init; } = [];
 
     /// <summary>The committee that readers try when a node of this committee does not return the data.</summary>
     public CommitteeSnapshot? Fallback => _fallback ?? Previous;

@@ -26,6 +26,9 @@ public sealed class BlobRead : IAsyncDisposable
     // whole secondary slivers to return a few of them.
     private const int MaxShortSymbol = 64;
 
+    // A compact read holds up to four windows, so they are smaller if the memory budget is small, or mostly in use.
+    private const int MinWindowsPerBudget = 8, NarrowWindowDivisor = 4;
+
     private readonly SliverFetcher _fetcher;
     private readonly SharedRebuilds _rebuilds;
     private readonly BoundedWork _work;
@@ -35,6 +38,7 @@ public sealed class BlobRead : IAsyncDisposable
     private readonly int _rowBytes;
     private MemoryLease? _lease;
     private SliverWindow? _window;
+    private CompactRead? _compact;
     private SharedRebuilds.Share? _share;
     private RebuiltBlob? _rebuilt;
     private bool _readsAhead;
@@ -84,6 +88,12 @@ public sealed class BlobRead : IAsyncDisposable
     public async Task CopyToAsync(Stream destination, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(destination);
+        while (_compact is not null && _position < Range.End)
+        {
+            ReadOnlyMemory<byte> bytes = await _compact.ReadAsync(_position, cancellation).ConfigureAwait(false);
+            await WriteAsync(destination, bytes, cancellation).ConfigureAwait(false);
+        }
+
         if (_rebuilt is null && _position < Range.End)
         {
             await (_readsAhead ? CopyAheadAsync(destination, cancellation) : CopySliversAsync(destination, cancellation))
@@ -114,6 +124,8 @@ public sealed class BlobRead : IAsyncDisposable
     {
         if (_window is { } window)
             await window.DisposeAsync().ConfigureAwait(false);
+        if (_compact is { } compact)
+            await compact.DisposeAsync().ConfigureAwait(false);
         _lease?.Dispose();
         if (!IsShared)
             _rebuilt?.Dispose();
@@ -123,11 +135,13 @@ public sealed class BlobRead : IAsyncDisposable
 
     internal async Task StartAsync(CancellationToken cancellationToken)
     {
-        bool checkPadding = _check is ConsistencyCheck.Default or ConsistencyCheck.Strict;
+        bool checkPadding = !Metadata.IsCompact && _check is ConsistencyCheck.Default or ConsistencyCheck.Strict;
         if (checkPadding)
             PaddingCheck.RequireZeroRows(Metadata, RowsOfData());
         if (_check == ConsistencyCheck.Strict)
             await RebuildAsync(cancellationToken).ConfigureAwait(false);
+        else if (Metadata.IsCompact && Length > 0)
+            await OpenCompactAsync(cancellationToken).ConfigureAwait(false);
         else if (IsShared && (_share = _rebuilds.TryJoinFinished(Metadata.BlobId, _fetcher.SkipsRoots)) is not null)
             _rebuilt = await _share.Blob.ConfigureAwait(false);
         else if (Length > 0)
@@ -143,6 +157,20 @@ public sealed class BlobRead : IAsyncDisposable
             : StartAsync(cancellationToken);
 
     private int RowsOfData() => (int)((Metadata.UnencodedLength + _rowBytes - 1) / _rowBytes);
+
+    private async Task OpenCompactAsync(CancellationToken cancellationToken)
+    {
+        int windowBytes = (int)Math.Min(_options.WindowBytes, _rebuilds.MemoryBytes / MinWindowsPerBudget);
+        if (!_rebuilds.IsMemoryAmple)
+            windowBytes /= NarrowWindowDivisor;
+        _compact = new CompactRead(Metadata, _fetcher.CreateCompactFetcher(_time), _work, Range, windowBytes)
+        {
+            SkipsVerification = _fetcher.SkipsRoots,
+            Served = Served,
+        };
+        _lease = await TakeMemoryAsync(_compact.MemoryBytes, cancellationToken).ConfigureAwait(false);
+        await _compact.StartAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     private async Task OpenWindowAsync(bool checkPadding, CancellationToken cancellationToken)
     {

@@ -102,6 +102,19 @@ public sealed class BlobReader
     }
 
     /// <summary>
+    /// Fetches k whole columns of a compact blob from any nodes that hold them, and verifies each against its root. The caller accounts for
+    /// their memory, which is about the size of the blob.
+    /// </summary>
+    /// <exception cref="BlobUnavailableException">Too few valid columns are available.</exception>
+    internal Task<FetchedColumns> FetchColumnsAsync(
+        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work,
+        CancellationToken cancellationToken)
+    {
+        SliverFetcher fetcher = new(metadata, committee, _clients, work, Reputation);
+        return fetcher.CreateCompactFetcher(_time, askedLast).FetchWholeAsync(cancellationToken);
+    }
+
+    /// <summary>
     /// Starts a read. If <paramref name="skipsRoots"/> is true, Merkle roots are not checked, so the caller must authenticate the bytes.
     /// </summary>
     internal async Task<BlobRead> OpenAsync(
@@ -120,7 +133,9 @@ public sealed class BlobReader
         ArgumentOutOfRangeException.ThrowIfGreaterThan(wanted.Length, metadata.UnencodedLength - wanted.Offset, nameof(range));
         SliverFetcher fetcher = new(metadata, committee, _clients, _work, Reputation, Known) { SkipsRoots = skipsRoots };
         BlobRead read = new(metadata, fetcher, _rebuilds, _work, _options, _time, wanted, range is null ? check : null);
-        Task quorumProbe = _quorumProbe.RequireEnoughAsync(metadata, committee, cancellationToken);
+
+        // The first window of a compact blob already shows whether enough nodes respond.
+        Task quorumProbe = metadata.IsCompact ? Task.CompletedTask : _quorumProbe.RequireEnoughAsync(metadata, committee, cancellationToken);
         try
         {
             await read.StartAsync(cancellationToken).ConfigureAwait(false);

@@ -8,8 +8,8 @@ using Walrus.Core.Parameters;
 namespace Walrus.Client.Reading;
 
 /// <summary>
-/// Rebuilds a whole blob from any k1 primary slivers or any k2 secondary slivers (data plane 10.2). The slivers and the blob are held in
-/// memory at the same time.
+/// Rebuilds a whole blob from any k1 primary slivers or any k2 secondary slivers (data plane 10.2), or a compact blob from any k2 columns.
+/// The slivers and the blob are held in memory at the same time.
 /// </summary>
 internal sealed class BlobRebuild(
     VerifiedBlobMetadata metadata, SliverFetcher fetcher, BoundedWork work, BlobReaderOptions options, TimeProvider time)
@@ -19,8 +19,11 @@ internal sealed class BlobRebuild(
     private RedStuffParameters Parameters => metadata.Parameters;
 
     /// <summary>Returns the memory needed to rebuild a blob, in bytes.</summary>
-    public static long MemoryOf(VerifiedBlobMetadata metadata) =>
-        (long)metadata.Parameters.SourceSymbols * metadata.SymbolSize + metadata.UnencodedLength;
+    public static long MemoryOf(VerifiedBlobMetadata metadata)
+    {
+        long slivers = metadata.IsCompact ? metadata.Geometry.SourceColumns : metadata.Parameters.PrimarySymbols;
+        return slivers * metadata.SliverLength(Axis.Primary) + metadata.UnencodedLength;
+    }
 
     /// <summary>Rebuilds the blob. Takes ownership of <paramref name="slivers"/>, the primary slivers that were already fetched.</summary>
     /// <exception cref="BlobUnavailableException">Too few slivers are available.</exception>
@@ -29,7 +32,13 @@ internal sealed class BlobRebuild(
     {
         try
         {
-            if (!await GatherAsync(slivers, Axis.Primary, inBundles: true, cancellationToken).ConfigureAwait(false))
+            if (metadata.IsCompact)
+            {
+                FetchedColumns columns = await fetcher.CreateCompactFetcher(time).FetchWholeAsync(cancellationToken).ConfigureAwait(false);
+                slivers.AddRange(columns.ByIndex.Values);
+                fetcher.Served.Add(slivers);
+            }
+            else if (!await GatherAsync(slivers, Axis.Primary, inBundles: true, cancellationToken).ConfigureAwait(false))
             {
                 slivers.ForEach(sliver => sliver.Dispose());
                 slivers.Clear();

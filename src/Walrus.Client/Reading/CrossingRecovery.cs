@@ -1,8 +1,7 @@
-using System.Buffers;
+using System.Collections.Concurrent;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
-using Walrus.Core.Bcs;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
@@ -30,7 +29,8 @@ internal sealed class CrossingRecovery(
     // The approximate rate at which a whole blob is rebuilt, in bytes per second.
     private const double RebuildRate = 100e6;
 
-    private readonly HashSet<ObjectId> _excluded = [];
+    private readonly SliverDownloader _downloader = new(metadata, clients);
+    private readonly ConcurrentDictionary<ObjectId, bool> _excluded = new();
     private bool _wasDeceived;
 
     private RedStuffParameters Parameters => metadata.Parameters;
@@ -48,164 +48,86 @@ internal sealed class CrossingRecovery(
     {
         if (_wasDeceived)
             return null;
-        List<Response> responses = [];
+        Dictionary<SliverIndex, FetchedSliver> crossings = [];
         try
         {
-            if (!await GatherAsync(lost, axis, responses, cancellationToken).ConfigureAwait(false))
+            if (!await GatherAsync(lost, axis, crossings, cancellationToken).ConfigureAwait(false))
                 return null;
             FetchedSliver[]? recovered =
-                await work.RunAsync(() => Decode(lost, axis, responses, cancellationToken), cancellationToken).ConfigureAwait(false);
+                await work.RunAsync(() => Decode(lost, axis, crossings.Values, cancellationToken), cancellationToken).ConfigureAwait(false);
             _wasDeceived = recovered is null;
-            foreach (Response response in responses.Where(response => !_wasDeceived && response.Crossings.Count > 0))
-                fetcher.Served.Add(response.Node.NodeId, response.Crossings.Sum(static crossing => crossing.Data.Length));
+            if (!_wasDeceived)
+                fetcher.Served.Add(crossings.Values);
             return recovered;
         }
         finally
         {
-            responses.ForEach(static response => response.Buffer?.Dispose());
+            crossings.Values.DisposeAll();
         }
     }
 
-    /// <summary>
-    /// Requests the minimum number of symbols. It replaces sources that fail, and queries all remaining sources as soon as a response is
-    /// slow.
-    /// </summary>
-    private async Task<bool> GatherAsync(SliverIndex[] lost, Axis axis, List<Response> responses, CancellationToken cancellationToken)
+    private Task<bool> GatherAsync(
+        SliverIndex[] lost, Axis axis, Dictionary<SliverIndex, FetchedSliver> crossings, CancellationToken cancellationToken)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        List<SliverIndex> others = [.. Sources(axis.Orthogonal())];
-        List<Request> running = [];
         TimeSpan slowAfter = reputation.SlowAfter(lost.Length * metadata.SliverLength(axis));
-        bool isLate = false;
-        try
+        int span = SymbolBundle.HeaderLength + (lost[^1].Value - lost[0].Value + 1) * metadata.SymbolSize;
+        SliverRequests<FetchedSliver> requests = new(crossings, Parameters.SymbolsPerSliver(axis), Sources(axis.Orthogonal()), time)
         {
-            for (int missing = Parameters.SymbolsPerSliver(axis); missing > 0;)
-            {
-                int unasked = missing - running.Sum(static request => request.Count);
-                if (unasked > others.Count)
-                    return false;
-                running.AddRange(SendRequests(others, isLate ? others.Count : unasked, lost, axis.Orthogonal(), stop.Token));
-                TimeSpan timeout = isLate ? slowAfter + Patience : slowAfter;
-                if (await TakeFirstAsync(running, timeout, cancellationToken).ConfigureAwait(false) is not { } response)
-                {
-                    if (isLate)
-                        return false;
-                    isLate = true;
-                    continue;
-                }
-
-                responses.Add(response with { Crossings = response.Crossings[..Math.Min(missing, response.Crossings.Count)] });
-                missing -= response.Crossings.Count;
-                others.RemoveAll(index => _excluded.Contains(fetcher.HolderOf(index, axis.Orthogonal()).NodeId));
-            }
-
-            return true;
-        }
-        finally
-        {
-            await stop.CancelAsync().ConfigureAwait(false);
-            await DiscardAsync(running).ConfigureAwait(false);
-        }
-    }
-
-    private static async Task DiscardAsync(List<Request> requests)
-    {
-        foreach (Task<Response> late in requests.Select(static request => request.Response))
-        {
-            await ((Task)late).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (late.IsCompletedSuccessfully)
-                (await late.ConfigureAwait(false)).Buffer?.Dispose();
-        }
+            Fetch = (node, sources, stop) => FetchAsync(node, sources, axis.Orthogonal(), lost, stop),
+            IndexOf = static crossing => crossing.Sliver.Index,
+            SliversPerRequest = Math.Clamp(SliverBundle.MaxBytes / span, 1, SliverBundle.MaxSliversPerRead),
+            SlowAfter = slowAfter,
+            Patience = slowAfter + Patience,
+        };
+        return requests.RunAsync(cancellationToken);
     }
 
     /// <summary>
     /// Lists the slivers to request symbols from. Systematic slivers come first, because their symbols need no decoding. Nodes that failed
     /// or were slow come last, and are included only if a full rebuild would take longer than waiting for them.
     /// </summary>
-    private IEnumerable<SliverIndex> Sources(Axis axis)
+    private IEnumerable<SliverSource> Sources(Axis axis)
     {
         bool asksSuspects = Patience > reputation.SlowAfter(bytes: 0);
         Dictionary<ObjectId, bool> isSuspect = committee.Members
-            .Where(node => !_excluded.Contains(node.NodeId) && clients.For(node).Bundles.OffersSymbols)
+            .Where(node => !_excluded.ContainsKey(node.NodeId) && clients.For(node).Bundles.OffersSymbols)
             .ToDictionary(static node => node.NodeId, reputation.IsSuspect);
         return
             from index in SliverIndices.Between(0, Parameters.Shards)
-            let holder = fetcher.HolderOf(index, axis).NodeId
-            where isSuspect.TryGetValue(holder, out bool suspect) && (asksSuspects || !suspect)
-            orderby isSuspect[holder]
-            select index;
+            let holder = fetcher.HolderOf(index, axis)
+            where isSuspect.TryGetValue(holder.NodeId, out bool suspect) && (asksSuspects || !suspect)
+            orderby isSuspect[holder.NodeId]
+            select new SliverSource(index, holder);
     }
 
-    private List<Request> SendRequests(
-        List<SliverIndex> sources, int count, SliverIndex[] lost, Axis axis, CancellationToken cancellationToken)
+    /// <summary>Fetches symbols from one node. A node that provides none is not queried again during this read.</summary>
+    private async Task<IReadOnlyList<FetchedSliver>> FetchAsync(
+        CommitteeMember node, SliverIndex[] sources, Axis axis, SliverIndex[] lost, CancellationToken cancellationToken)
     {
-        int span = SymbolBundle.HeaderLength + (lost[^1].Value - lost[0].Value + 1) * metadata.SymbolSize;
-        int perRequest = Math.Clamp(SliverBundle.MaxBytes / span, 1, SliverBundle.MaxSliversPerRead);
-        List<SliverIndex> next = sources[..Math.Max(count, 0)];
-        sources.RemoveRange(0, next.Count);
-        return
-        [
-            .. from share in next.GroupBy(index => fetcher.HolderOf(index, axis), index => Parameters.PairOf(index, axis))
-            from pairs in share.Chunk(perRequest)
-            let request = new SymbolBundle(metadata.BlobId, axis, pairs, lost)
-            select new Request(pairs.Length, FetchAsync(share.Key, request, cancellationToken)),
-        ];
-    }
-
-    /// <summary>Waits for the next response, or returns null on timeout.</summary>
-    private async Task<Response?> TakeFirstAsync(List<Request> running, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        await ((Task)Task.WhenAny(running.Select(static request => request.Response)).WaitAsync(timeout, time, cancellationToken))
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        cancellationToken.ThrowIfCancellationRequested();
-        if (running.Find(static request => request.Response.IsCompleted) is not { } first)
-            return null;
-        running.Remove(first);
-        Response response = await first.Response.ConfigureAwait(false);
-        if (response.Crossings.Count == 0)
-            _excluded.Add(response.Node.NodeId);
-        return response;
-    }
-
-    /// <summary>Fetches the requested symbols from one node. The result is empty if the node fails.</summary>
-    private async Task<Response> FetchAsync(CommitteeMember node, SymbolBundle request, CancellationToken cancellationToken)
-    {
-        using NodeReputation.Watch watch = reputation.Begin(node, request.Pairs.Count * request.EntryLength(metadata.SymbolSize));
-        StorageNodeClient client = clients.For(node);
-        IMemoryOwner<byte>? body = null;
+        if (_excluded.ContainsKey(node.NodeId))
+            return [];
+        SymbolBundle request = new(metadata.BlobId, axis, Array.ConvertAll(sources, index => Parameters.PairOf(index, axis)), lost);
+        using NodeReputation.Watch watch = reputation.Begin(node, sources.Length * request.EntryLength(metadata.SymbolSize));
         try
         {
-            body = client.FindInProcess() is { } own ? await own.TryLendAsync(request, cancellationToken).ConfigureAwait(false) : null;
-            body ??= await client.Bundles.TryGetAsync(request, metadata.SymbolSize, cancellationToken).ConfigureAwait(false);
-            List<Sliver> crossings = body is null ? [] : Parse(node, request, body.Memory);
+            FetchedSliver[] crossings = await _downloader.TryGetSymbolsAsync(node, request, cancellationToken).ConfigureAwait(false) ?? [];
             watch.Succeeded();
-            return new Response(node, body, crossings);
+            if (crossings.Length == 0)
+                _excluded[node.NodeId] = true;
+            return crossings;
         }
         catch (StorageNodeException e)
         {
-            reputation.Failed(node, metadata.BlobId, request.Pairs[0], request.Axis, e);
-            return new Response(node, body, []);
+            _excluded[node.NodeId] = true;
+            reputation.Failed(node, metadata.BlobId, request.Pairs[0], axis, e);
+            throw;
         }
     }
 
-    private List<Sliver> Parse(CommitteeMember node, SymbolBundle request, ReadOnlyMemory<byte> body)
-    {
-        try
-        {
-            return request.Parse(body, Parameters, metadata.SymbolSize);
-        }
-        catch (BcsException malformed)
-        {
-            throw new InvalidNodeAnswerException(
-                node.Url, $"A bundle of symbols of blob {metadata.BlobId} is wrong: {malformed.Message}", malformed);
-        }
-    }
-
-    private FetchedSliver[]? Decode(SliverIndex[] lost, Axis axis, List<Response> responses, CancellationToken cancellationToken)
+    private FetchedSliver[]? Decode(SliverIndex[] lost, Axis axis, IEnumerable<FetchedSliver> fetched, CancellationToken cancellationToken)
     {
         int length = metadata.SliverLength(axis);
-        Sliver[] crossings =
-            [.. responses.SelectMany(static response => response.Crossings).OrderBy(static crossing => crossing.Index.Value)];
+        Sliver[] crossings = [.. fetched.Select(static crossing => crossing.Sliver).OrderBy(static crossing => crossing.Index.Value)];
         NativeBlobTarget target = new((long)lost.Length * length);
         using SharedBuffer buffer = new(target);
         EncodingOptions options = new() { MaxDegreeOfParallelism = work.AvailableThreads, CancellationToken = cancellationToken };
@@ -216,8 +138,4 @@ internal sealed class CrossingRecovery(
             ? Array.ConvertAll(slivers, sliver => new FetchedSliver(buffer.Share(), sliver))
             : null;
     }
-
-    private sealed record Request(int Count, Task<Response> Response);
-
-    private sealed record Response(CommitteeMember Node, IDisposable? Buffer, List<Sliver> Crossings);
 }

@@ -1,3 +1,4 @@
+using Walrus.Client.Committees;
 using Walrus.Core.Slivers;
 
 namespace Walrus.Client.Reading;
@@ -8,6 +9,9 @@ internal sealed class FetchedSliver(IDisposable buffer, Sliver sliver) : IDispos
     private IDisposable? _buffer = buffer;
 
     public Sliver Sliver => sliver;
+
+    /// <summary>The node that sent the sliver, or null if it was recovered.</summary>
+    public CommitteeMember? Node { get; init; }
 
     public void Dispose() => Interlocked.Exchange(ref _buffer, null)?.Dispose();
 }
@@ -27,5 +31,14 @@ internal sealed class SharedBuffer(IDisposable bytes) : IDisposable
     {
         if (Interlocked.Decrement(ref _references) == 0)
             bytes.Dispose();
+    }
+}
+
+internal static class Disposables
+{
+    public static void DisposeAll(this IEnumerable<IDisposable> items)
+    {
+        foreach (IDisposable item in items)
+            item.Dispose();
     }
 }

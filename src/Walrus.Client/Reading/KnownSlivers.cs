@@ -52,7 +52,7 @@ internal sealed class KnownSlivers(long capacity = 16 << 20)
 
     private Bytes32[] DigestsOf(VerifiedBlobMetadata metadata)
     {
-        if (metadata.SymbolSize > MaxSymbolSize)
+        if (metadata.IsCompact || metadata.SymbolSize > MaxSymbolSize)
             return [];
         int rowBytes = metadata.SliverLength(Axis.Primary);
         long rows = (metadata.UnencodedLength + rowBytes - 1) / rowBytes;

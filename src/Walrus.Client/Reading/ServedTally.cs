@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Reading;
@@ -11,5 +12,11 @@ public sealed class ServedTally
     /// <summary>The number of bytes served, by node id.</summary>
     public IReadOnlyDictionary<ObjectId, long> Bytes => _bytes;
 
-    internal void Add(ObjectId node, int bytes) => _bytes.AddOrUpdate(node, bytes, (_, before) => before + bytes);
+    internal void Add(ObjectId node, long bytes) => _bytes.AddOrUpdate(node, bytes, (_, before) => before + bytes);
+
+    internal void Add(IEnumerable<FetchedSliver> slivers)
+    {
+        foreach (IGrouping<CommitteeMember, FetchedSliver> share in slivers.GroupBy(static sliver => sliver.Node!))
+            Add(share.Key.NodeId, share.Sum(static sliver => (long)sliver.Sliver.Data.Length));
+    }
 }

@@ -37,6 +37,9 @@ internal sealed class SharedRebuilds(MemoryBudget memory, TimeProvider time)
     /// <inheritdoc cref="MemoryBudget.IsAmple"/>
     public bool IsMemoryAmple => memory.IsAmple;
 
+    /// <inheritdoc cref="MemoryBudget.TotalBytes"/>
+    public long MemoryBytes => memory.TotalBytes;
+
     /// <summary>Joins a rebuild only if it has finished. A running rebuild may fail or be slow, and this read may not need it.</summary>
     public Share? TryJoinFinished(BlobId blob, bool skipsRoots)
     {

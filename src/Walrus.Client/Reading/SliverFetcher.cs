@@ -1,10 +1,8 @@
 using System.Collections.Concurrent;
-using Walrus.Client.Buffers;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core;
-using Walrus.Core.Bcs;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
@@ -31,8 +29,7 @@ internal sealed class SliverFetcher(
     // The smallest prefetch windows at which in-process reads are still efficient. Reads that may recover slivers need the larger one.
     private const int NarrowWindowBytes = 1 << 20, NarrowRecoveryBytes = 4 << 20;
 
-    private const string Unasked = "It has entries that were not asked for.";
-
+    private readonly SliverDownloader _downloader = new(metadata, clients);
     private readonly SliverVerificationQueue _verification = new(metadata, work);
     private readonly ConcurrentDictionary<(SliverIndex, Axis), bool> _failed = new();
 
@@ -74,7 +71,7 @@ internal sealed class SliverFetcher(
 
     /// <summary>Returns the maximum number of slivers of this axis in one request.</summary>
     public int SliversPerRequest(Axis axis) =>
-        Math.Clamp((IsLocal ? LocalBundleBytes : BundleBytes) / EntryLength(axis), 1, SliverBundle.MaxSliversPerRead);
+        Math.Clamp((IsLocal ? LocalBundleBytes : BundleBytes) / _downloader.EntryLength(axis), 1, SliverBundle.MaxSliversPerRead);
 
     /// <summary>Groups slivers so that each group can be fetched from one node with a single request.</summary>
     public IEnumerable<SliverIndex[]> Group(IEnumerable<SliverIndex> indices, Axis axis) => indices
@@ -108,14 +105,19 @@ internal sealed class SliverFetcher(
     /// <summary>Creates the object that recovers this read's missing slivers.</summary>
     public CrossingRecovery CreateRecovery(TimeProvider time) => new(metadata, committee, clients, work, reputation, this, time);
 
+    /// <summary>Creates the object that fetches this read's columns, if the blob is compact.</summary>
+    public CompactFetcher CreateCompactFetcher(TimeProvider time, params IEnumerable<ObjectId> askedLast)
+    {
+        ColumnSources sources = new(Blob, committee, reputation, askedLast);
+        return new CompactFetcher(metadata, sources, new ColumnDownloader(metadata, _downloader, work, reputation), time);
+    }
+
     public CommitteeMember HolderOf(SliverIndex index, Axis axis) => committee.HolderOf(Parameters.PairOf(index, axis), Blob);
 
     private bool IsInProcess(CommitteeMember node) => clients.For(node).FindInProcess() is not null;
 
     private bool PassesByShape(CommitteeMember node, params Sliver[] slivers) =>
         SkipsRoots && !reputation.IsSuspect(node) && slivers.All(sliver => SliverVerifier.CheckShape(sliver, metadata) == SliverFault.None);
-
-    private int EntryLength(Axis axis) => SliverBundle.TagLength + Sliver.BcsLength(metadata.SliverLength(axis));
 
     private async Task<FetchedSliver> FetchAsync(
         SliverIndex index, Axis axis, Task<FetchedSliver?[]>? bundle, int position, CancellationToken cancellationToken)
@@ -146,11 +148,11 @@ internal sealed class SliverFetcher(
         using NodeReputation.Watch watch = reputation.Begin(node, metadata.SliverLength(axis));
         try
         {
-            PooledBytes body = await clients.For(node)
-                .GetSliverAsync(Blob, pair, axis, metadata.UnencodedLength, cancellationToken).ConfigureAwait(false);
-            FetchedSliver sliver = await VerifyAsync(node, body, pair, axis).ConfigureAwait(false);
+            SliverIndex index = Parameters.SliverOf(pair, axis);
+            FetchedSliver sliver = await _downloader.GetAsync(node, index, axis, cancellationToken).ConfigureAwait(false);
+            await VerifyAsync(node, sliver, pair, axis).ConfigureAwait(false);
             watch.Succeeded();
-            Served.Add(node.NodeId, body.Memory.Length);
+            Served.Add(node.NodeId, Sliver.BcsLength(sliver.Sliver.Data.Length));
             return sliver;
         }
         catch (StorageNodeException e)
@@ -160,24 +162,20 @@ internal sealed class SliverFetcher(
         }
     }
 
-    private async Task<FetchedSliver> VerifyAsync(CommitteeMember node, PooledBytes body, SliverPairIndex pair, Axis axis)
+    private async Task VerifyAsync(CommitteeMember node, FetchedSliver fetched, SliverPairIndex pair, Axis axis)
     {
         try
         {
-            Sliver sliver = Sliver.FromBytes(body.Memory, axis);
-            if (sliver.Index != Parameters.SliverOf(pair, axis))
-                throw new BcsException($"it is sliver {sliver.Index}");
+            Sliver sliver = fetched.Sliver;
             if (!PassesByShape(node, sliver) && known?.Contains(metadata, sliver) != true)
             {
                 await _verification.VerifyAsync(sliver).ConfigureAwait(false);
                 known?.AddVerified(metadata, sliver);
             }
-
-            return new FetchedSliver(body, sliver);
         }
         catch (Exception e)
         {
-            body.Dispose();
+            fetched.Dispose();
             if (e is ProtocolException)
                 throw new InvalidNodeAnswerException(node.Url, $"The {axis} sliver of pair {pair} of blob {Blob} is wrong: {e.Message}", e);
             throw;
@@ -196,23 +194,23 @@ internal sealed class SliverFetcher(
         using NodeReputation.Watch watch = reputation.Begin(node, metadata.SliverLength(axis));
         try
         {
-            if (await ReceiveAsync(node, group, axis, cancellationToken).ConfigureAwait(false) is not { } received)
+            if (await _downloader.TryGetBundleAsync(node, group, axis, cancellationToken).ConfigureAwait(false) is not { } received)
                 return fetched;
-            using SharedBuffer buffer = new(received.Buffers);
-            Sliver[] slivers = Unpack(node, received, group, axis);
+            Sliver[] slivers = Array.ConvertAll(received, static sliver => sliver.Sliver);
             // Verification is not cancelled, because a reader that stops waiting can still use the slivers that have arrived.
             if (!PassesByShape(node, slivers)
                 && await work.RunAsync(() => FindWrong(slivers), CancellationToken.None).ConfigureAwait(false) is { } wrong)
             {
+                received.DisposeAll();
                 blamed = wrong.Index;
                 throw InvalidBundle(node, new InvalidSliverException(wrong.Fault, axis, blamed, Blob));
             }
 
-            foreach (Sliver sliver in slivers)
-                fetched[Array.IndexOf(group, sliver.Index)] = new FetchedSliver(buffer.Share(), sliver);
+            foreach (FetchedSliver sliver in received)
+                fetched[Array.IndexOf(group, sliver.Sliver.Index)] = sliver;
             watch.Succeeded();
             if (slivers.Length > 0)
-                Served.Add(node.NodeId, slivers.Length * (EntryLength(axis) - SliverBundle.TagLength));
+                Served.Add(node.NodeId, slivers.Length * Sliver.BcsLength(metadata.SliverLength(axis)));
             return fetched;
         }
         catch (StorageNodeException e)
@@ -237,45 +235,6 @@ internal sealed class SliverFetcher(
         return null;
     }
 
-    /// <summary>
-    /// Borrows the slivers from an in-process node, or requests a bundle. Returns null if they must be fetched individually.
-    /// </summary>
-    private async Task<Received?> ReceiveAsync(CommitteeMember node, SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
-    {
-        StorageNodeClient client = clients.For(node);
-        IEnumerable<SliverPairIndex> pairs = group.Select(index => Parameters.PairOf(index, axis));
-        if (client.FindInProcess() is { } own
-            && await own.TryLendAsync(Blob, axis, pairs, cancellationToken).ConfigureAwait(false) is { } lent)
-            return new Received(lent.Buffers, () => lent.Slivers.Select(bcs => Sliver.FromBytes(bcs, axis)));
-        if (group.Length == 1)
-            return null;
-
-        int limit = group.Length * EntryLength(axis);
-        PooledBytes? body = await client.Bundles.TryGetAsync(Blob, axis, pairs, limit, cancellationToken).ConfigureAwait(false);
-        return body is null ? null : new Received(body, () => ParseBundle(body.Memory));
-    }
-
-    private IEnumerable<Sliver> ParseBundle(ReadOnlyMemory<byte> body)
-    {
-        SliverBundle bundle = SliverBundle.Parse(body, Parameters);
-        return bundle.Metadata.IsEmpty ? bundle.Slivers.Select(static entry => entry.Sliver) : throw new BcsException(Unasked);
-    }
-
-    private Sliver[] Unpack(CommitteeMember node, Received received, SliverIndex[] group, Axis axis)
-    {
-        try
-        {
-            Sliver[] slivers = [.. received.Parse()];
-            return slivers.All(sliver => sliver.Axis == axis && group.Contains(sliver.Index)) ? slivers : throw new BcsException(Unasked);
-        }
-        catch (BcsException malformed)
-        {
-            throw InvalidBundle(node, malformed);
-        }
-    }
-
     private InvalidNodeAnswerException InvalidBundle(CommitteeMember node, ProtocolException cause) =>
         new(node.Url, $"A bundle of slivers of blob {Blob} is wrong: {cause.Message}", cause);
-
-    private sealed record Received(IDisposable Buffers, Func<IEnumerable<Sliver>> Parse);
 }

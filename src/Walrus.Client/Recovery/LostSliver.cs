@@ -1,4 +1,5 @@
 using Walrus.Client.Committees;
+using Walrus.Client.Reading;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Recovery;
@@ -22,23 +23,20 @@ public sealed record LostSliver(VerifiedBlobMetadata Metadata, Axis Axis, Sliver
     /// Lists the sources of symbols in order of preference: current holders before the fallback committee, healthy nodes before suspect
     /// nodes, and systematic slivers before parity slivers. The node that lost the sliver is excluded.
     /// </summary>
-    internal IEnumerable<SymbolSource> Sources(CommitteeSnapshot committee, ObjectId self, Func<CommitteeMember, bool> isSuspect)
+    internal IEnumerable<SliverSource> Sources(CommitteeSnapshot committee, ObjectId self, Func<CommitteeMember, bool> isSuspect)
     {
-        List<SymbolSource> holders = [], others = [];
+        List<SliverSource> holders = [], others = [];
         for (int index = 0; index < Metadata.Parameters.Shards; index++)
         {
             SliverIndex source = new(index);
             SliverPairIndex pair = Metadata.Parameters.PairOf(source, Axis.Orthogonal());
             CommitteeMember holder = committee.HolderOf(pair, Metadata.BlobId);
             if (holder.NodeId != self)
-                holders.Add(new SymbolSource(source, holder));
+                holders.Add(new SliverSource(source, holder));
             if (committee.Fallback?.HolderOf(pair, Metadata.BlobId) is { } other && other.NodeId != holder.NodeId && other.NodeId != self)
-                others.Add(new SymbolSource(source, other));
+                others.Add(new SliverSource(source, other));
         }
 
         return holders.OrderBy(source => isSuspect(source.Node)).Concat(others.OrderBy(source => isSuspect(source.Node)));
     }
 }
-
-/// <summary>A sliver that provides a symbol, and a node that should hold it.</summary>
-internal readonly record struct SymbolSource(SliverIndex Index, CommitteeMember Node);

@@ -14,6 +14,9 @@ namespace Walrus.Client.Recovery;
 /// </summary>
 public sealed class SliverRecoverer
 {
+    // This keeps the request line well below the servers' length limit.
+    private const int SymbolsPerRequest = 256;
+
     private readonly StorageNodeClients _clients;
     private readonly BoundedWork _work;
     private readonly TimeProvider _time;
@@ -50,13 +53,22 @@ public sealed class SliverRecoverer
         ArgumentNullException.ThrowIfNull(lost);
         ArgumentNullException.ThrowIfNull(committee);
         SymbolFetcher fetcher = new(lost, _clients, _work, Reputation, Tally);
-        SymbolRequests gathering =
-            new(lost, fetcher, lost.Sources(committee, self, Reputation.IsSuspect), Reputation.SlowAfter(bytes: 0), _time);
-        IReadOnlyCollection<GeneralRecoverySymbol> symbols = await gathering.RunAsync(cancellation).ConfigureAwait(false)
-            ?? throw new BlobUnavailableException(
-                lost.Metadata.BlobId, $"{gathering.Count} of {lost.Needed} symbols of {lost.Axis} sliver {lost.Index} are available",
-                gathering.Failures);
-        Sliver sliver = await _work.RunAsync(() => Decode(lost, symbols), cancellation).ConfigureAwait(false);
+        Dictionary<SliverIndex, GeneralRecoverySymbol> symbols = lost.Own.Take(lost.Needed).ToDictionary(static own => own.SourceIndex);
+        SliverRequests<GeneralRecoverySymbol> requests =
+            new(symbols, lost.Needed, lost.Sources(committee, self, Reputation.IsSuspect), _time)
+            {
+                Fetch = fetcher.FetchAsync,
+                IndexOf = static symbol => symbol.SourceIndex,
+                SliversPerRequest = SymbolsPerRequest,
+                SlowAfter = Reputation.SlowAfter(bytes: 0),
+            };
+        if (!await requests.RunAsync(cancellation).ConfigureAwait(false))
+        {
+            string shortage = $"{symbols.Count} of {lost.Needed} symbols of {lost.Axis} sliver {lost.Index} are available";
+            throw new BlobUnavailableException(lost.Metadata.BlobId, shortage, requests.Failures);
+        }
+
+        Sliver sliver = await _work.RunAsync(() => Decode(lost, symbols.Values), cancellation).ConfigureAwait(false);
         Tally.Recovered(lost.Metadata, lost.Axis);
         return sliver;
     }

@@ -18,8 +18,12 @@ internal sealed record SymbolBundle(BlobId Blob, Axis Axis, IReadOnlyList<Sliver
     /// <summary>The size of an entry's header in bytes.</summary>
     public const int HeaderLength = sizeof(ushort);
 
+    /// <summary>The symbol size of a compact blob, which saves the node from reading the metadata. It is null for an RS2 blob.</summary>
+    public int? SymbolSize { get; init; }
+
     public string Path =>
-        $"v1/blobs/{Blob}/slivers/symbols?type={Axis.WireName()}&pairs={string.Join(',', Pairs)}&symbols={string.Join(',', Symbols)}";
+        $"v1/blobs/{Blob}/slivers/symbols?type={Axis.WireName()}&pairs={string.Join(',', Pairs)}&symbols={string.Join(',', Symbols)}"
+        + (SymbolSize is { } size ? $"&symbol_size={size}" : "");
 
     public int EntryLength(int symbolSize) => HeaderLength + Symbols.Count * symbolSize;
 

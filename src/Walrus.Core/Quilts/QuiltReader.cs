@@ -15,10 +15,12 @@ public sealed class QuiltReader
     private readonly QuiltGeometry _geometry;
 
     /// <summary>Creates a reader for a blob that may be a quilt.</summary>
-    /// <exception cref="InvalidQuiltException">The blob's length is not valid for a quilt.</exception>
+    /// <exception cref="InvalidQuiltException">The blob's encoding or length is not valid for a quilt.</exception>
     public QuiltReader(VerifiedBlobMetadata metadata)
     {
         _quilt = metadata.BlobId;
+        if (metadata.IsCompact)
+            throw new InvalidQuiltException($"Blob {_quilt} is not a quilt: it is compact, and quilts need the RS2 encoding.");
         _geometry = new QuiltGeometry(metadata.Parameters, metadata.SymbolSize);
         if (metadata.UnencodedLength != _geometry.Length)
             throw new InvalidQuiltException(

@@ -61,6 +61,8 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
     public async ValueTask<VerifiedBlobMetadata> FindAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
     {
         VerifiedBlobMetadata metadata = await aggregator.FindAsync(blob, cancellationToken);
+        if (metadata.IsCompact)
+            throw new InvalidManifestException($"blob {blob} is compact, and collections need the RS2 encoding");
         return range.End <= metadata.UnencodedLength ? metadata : throw new InvalidManifestException($"blob {blob} is shorter than listed");
     }
 

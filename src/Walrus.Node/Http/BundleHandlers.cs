@@ -49,8 +49,9 @@ internal sealed class BundleHandlers(IBundleNode node, RequestBodies bodies)
     {
         Axis axis = context.AxisOf("type") ?? throw Malformed("type is missing");
         SliverIndex[] symbols = [.. Numbers(context, "symbols").Order().Select(static symbol => new SliverIndex(symbol))];
+        SymbolBundle request = new(context.Blob(), axis, Pairs(context), symbols) { SymbolSize = SymbolSize(context) };
         await context.BcsAsync(
-            await node.GetSymbolsAsync(new SymbolBundle(context.Blob(), axis, Pairs(context), symbols), context.RequestAborted)
+            await node.GetSymbolsAsync(request, context.RequestAborted)
             ?? throw new RefusalException(StatusCodes.Status501NotImplemented, "this node's store reads only whole slivers"));
     }
 
@@ -74,6 +75,13 @@ internal sealed class BundleHandlers(IBundleNode node, RequestBodies bodies)
         ["permanent"] => BlobPersistence.Permanent,
         [var text] when ObjectId.TryParse(text, out ObjectId deletable) => BlobPersistence.Deletable(deletable),
         _ => throw Malformed("confirm is neither permanent nor the id of one object"),
+    };
+
+    private static int? SymbolSize(HttpContext context) => context.Request.Query["symbol_size"] switch
+    {
+        [] => null,
+        [var text] when ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort size) && size > 0 => size,
+        _ => throw Malformed("symbol_size is not a number from 1 to 65535"),
     };
 
     private static SliverPairIndex[] Pairs(HttpContext context) =>

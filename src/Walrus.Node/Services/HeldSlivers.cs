@@ -158,6 +158,7 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
     public async ValueTask<IMemoryOwner<byte>> AnswerAsync(
         long bytesMax, Func<ValueTask<PooledBytes>> build, CancellationToken cancellationToken)
     {
+        healer.RecordRead();
         MemoryLease lease = await LeaseAsync(bytesMax, cancellationToken);
         try
         {

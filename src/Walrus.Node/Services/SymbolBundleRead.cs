@@ -17,13 +17,14 @@ internal sealed class SymbolBundleRead
     /// <exception cref="StorageNodeRefusalException">RecoverySymbolOutOfRange, SliverCountExceedsLimit.</exception>
     public SymbolBundleRead(SymbolBundle request, RedStuffParameters parameters, int sliverLength)
     {
-        int dataLength = Sliver.DataLength(sliverLength), symbols = parameters.SymbolsPerSliver(request.Axis);
+        int dataLength = Sliver.DataLength(sliverLength);
+        _symbolSize = request.SymbolSize ?? Math.Max(dataLength / parameters.SymbolsPerSliver(request.Axis), 1);
+        int symbols = dataLength / _symbolSize;
         int first = request.Symbols[0].Value, last = request.Symbols[^1].Value;
         if (last >= symbols)
             throw new StorageNodeRefusalException(
                 StorageNodeReason.RecoverySymbolOutOfRange, $"symbol {last} is out of range: these slivers have {symbols}");
         _request = request;
-        _symbolSize = dataLength / symbols;
         _offset = Sliver.DataOffset(dataLength) + first * _symbolSize;
         _spanLength = (last - first + 1) * _symbolSize;
         if (Bytes > SliverBundle.MaxBytes)

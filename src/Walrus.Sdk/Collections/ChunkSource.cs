@@ -25,8 +25,8 @@ internal sealed class ChunkSource(ClientDependencies parts)
     /// <summary>Whether to pay for a root blob if the gateway charges for reads.</summary>
     public bool MayBuyRoots { get; init; } = true;
 
-    public static BlobId IdOf(ReadOnlyMemory<byte> bytes, RedStuffParameters encoding) =>
-        new BlobEncoder(encoding).ComputeMetadata(new MemoryBlobSource(bytes)).BlobId;
+    public static BlobId IdOf(ReadOnlyMemory<byte> bytes, RedStuffParameters encoding, EncodingType type = EncodingType.RS2) =>
+        new BlobEncoder(encoding) { EncodingType = type }.ComputeMetadata(new MemoryBlobSource(bytes)).BlobId;
 
     /// <exception cref="WalrusException">The blob is missing, does not match its id, or is not a valid collection.</exception>
     public async Task<Manifest> OpenAsync(BlobId id, CancellationToken cancellationToken) =>
@@ -116,8 +116,14 @@ internal sealed class ChunkSource(ClientDependencies parts)
         await content.ReadExactlyAsync(bytes, cancellationToken).ConfigureAwait(false);
         RedStuffParameters encoding = parts.Verified?.Limits.Encoding
             ?? WalrusClient.LimitsOf(await parts.Gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false)).Encoding;
-        if (bytes.Length > encoding.MaxBlobSize || IdOf(bytes, encoding) != id)
-            throw new WalrusException(WalrusError.VerificationFailed, $"The gateway sent bytes that do not match blob {id}.");
+        bool fits = bytes.Length <= encoding.MaxBlobSize;
+        if (!fits || IdOf(bytes, encoding) != id)
+        {
+            // A compact blob is never the root of a collection.
+            return fits && IdOf(bytes, encoding, EncodingType.Compact) == id
+                ? (null, bytes.Length)
+                : throw new WalrusException(WalrusError.VerificationFailed, $"The gateway sent bytes that do not match blob {id}.");
+        }
 
         try
         {

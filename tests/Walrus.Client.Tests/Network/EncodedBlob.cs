@@ -23,10 +23,11 @@ internal sealed class EncodedBlob
 
     public BlobId Id => Metadata.BlobId;
 
-    public static EncodedBlob Encode(RedStuffParameters parameters, byte[] bytes)
+    public static EncodedBlob Encode(RedStuffParameters parameters, byte[] bytes, EncodingType type = EncodingType.RS2)
     {
-        MemorySliverSink slivers = new(parameters, bytes.Length);
-        return new EncodedBlob(bytes, new BlobEncoder(parameters).Encode(new MemoryBlobSource(bytes), slivers), slivers);
+        MemorySliverSink slivers = new(parameters, bytes.Length, type, pairs: null);
+        BlobEncoder encoder = new(parameters) { EncodingType = type };
+        return new EncodedBlob(bytes, encoder.Encode(new MemoryBlobSource(bytes), slivers), slivers);
     }
 
     public static byte[] Pattern(int length, int seed)
@@ -53,8 +54,8 @@ internal sealed class EncodedBlob
             SliverPairIndex index = new(pair);
             MemoryNode node = network.Nodes[network.Committee.IndexOf(network.Committee.HolderOf(index, Id).NodeId)!.Value];
             node.Add(Metadata);
-            node.Add(Id, index, Axis.Primary, Sliver(index, Axis.Primary));
-            node.Add(Id, index, Axis.Secondary, Sliver(index, Axis.Secondary));
+            foreach (Axis axis in Metadata.Axes)
+                node.Add(Id, index, axis, Sliver(index, axis));
         }
     }
 }

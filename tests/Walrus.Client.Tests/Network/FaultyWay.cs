@@ -54,6 +54,8 @@ internal sealed class FaultyWay(HttpMessageHandler inner, TimeProvider time) : D
         }
 
         HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
+        if (Fault == NodeFault.LieInSymbols && path.EndsWith("/symbols", StringComparison.Ordinal))
+            response.Content = new ByteArrayContent(Flip(await response.Content.ReadAsByteArrayAsync(cancellationToken)));
         return response.IsSuccessStatusCode && (request.Method == HttpMethod.Get || isBundle)
             ? await DamageAsync(response, cancellationToken)
             : response;

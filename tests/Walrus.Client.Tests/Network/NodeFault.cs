@@ -34,4 +34,7 @@ internal enum NodeFault
 
     /// <summary>The node has no bundle routes, and resets the connection instead of reading such a request's body.</summary>
     ResetBundles,
+
+    /// <summary>One byte of every bundle of symbols is corrupted, but whole slivers are correct.</summary>
+    LieInSymbols,
 }
