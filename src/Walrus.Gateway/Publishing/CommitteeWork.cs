@@ -20,28 +20,42 @@ internal sealed class CommitteeWork(LedgerReplica replica, CommitteeDirectory co
     public async Task<T> RunAsync<T>(
         Func<CommitteeSnapshot, CancellationToken, Task<T>> work, Action<Epoch> noteEpochEnd, CancellationToken cancellationToken)
     {
+        T result = default!;
         while (true)
         {
-            CommitteeSnapshot committee = committees.Current;
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            Task watching = CancelAtEndAsync(committee.Epoch, stop);
-            try
-            {
-                return await work(committee, stop.Token);
-            }
-            catch (Exception stale) when (!cancellationToken.IsCancellationRequested && MayBeStale(stale))
-            {
-                // Nodes may know of the next epoch before this process does.
-                await replica.CatchUpAsync(cancellationToken);
-                if (!IsOver(committee.Epoch))
-                    throw;
-                noteEpochEnd(committee.Epoch);
-            }
-            finally
-            {
-                await stop.CancelAsync();
-                await watching;
-            }
+            Epoch epoch = committees.Current.Epoch;
+            if (await TryRunAsync(epoch, async (committee, stop) => result = await work(committee, stop), cancellationToken))
+                return result;
+            noteEpochEnd(epoch);
+        }
+    }
+
+    /// <summary>Runs one attempt with the committee of an epoch that has begun. Returns false if the epoch ends first.</summary>
+    public async Task<bool> TryRunAsync(
+        Epoch epoch, Func<CommitteeSnapshot, CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        CommitteeSnapshot committee = committees.Current;
+        if (committee.Epoch != epoch)
+            return false;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task watching = CancelAtEndAsync(epoch, stop);
+        try
+        {
+            await work(committee, stop.Token);
+            return true;
+        }
+        catch (Exception stale) when (!cancellationToken.IsCancellationRequested && MayBeStale(stale))
+        {
+            // Nodes may know of the next epoch before this process does.
+            await replica.CatchUpAsync(cancellationToken);
+            if (!IsOver(epoch))
+                throw;
+            return false;
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await watching;
         }
     }
 

@@ -7,6 +7,7 @@ using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Batching;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Resuming;
+using Walrus.Grains.Blobs;
 using Walrus.Ledger.Blobs;
 
 namespace Walrus.Gateway.Publishing;
@@ -109,7 +110,7 @@ internal sealed class PublisherEndpoints(
     private StoreRequest Complete(HttpContext http, StoreRequest request, BlobAttributes attributes)
     {
         publisher.RequireLifetime(request.Epochs);
-        IdempotencyKey? key = IdempotencyKey.Of(http.Request);
+        IdempotencyKey? key = IdempotencyHeader.Parse(http.Request);
         return request with { Key = key, Attributes = key?.AddTo(attributes) ?? attributes };
     }
 

@@ -4,6 +4,7 @@ using Walrus.Client.Http;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
+using Walrus.Grains.Blobs;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Transactions;
 

@@ -4,6 +4,7 @@ using Walrus.Client.Ledger;
 using Walrus.Client.Writing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
+using Walrus.Grains.Blobs;
 using Walrus.Grains.Contracts.Blobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Placement;
@@ -27,11 +28,13 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
 
     private static readonly TimeSpan RenewalPeriod = TimeSpan.FromSeconds(IBlobStoreGrain.LeaseSeconds) / 5;
     private static readonly TimeSpan SlowAnswer = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan ReplicaWait = TimeSpan.FromSeconds(2);
 
     private readonly Guid _operation = Guid.CreateVersion7();
     private string? _fingerprint;
     private ObjectId? _deleted;
     private Task? _catchingUp;
+    private IBlobStepsGrain? _steps;
 
     public required VerifiedBlobMetadata Metadata { get; init; }
 
@@ -58,6 +61,25 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
 
     public ulong EncodedLength => (ulong)Metadata.Parameters.EncodedLength(Metadata.UnencodedLength);
 
+    /// <summary>The request as the grain sees it. It is available once this store leads.</summary>
+    public StoreTerms Terms => field ??= new StoreTerms
+    {
+        Blob = Blob,
+        EncodedLength = EncodedLength,
+        Account = Account,
+        Epoch = Epoch,
+        ArrivalHeight = Arrival.Height,
+        Epochs = Request.Epochs,
+        Permanent = Request.Permanent,
+        Receiver = Request.Receiver,
+        Share = Request.Share,
+        Force = Request.Force,
+        ReuseResources = Request.ReuseResources,
+        Attributes = Request.Attributes.Pairs,
+        Key = Request.Key,
+        Taken = Taken,
+    };
+
     private StoreClaim Claim => new(
         _operation, _fingerprint ??= Request.Fingerprint(Account, Epoch, Burns),
         time.GetElapsedTime(Arrival.Timestamp), Request.Key is not null, _deleted);
@@ -75,6 +97,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         _catchingUp?.Ignore();
         StoreTurn turn = await TakeTurnAsync(wait);
         (Leads, Taken) = (turn.Leads, turn.Taken);
+        _steps = turn.DecidesSteps ? grain.AsReference<IBlobStepsGrain>() : null;
         if (turn.Result is { FailureReason: { } reason, FailureMessage: { } message })
             throw new RefusalException(reason == NoQuorum ? ErrorStatus.DeadlineExceeded : ErrorStatus.Unavailable, reason, message);
         if (turn.Result?.Created is not { } created)
@@ -96,6 +119,26 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     {
         (Task? early, _catchingUp) = (_catchingUp, null);
         return early is { IsFaulted: false } && Taken.Length == 0 ? early : replica.RequireKnownBlocksAsync(cancellationToken);
+    }
+
+    /// <summary>
+    /// Asks the grain for the next step. If the grain is unreachable or belongs to release 1.2, its rules are applied in this process.
+    /// </summary>
+    public async Task<StoreStep> NextStepAsync(StoreProgress progress)
+    {
+        try
+        {
+            if (_steps is not null)
+                return await RequestStepAsync(_steps, progress);
+        }
+        // A lost grain may be activated again in a process of release 1.2, which fails with a serialization error.
+        catch (Exception failure)
+        {
+            LogUnreachable(logger, Blob, failure.Message);
+            _steps = null;
+        }
+
+        return BlobGrain.Decide(replica, Terms, progress);
     }
 
     /// <summary>Runs the store while renewing the lease, and then reports the result to the grain.</summary>
@@ -134,16 +177,41 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     private async Task<StoreTurn> TakeTurnAsync(bool wait)
     {
         long asked = time.GetTimestamp();
-        StoreTurn turn = await QueryAsync();
+        StoreTurn turn = await SendClaimAsync(wait);
         if (turn is not { Leads: true, Taken.Length: > 0 } || time.GetElapsedTime(asked) < SlowAnswer)
             return turn;
-        turn = await QueryAsync();
+        turn = await SendClaimAsync(wait);
         if (!turn.Leads)
             await NotifyAsync(() => grain.FinishAsync(Claim, null));
         return turn;
+    }
 
-        // Do not cancel this call. An abandoned call could become the leader and block the blob until its lease expires.
-        Task<StoreTurn> QueryAsync() => LostActor.RepeatAsync(() => grain.JoinAsync(Claim, wait), time, CancellationToken.None);
+    private async Task<StoreTurn> SendClaimAsync(bool wait)
+    {
+        try
+        {
+            // Do not cancel this call. An abandoned call could become the leader and block the blob until its lease expires.
+            return await LostActor.RepeatAsync(() => grain.JoinAsync(Claim, wait), time, CancellationToken.None);
+        }
+        catch (Exception lost) when (LostActor.IsLost(lost))
+        {
+            // Leading without a lease is safe, because the orderer refuses a second payment.
+            LogUnreachable(logger, Blob, lost.Message);
+            return new StoreTurn(Leads: true, null, []);
+        }
+    }
+
+    private async Task<StoreStep> RequestStepAsync(IBlobStepsGrain steps, StoreProgress progress)
+    {
+        StoreStep step = await steps.NextStepAsync(Terms, progress, replica.Position);
+        // The step may name an object or an epoch that this process has not seen yet.
+        if (replica.Position < step.DecidedAt)
+        {
+            using CancellationTokenSource timeout = new(ReplicaWait, time);
+            await replica.WaitForPositionAsync(step.DecidedAt, timeout.Token);
+        }
+
+        return step;
     }
 
     private async Task RenewAsync(PeriodicTimer timer)
@@ -196,6 +264,6 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
 
     [LoggerMessage(
         3, LogLevel.Information,
-        "The grain of blob {Blob} did not respond, so waiting stores will read this one's progress from the ledger: {Cause}")]
+        "The grain of blob {Blob} did not respond, so its stores continue from the state of the ledger: {Cause}")]
     private static partial void LogUnreachable(ILogger logger, BlobId blob, string cause);
 }

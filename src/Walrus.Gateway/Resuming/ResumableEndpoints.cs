@@ -8,6 +8,7 @@ using Walrus.Client.Json;
 using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Publishing;
+using Walrus.Grains.Blobs;
 using Walrus.Ledger.Blobs;
 
 namespace Walrus.Gateway.Resuming;
@@ -54,7 +55,7 @@ internal sealed class ResumableEndpoints(
         {
             Query = http.Request.QueryString.ToString(),
             Attributes = [.. PublisherEndpoints.FileAttributes(http.Request).Pairs],
-            Key = (IdempotencyKey.Of(http.Request) ?? IdempotencyKey.Random()).Hash,
+            Key = (IdempotencyHeader.Parse(http.Request) ?? IdempotencyKey.Random()).Hash,
             Length = length,
         });
         using UploadLock turn = await upload.TakeAsync(http.RequestAborted);

@@ -67,7 +67,12 @@ public sealed record StoreClaim(
 /// The objects of recently finished operations, which a leader must not mistake for the unfinished work of a dead leader.
 /// </param>
 [GenerateSerializer, Immutable, Alias("walrus.store-turn")]
-public sealed record StoreTurn([property: Id(0)] bool Leads, [property: Id(1)] SharedResult? Result, [property: Id(2)] ObjectId[] Taken);
+public sealed record StoreTurn([property: Id(0)] bool Leads, [property: Id(1)] SharedResult? Result, [property: Id(2)] ObjectId[] Taken)
+{
+    /// <summary>Whether the leader can ask the grain for its steps. This is false if the grain runs in a process of release 1.2.</summary>
+    [Id(3)]
+    public bool DecidesSteps { get; init; }
+}
 
 /// <summary>The result of a store operation: either an object, or a failure that identical operations would also hit.</summary>
 /// <param name="Created">The certified object.</param>

@@ -51,6 +51,17 @@ public sealed class ObjectIdConverter : IConverter<ObjectId, Bytes32Surrogate>
     public Bytes32Surrogate ConvertToSurrogate(in ObjectId value) => Bytes32Surrogate.Of(value.Bytes);
 }
 
+/// <summary>Serializes an <see cref="Address"/> in grain messages.</summary>
+[RegisterConverter]
+public sealed class AddressConverter : IConverter<Address, Bytes32Surrogate>
+{
+    /// <inheritdoc/>
+    public Address ConvertFromSurrogate(in Bytes32Surrogate surrogate) => new(surrogate.ToBytes32());
+
+    /// <inheritdoc/>
+    public Bytes32Surrogate ConvertToSurrogate(in Address value) => Bytes32Surrogate.Of(value.Bytes);
+}
+
 /// <summary>The serialization surrogate for a 32-bit number in grain messages.</summary>
 [GenerateSerializer, Immutable, Alias("walrus.u32")]
 public struct NumberSurrogate

@@ -1,20 +1,28 @@
 using Orleans.Placement;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Blobs;
-using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
-using Walrus.Ledger.Blobs;
 
 namespace Walrus.Grains.Blobs;
 
 /// <summary>
-/// Tracks which store operation is the leader for a blob, across all gateways, and the results of recent operations. This state is only in
-/// memory. If it is lost, the next leader reads its predecessor's progress from the ledger, and the orderer's <see cref="PaymentFences"/>
-/// prevent a second payment. The grain activates on the first gateway that stores the blob, so an uncontended store makes two local calls.
+/// Coordinates the stores of one blob across all gateways. The grain decides each step, and a gateway executes the step with its own bytes
+/// and key, so slivers never pass through the grain.
+/// <list type="number">
+/// <item>A gateway encodes the blob to learn its id, and calls <see cref="JoinAsync"/>. One store leads, and the others wait.</item>
+/// <item>The leader calls <see cref="NextStepAsync"/> until it is done. For a new blob, the steps are register, upload and certify.</item>
+/// <item>The leader calls <see cref="FinishAsync"/>. Identical stores share its result, and a different store leads next.</item>
+/// </list>
 /// </summary>
+/// <remarks>
+/// The grain persists nothing. Each step follows from the ledger and from the progress that the leader reports, so a new activation or a
+/// new leader continues where the previous one stopped. If two stores lead at once, the orderer's <see cref="PaymentFences"/> refuse the
+/// second payment. The grain activates on the first gateway that stores the blob, so an uncontended store makes only local calls.
+/// </remarks>
 [PreferLocalPlacement]
-internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, NetworkClock clock) : Grain, IBlobStoreGrain, IBlobGrain
+internal sealed partial class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, NetworkClock clock)
+    : Grain, IBlobStoreGrain, IBlobStepsGrain
 {
     private const int MaxResults = 256;
 
@@ -40,12 +48,79 @@ internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, Ne
             if (FindResult(claim, joinedAt) is { } result)
                 return new StoreTurn(Leads: false, result, []);
             if (TryLead(claim.Operation))
-                return new StoreTurn(Leads: true, null, [.. _finished.Select(static store => store.Result.Created?.Id).OfType<ObjectId>()]);
+                return new StoreTurn(Leads: true, null, ListCreatedObjects()) { DecidesSteps = true };
             if (!wait || timeout is { IsCompleted: true })
                 return Waiting;
             _nextFinish ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             await Task.WhenAny(_nextFinish.Task, timeout ??= Task.Delay(MaxWait, _time));
         }
+    }
+
+    public async Task<StoreStep> NextStepAsync(StoreTerms terms, StoreProgress progress, long position)
+    {
+        // A leader in another process may have seen its own registration before this process has.
+        if (replica.Position < position)
+        {
+            using CancellationTokenSource timeout = new(MaxWait, _time);
+            await replica.WaitForPositionAsync(position, timeout.Token);
+        }
+
+        return Decide(replica, terms, progress);
+    }
+
+    /// <summary>Decides the next step. A gateway that cannot reach the grain calls this method with its own replica.</summary>
+    internal static StoreStep Decide(LedgerReplica replica, StoreTerms terms, StoreProgress progress) => replica.Read(machine =>
+    {
+        StoreFacts facts = new(machine, terms);
+        StoreStep step = ContinueRegistration(facts, progress)
+            ?? ReuseEarlierStore(facts, terms)
+            ?? new StoreStep.Register(facts.FindSpace());
+
+        // A restored ledger may list blobs that the nodes have deleted, so check an earlier copy before relying on it.
+        if (step is StoreStep.ReportExisting or StoreStep.Extend && !progress.IsReadable && facts.FindConfirmable() is { } copy)
+            step = new StoreStep.EnsureReadable(copy.DeletableObject, facts.Epoch);
+        return step with { DecidedAt = replica.Position };
+    });
+
+    /// <summary>Takes a registered blob through its upload to its certificate. Returns null if there is no usable registration.</summary>
+    private static StoreStep? ContinueRegistration(StoreFacts facts, StoreProgress progress)
+    {
+        // The certificate of a dead leader can still reach the ledger after this store has taken over.
+        if (progress.Registration is not { } registration || facts.IsCertified(registration.Object))
+            return null;
+
+        // If the registration has expired, start again only if the client asked for later epochs too.
+        if (facts.FindExpiry(registration.Object) is { } end)
+            return registration.MissingEpochs > 0 ? null : new StoreStep.ReportExpired(end);
+
+        // Confirmations are valid only in their own epoch. After an epoch change, the new committee gets the slivers that it lacks.
+        return progress.ConfirmedIn == facts.Epoch
+            ? new StoreStep.Certify(registration, facts.Epoch)
+            : new StoreStep.Upload(registration, facts.Epoch);
+    }
+
+    /// <summary>Builds on earlier stores of the blob, so that nothing is paid twice. Returns null if a new object is needed.</summary>
+    private static StoreStep? ReuseEarlierStore(StoreFacts facts, StoreTerms terms)
+    {
+        if (facts.FindRetriedStore() is { } retried)
+            return retried;
+        if (facts.FindInvalidation() is { } invalid)
+            return invalid;
+
+        // The previous leader died after it had certified the blob.
+        if (facts.FindUnreportedResult() is { } unreported)
+            return unreported;
+        if (facts.FindPermanentCopy() is { } copy)
+            return copy;
+        if (facts.FindOwned() is not { } owned)
+            return null;
+
+        uint missingEpochs = terms.ReuseResources ? facts.MissingEpochs(owned) : 0;
+        if (owned.CertifiedEpoch is not null)
+            return new StoreStep.Extend(owned.Id, missingEpochs);
+
+        // The previous leader died or gave up after it had paid, so this store takes over its registration.
+        return new StoreStep.Upload(new BlobRegistration(owned.Id, missingEpochs), facts.Epoch);
     }
 
     public Task RenewAsync(Guid operation)
@@ -77,6 +152,9 @@ internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, Ne
             && (store.Result.Created is null ? ago < claim.Age && ago < MaxWait : ago < claim.Age || claim.HasKey);
     })?.Result;
 
+    private ObjectId[] ListCreatedObjects() => [.. _finished.Select(static store => store.Result.Created?.Id).OfType<ObjectId>()];
+
+    /// <summary>Grants or renews the lease. A leader that has stopped renewing is considered dead, and is replaced.</summary>
     private bool TryLead(Guid operation)
     {
         if (_leader is { } leader && leader != operation && _time.GetElapsedTime(_renewedAt) < Lease)
@@ -84,27 +162,6 @@ internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, Ne
         (_leader, _renewedAt) = (operation, _time.GetTimestamp());
         return true;
     }
-
-    // IBlobGrain members. A gateway from an earlier release calls these while its own silo shuts down.
-    public async Task<StorePlan> PlanAsync(StoreIntent intent)
-    {
-        await replica.RequireCaughtUpAsync();
-        (Epoch now, BlobInfo? info) = replica.Read(machine => (machine.Epoch, machine.FindBlob(Blob)));
-        if (info?.Invalid is { } invalid)
-            return new StorePlan(null, new LedgerEventId(invalid.Event.TransactionDigest.ToString(), invalid.Event.EventIndex));
-        if (intent is { Permanent: true, Force: false } && info?.PermanentCertified is { } copy && copy.End >= now.Plus(intent.Epochs))
-            return new StorePlan(
-                new CertifiedCopy(copy.End, new LedgerEventId(copy.Event.TransactionDigest.ToString(), copy.Event.EventIndex)), null);
-        return new StorePlan(null, null);
-    }
-
-    public Task<SubmissionReply> RegisterAsync(Guid operation, LedgerSubmission registration) => ledger.SubmitAsync(registration);
-
-    // Lagging nodes need no notification, because they see the certificate on the ledger.
-    public Task<SubmissionReply> CertifyAsync(Guid operation, LedgerSubmission certification, string[] lagging) =>
-        ledger.SubmitAsync(certification);
-
-    private BlobId Blob => BlobId.Parse(this.GetPrimaryKeyString());
 
     private sealed record FinishedStore(string Fingerprint, SharedResult Result, long FinishedAt);
 }

@@ -4,6 +4,7 @@ using Walrus.Gateway;
 using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Gateway.Publishing;
+using Walrus.Grains.Blobs;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Objects;

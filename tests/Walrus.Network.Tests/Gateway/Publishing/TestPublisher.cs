@@ -10,6 +10,7 @@ using Walrus.Core.Parameters;
 using Walrus.Gateway.Batching;
 using Walrus.Gateway.Publishing;
 using Walrus.Gateway.Resuming;
+using Walrus.Grains.Blobs;
 using Walrus.Grains.Contracts.Blobs;
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
@@ -52,7 +53,7 @@ internal sealed class TestPublisher : ILedgerOrderer
         _ledger = services.GetRequiredService<ILedgerOrderer>();
         Publisher = new Publisher(
             Account,
-            id => grains.GetGrain<IBlobStoreGrain>(IBlobStoreGrain.KeyPrefix + Activation + id),
+            id => WrapGrain(grains.GetGrain<IBlobStoreGrain>(IBlobStoreGrain.KeyPrefix + Activation + id)),
             network.Ledger,
             this,
             committees,
@@ -105,6 +106,8 @@ internal sealed class TestPublisher : ILedgerOrderer
     /// </summary>
     public string Activation { get; init; } = "";
 
+    public Func<IBlobStoreGrain, IBlobStoreGrain> WrapGrain { get; init; } = static grain => grain;
+
     /// <summary>The number of registrations that were sent to the ledger.</summary>
     public int Registrations => _registrations;
 
@@ -143,7 +146,7 @@ internal sealed class TestPublisher : ILedgerOrderer
             }));
         if (key is not null)
         {
-            IdempotencyKey known = IdempotencyKey.Of(
+            IdempotencyKey known = IdempotencyHeader.Parse(
                 new Microsoft.AspNetCore.Http.DefaultHttpContext { Request = { Headers = { ["Idempotency-Key"] = key } } }.Request)!;
             request = request with { Key = known, Attributes = known.AddTo(request.Attributes) };
         }

@@ -47,5 +47,5 @@ public sealed class SerializedTypesTests
         from name in Enum.GetNames(type)
         select $"{type} {name} = {Enum.Format(type, Enum.Parse(type, name), "D")}";
 
-    private static string NameOf(Type type) => type.GetCustomAttribute<AliasAttribute>()?.Alias ?? type.ToString();
+    private static string NameOf(Type type) => type.GetCustomAttribute<AliasAttribute>(inherit: false)?.Alias ?? type.ToString();
 }

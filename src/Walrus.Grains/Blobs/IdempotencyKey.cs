@@ -1,39 +1,24 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
-using System.Text;
-using Microsoft.AspNetCore.Http;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Objects;
 
-namespace Walrus.Gateway.Publishing;
+namespace Walrus.Grains.Blobs;
 
 /// <summary>
 /// The <c>Idempotency-Key</c> header. An upload that is repeated with the same key and content is not paid for again. A hash of the key is
 /// stored on the blob object, so every gateway in the network recognizes it, even after a restart.
 /// </summary>
 /// <param name="Hash">The hash that is stored on the blob object.</param>
-internal sealed record IdempotencyKey(string Hash)
+[GenerateSerializer, Immutable, Alias("walrus.idempotency-key")]
+internal sealed record IdempotencyKey([property: Id(0)] string Hash)
 {
-    private const string Header = "Idempotency-Key";
     private const string Attribute = "_walrusIdempotencyKey";
-    private const int MaxLength = 255;
 
     /// <summary>Creates a unique random key.</summary>
     public static IdempotencyKey Random() => new(Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(SHA256.HashSizeInBytes)));
-
-    /// <summary>Returns the request's key, or null if it has none.</summary>
-    /// <exception cref="RefusalException">The header is empty, too long or repeated.</exception>
-    public static IdempotencyKey? Of(HttpRequest request)
-    {
-        if (request.Headers[Header] is not { Count: > 0 } values)
-            return null;
-        string text = values.ToString();
-        return values.Count == 1 && text.Length is > 0 and <= MaxLength
-            ? new IdempotencyKey(Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(text))))
-            : throw RefusalException.Malformed($"{Header} must be given once, with 1 to {MaxLength} characters");
-    }
 
     /// <summary>Adds the key to the attributes of a blob object.</summary>
     public BlobAttributes AddTo(BlobAttributes attributes) => attributes.With(Attribute, Hash);

@@ -1,0 +1,195 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Committees;
+using Walrus.Client.Http;
+using Walrus.Client.StorageNodes;
+using Walrus.Client.Writing;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Grains.Blobs;
+using Walrus.Grains.Contracts.Blobs;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Objects;
+
+namespace Walrus.Gateway.Publishing;
+
+/// <summary>Executes the steps that <see cref="BlobGrain"/> decides for one leading store, with the gateway's bytes and key.</summary>
+internal sealed partial class StoreExecutor(
+    StoreTicket store, PreparedBlob blob, StoreTransactions transactions, BlobUploader uploader, HolderProbe holders,
+    CommitteeWork committees, LedgerReplica replica, TimeProvider time, ILogger logger)
+{
+    // A store gives up only after both limits are reached, because a competing store's payment can wait ten seconds for a lower fee.
+    private const int MinPaymentAttempts = 10;
+    private static readonly TimeSpan MinPaymentTime = TimeSpan.FromSeconds(15);
+
+    private static readonly TimeSpan BlockWait = TimeSpan.FromSeconds(1);
+
+    private readonly long _startedAt = time.GetTimestamp();
+    private StoreProgress _progress = new();
+    private Purchase? _purchase;
+    private Certificate? _certificate;
+    private PublishOutcome? _outcome;
+    private long? _uploadStartedAt;
+    private int _overtakenPayments;
+
+    public async Task<PublishOutcome> RunAsync(CancellationToken cancellationToken)
+    {
+        await store.RequireCaughtUpAsync(cancellationToken);
+        while (_outcome is null)
+        {
+            StoreStep step = await store.NextStepAsync(_progress);
+            cancellationToken.ThrowIfCancellationRequested();
+            await ExecuteAsync(step, cancellationToken);
+        }
+
+        if (store.Burns && _outcome is PublishOutcome.NewlyCreated created)
+            await transactions.BurnAsync(created.Blob.Id);
+        return _outcome;
+    }
+
+    private Task ExecuteAsync(StoreStep step, CancellationToken cancellationToken) => step switch
+    {
+        StoreStep.Register register => RegisterAsync(register, cancellationToken),
+        StoreStep.Upload upload => UploadAsync(upload, cancellationToken),
+        StoreStep.Certify certify => WithinEpochAsync(certify.Committee, (_, _) => CertifyAsync(certify.Registration), cancellationToken),
+        StoreStep.EnsureReadable check => EnsureReadableAsync(check, cancellationToken),
+        StoreStep.Extend extend => ExtendAsync(extend, cancellationToken),
+        StoreStep.ReportCreated found => CompleteAsync(Created(found.Object, found.SharedBlob, FromScratch, cost: 0)),
+        StoreStep.ReportExisting copy => CompleteAsync(
+            new PublishOutcome.AlreadyCertified(store.Blob, copy.Event is null ? null : Reference(copy.Event), copy.Object, copy.End)),
+        StoreStep.ReportInvalid invalid => CompleteAsync(new PublishOutcome.MarkedInvalid(store.Blob, Reference(invalid.Event))),
+        StoreStep.ReportExpired expired => throw new RefusalException(
+            ErrorStatus.DeadlineExceeded, "LIFETIME_OVER",
+            $"the lifetime of blob {store.Blob} ended at the start of epoch {expired.End}, "
+                + "before enough nodes had confirmed it; store it for more epochs"),
+        _ => throw new UnreachableException(),
+    };
+
+    private async Task RegisterAsync(StoreStep.Register step, CancellationToken cancellationToken)
+    {
+        if (await transactions.TryRegisterAsync(step) is not { } effects)
+        {
+            await WaitForOtherPaymentAsync(step, cancellationToken);
+            return;
+        }
+
+        // The blob wraps the reservation, so it is the last object created.
+        ObjectId registered = effects.Created[^1];
+        ResourceOperation operation = step.Space is null ? FromScratch : new ResourceOperation.ReuseStorage(store.EncodedLength);
+        _purchase = new Purchase(registered, operation, StoreTransactions.CostOf(effects));
+        _progress = new StoreProgress(new BlobRegistration(registered));
+    }
+
+    private Task UploadAsync(StoreStep.Upload step, CancellationToken cancellationToken)
+    {
+        _progress = new StoreProgress(step.Registration);
+        return WithinEpochAsync(step.Committee, CollectConfirmationsAsync, cancellationToken);
+
+        async Task CollectConfirmationsAsync(CommitteeSnapshot committee, CancellationToken stop)
+        {
+            BlobPersistence persistence = new(store.Request.Permanent ? null : step.Registration.Object);
+            UploadResult upload = await SendSliversAsync(committee, persistence, stop);
+            _certificate = upload.Certificate.ForLedger(committee.Members.Length);
+            _progress = _progress with { ConfirmedIn = committee.Epoch };
+        }
+    }
+
+    private async Task CertifyAsync(BlobRegistration registration)
+    {
+        if (await transactions.TryCertifyAsync(registration, _certificate!) is not { } effects)
+            return;
+        Purchase purchase = _purchase?.Object == registration.Object ? _purchase : TakenOver(registration);
+        ObjectId? shared = store.Request.Share ? effects.Created[^1] : null;
+        _outcome = Created(registration.Object, shared, purchase.Operation, purchase.Cost + StoreTransactions.CostOf(effects));
+    }
+
+    private Task EnsureReadableAsync(StoreStep.EnsureReadable step, CancellationToken cancellationToken)
+    {
+        return WithinEpochAsync(step.Committee, RestoreAsync, cancellationToken);
+
+        async Task RestoreAsync(CommitteeSnapshot committee, CancellationToken stop)
+        {
+            BlobPersistence persistence = new(step.DeletableObject);
+            if (!await holders.IsReadableAsync(store.Blob, persistence, committee, stop))
+                await SendSliversAsync(committee, persistence, stop);
+            _progress = _progress with { IsReadable = true };
+        }
+    }
+
+    private async Task ExtendAsync(StoreStep.Extend step, CancellationToken cancellationToken)
+    {
+        // If the object was deleted after the decision, the grain decides again.
+        if (replica.Read(machine => machine.FindBlobObject(step.Object)) is not { } owned)
+            return;
+        ResourceOperation operation = new ResourceOperation.ReuseAndExtend(store.EncodedLength, step.Epochs, WasCertified: true);
+        if (await transactions.TryExtendAsync(step, owned) is not { } cost)
+            await WaitForOtherPaymentAsync(step, cancellationToken);
+        else if (step.Epochs == 0)
+            _outcome = new PublishOutcome.AlreadyCertified(store.Blob, null, owned.Id, owned.End);
+        else
+            _outcome = Created(owned.Id, shared: null, operation, cost);
+    }
+
+    private Task CompleteAsync(PublishOutcome outcome)
+    {
+        _outcome = outcome;
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Runs a step for one committee. If the epoch ends first, the step makes no progress and the grain decides again.</summary>
+    private async Task WithinEpochAsync(
+        Epoch epoch, Func<CommitteeSnapshot, CancellationToken, Task> step, CancellationToken cancellationToken)
+    {
+        if (!await committees.TryRunAsync(epoch, step, cancellationToken))
+            LogEpochChanged(logger, store.Blob, epoch);
+    }
+
+    private Task<UploadResult> SendSliversAsync(CommitteeSnapshot committee, BlobPersistence persistence, CancellationToken stop)
+    {
+        _uploadStartedAt ??= time.GetTimestamp();
+        TimeSpan remaining = uploader.Deadline - time.GetElapsedTime(_uploadStartedAt.Value);
+        return uploader.UploadAsync(blob, committee, persistence, remaining, stop);
+    }
+
+    /// <summary>Waits for the next block, because every payment is refused until the competing store's payment is in a block.</summary>
+    private async Task WaitForOtherPaymentAsync(StoreStep refused, CancellationToken cancellationToken)
+    {
+        if (++_overtakenPayments >= MinPaymentAttempts && time.GetElapsedTime(_startedAt) >= MinPaymentTime)
+        {
+            throw new RefusalException(
+                ErrorStatus.Unavailable, "TEMPORARILY_UNAVAILABLE",
+                $"other stores of blob {store.Blob} keep overtaking this one; please try again");
+        }
+
+        Task nextBlock = replica.NextMove();
+        if (replica.Position == refused.DecidedAt)
+            await nextBlock.WaitAsync(BlockWait, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await store.RequireCaughtUpAsync(cancellationToken);
+    }
+
+    private ResourceOperation FromScratch => new ResourceOperation.FromScratch(store.EncodedLength, store.Request.Epochs);
+
+    /// <summary>Describes a registration that an earlier store paid for. Only clients that asked for reuse expect its names.</summary>
+    private Purchase TakenOver(BlobRegistration registration)
+    {
+        ResourceOperation operation = !store.Request.ReuseResources ? FromScratch
+            : registration.MissingEpochs == 0 ? new ResourceOperation.ReuseRegistration(store.EncodedLength)
+            : new ResourceOperation.ReuseAndExtend(store.EncodedLength, registration.MissingEpochs, WasCertified: false);
+        return new Purchase(registration.Object, operation, Cost: 0);
+    }
+
+    private PublishOutcome.NewlyCreated Created(ObjectId id, ObjectId? shared, ResourceOperation operation, ulong cost)
+    {
+        BlobObject found = replica.Read(machine => machine.FindBlobObject(shared ?? id))
+            ?? throw new InvalidOperationException($"The blob object {id} is certified, but not on the ledger.");
+        return PublishOutcome.NewlyCreated.Of(found, operation, cost, shared);
+    }
+
+    private static EventReference Reference(LedgerEventId id) => new(id.TransactionDigest, id.Sequence);
+
+    [LoggerMessage(
+        1, LogLevel.Information, "Epoch {Epoch} ended before blob {Blob} was certified: asking the next committee to confirm it.")]
+    private static partial void LogEpochChanged(ILogger logger, BlobId blob, Epoch epoch);
+
+    private sealed record Purchase(ObjectId Object, ResourceOperation Operation, ulong Cost);
+}
