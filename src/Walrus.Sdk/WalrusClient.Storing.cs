@@ -62,6 +62,8 @@ public sealed partial class WalrusClient
         IEnumerable<QuiltFile> files, StoreOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(files);
+        if (options?.Encoding == EncodingType.Compact)
+            throw new ArgumentException("A quilt cannot use the compact encoding.", nameof(options));
         Quilt? quilt = null;
         WalrusBlob blob = await StoreAsync(
             async (buffers, encoding) => quilt = await PackAsync(files, buffers, encoding, cancellationToken).ConfigureAwait(false),
@@ -135,8 +137,8 @@ public sealed partial class WalrusClient
 
     private async Task<WalrusBlob> StoreVerifiedAsync(Store store, VerifiedNetwork network, CancellationToken cancellationToken)
     {
-        using PreparedBlob prepared =
-            await network.Uploader.PrepareAsync(store.Limits.Encoding, store.Source, cancellationToken).ConfigureAwait(false);
+        using PreparedBlob prepared = await network.Uploader
+            .PrepareAsync(store.Limits.Encoding, store.Order.Encoding, store.Source, cancellationToken).ConfigureAwait(false);
         BlobId id = prepared.Metadata.BlobId;
         AvailabilityStatement before = await GetStateAsync(id, cancellationToken).ConfigureAwait(false);
         EpochCalendar calendar = EpochCalendar.Of(before, store.Limits.EpochDuration);
@@ -191,6 +193,7 @@ public sealed partial class WalrusClient
         {
             { IdempotencyKey: { } key } when key.Length is 0 or > 255 || key.AsSpan().ContainsAnyExceptInRange('!', '~') =>
                 "An IdempotencyKey has 1 to 255 visible ASCII characters.",
+            { Encoding: not (EncodingType.RS2 or EncodingType.Compact) } => "The Encoding must be RS2 or Compact.",
             { Epochs: not null, ExpiresOn: not null } => "Set only one of Epochs and ExpiresOn.",
             { Name.Length: > FileHeaders.MaxLength } => $"A Name has at most {FileHeaders.MaxLength} characters.",
             { ContentType: { Length: > 0 } type } when !FileHeaders.IsContentType(type) =>
@@ -220,6 +223,7 @@ public sealed partial class WalrusClient
         return new StoreOrder(epochs)
         {
             Permanent = options.Permanent,
+            Encoding = options.Encoding,
             Owner = _account?.Address,
             File = _options.Encryption is null ? FileHeaders.Guess(options.Name ?? fileName, options.ContentType) : given,
             // Setting an owner or an explicit name requires a new blob object, even if a permanent copy exists.

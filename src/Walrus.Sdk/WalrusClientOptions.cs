@@ -1,3 +1,5 @@
+using Walrus.Core.Identifiers;
+
 namespace Walrus;
 
 /// <summary>Options for a <see cref="WalrusClient"/>, which copies them when it is created.</summary>
@@ -92,6 +94,12 @@ public sealed record StoreOptions
 
     /// <summary>If true, the blob cannot be deleted before it expires, even by its owner.</summary>
     public bool Permanent { get; init; }
+
+    /// <summary>
+    /// The blob's encoding, on which its id depends. <see cref="EncodingType.Compact"/> takes a third of the space of the default, but
+    /// survives fewer lost nodes, and can be stored only while every node is up. Quilts cannot be compact.
+    /// </summary>
+    public EncodingType Encoding { get; init; } = EncodingType.RS2;
 
     /// <summary>
     /// A key of 1 to 255 visible ASCII characters that identifies the upload. Calls with the same key and content are paid for once, even

@@ -32,7 +32,7 @@ internal static class ConfigurationOptions
         static text => text.StartsWith(TraceToFile, StringComparison.Ordinal) && text.Length > TraceToFile.Length,
         $"{TraceToFile}PATH");
 
-    /// <summary>The <c>--encoding-type</c> option. Only one encoding exists, so the value is validated and then ignored.</summary>
+    /// <summary>The official client's <c>--encoding-type</c> option. Its only value, RS2, is validated and then ignored.</summary>
     private static readonly Option<string> Encoding = new Option<string>("--encoding-type") { Hidden = true, Recursive = true }
         .Accept(static text => text.Equals(nameof(EncodingType.RS2), StringComparison.OrdinalIgnoreCase), nameof(EncodingType.RS2));
 

@@ -29,7 +29,7 @@ internal static class StoreQuiltCommand
             List("--paths", "PATH", "Files, and folders with all files below them. Their names are their identifiers.");
         Option<string[]> blobs =
             List("--blobs", "JSON", """Files with identifiers and tags: {"path":"a.txt","identifier":"a","tags":{"k":"v"}}.""");
-        StoreArguments options = new();
+        StoreArguments options = new() { IsForQuilt = true };
         Command command = new("store-quilt", "Stores many files as one blob, a quilt, from which each can be read alone.") { paths, blobs };
         command.Aliases.Add("write-quilt");
         options.AddTo(command);
@@ -49,7 +49,7 @@ internal static class StoreQuiltCommand
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             Quilt quilt = Pack(files, open, network.Info);
             if (options.IsDryRun(parsed))
-                return ReportDryRun(DryRun.Of("quilt", quilt, network.Info, options.EpochsFrom(parsed, network), console), quilt);
+                return ReportDryRun(options.Estimate(parsed, "quilt", quilt, network, console), quilt);
             using Ed25519Account? owner = options.FindOwner(parsed);
             using IBlobStore store = await options.OpenStoreAsync(parsed, gateway, network, console, cancellationToken);
             StoreReceipt receipt = await store.StoreAsync(

@@ -5,6 +5,7 @@ using Walrus.Client.Ledger;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
+using Walrus.Core.Parameters;
 using Walrus.Ledger.Accounting;
 
 namespace Walrus.Cli.Storing;
@@ -18,14 +19,18 @@ namespace Walrus.Cli.Storing;
 /// <param name="Fee">The estimated transaction fees in FROST, or null if the network charges none.</param>
 internal sealed record DryRun(string Path, BlobId BlobId, ulong Size, ulong EncodedSize, ulong Cost, ulong? Fee)
 {
+    private EncodingType Encoding { get; init; }
+
     /// <summary>Computes the size and cost without sending anything.</summary>
-    public static DryRun Of(string path, IBlobSource source, LedgerInfo network, uint epochs, CommandConsole console)
+    public static DryRun Of(
+        string path, IBlobSource source, EncodingType encoding, LedgerInfo network, uint epochs, CommandConsole console)
     {
         using ProgressLine? progress = ProgressLine.Start(console, "Computing the blob id", source.Length);
-        VerifiedBlobMetadata metadata = new BlobEncoder(Gateway.ParametersOf(network)).ComputeMetadata(source, Work.Options(progress));
-        ulong encoded = (ulong)metadata.Parameters.EncodedLength(source.Length);
+        BlobEncoder encoder = new(Gateway.ParametersOf(network)) { EncodingType = encoding };
+        VerifiedBlobMetadata metadata = encoder.ComputeMetadata(source, Work.Options(progress));
+        ulong encoded = (ulong)metadata.Parameters.EncodedLength(source.Length, encoding);
         ulong cost = Pricing.Storage(network.StoragePrice, encoded, epochs) + Pricing.WriteFee(network.WritePrice, encoded);
-        return new DryRun(path, metadata.BlobId, (ulong)source.Length, encoded, cost, network.Fees?.StoreFee.Value);
+        return new DryRun(path, metadata.BlobId, (ulong)source.Length, encoded, cost, network.Fees?.StoreFee.Value) { Encoding = encoding };
     }
 
     public static Report Report(IReadOnlyList<DryRun> runs) => new(
@@ -56,7 +61,7 @@ internal sealed record DryRun(string Path, BlobId BlobId, ulong Size, ulong Enco
         json.WriteNumber("storageCost", Cost);
         if (Fee is { } fee)
             json.WriteNumber("fee", fee);
-        json.WriteString("encodingType", nameof(EncodingType.RS2));
+        json.WriteString("encodingType", Encoding.ToString());
         json.WriteEndObject();
     }
 }

@@ -1,10 +1,14 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using Walrus.Cli.Blobs;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Tokens;
 using Walrus.Client.Ledger;
 using Walrus.Client.Storing;
+using Walrus.Client.Text;
+using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
 
@@ -26,9 +30,13 @@ internal sealed class StoreArguments
     private readonly Option<string> _allowSecrets =
         Flag.Create(SecretFiles.Override, "Store files that hold secret keys, although anyone can read them.");
     private readonly Option<string> _token = UploadTokens.Option();
+    private readonly Option<string> _encoding = EncodingOption.Create();
     private readonly RelayOptions _relay = new();
     private readonly Option<string> _wallet =
         new("--wallet") { Description = AccountKey.Describe("that gets the blob object"), HelpName = "FILE" };
+
+    /// <summary>Whether the command stores a quilt, which cannot be compact.</summary>
+    public bool IsForQuilt { get; init; }
 
     public void AddTo(Command command)
     {
@@ -36,11 +44,18 @@ internal sealed class StoreArguments
         Option<string>[] options = [_permanent, _deletable, _force, _ignoreResources, _share, _dryRun, _allowSecrets, _wallet, _token];
         foreach (Option<string> option in options)
             command.Options.Add(option);
+        _encoding.Hidden = IsForQuilt;
+        command.Options.Add(_encoding);
         _relay.AddTo(command);
         command.Validators.Add(result =>
         {
             if (result.GetResult(_permanent) is not null && result.GetResult(_deletable) is not null)
                 result.AddError($"Use only one of {_permanent.Name} and {_deletable.Name}.");
+            bool isCompact = result.GetResult(_encoding)?.Tokens is [var name] && EncodingNames.Find(name.Value) == EncodingType.Compact;
+            if (isCompact && IsForQuilt)
+                result.AddError("A quilt cannot use the compact encoding.");
+            else if (isCompact && _relay.IsUsed(result))
+                result.AddError("An upload relay cannot store a compact blob.");
         });
     }
 
@@ -50,6 +65,9 @@ internal sealed class StoreArguments
         parsed.Has(_allowSecrets) ? new InputFiles(paths, console) : SecretFiles.OpenChecked(paths, console);
 
     public bool IsDryRun(ParseResult parsed) => parsed.Has(_dryRun);
+
+    public DryRun Estimate(ParseResult parsed, string path, IBlobSource source, NetworkDetails network, CommandConsole console) =>
+        DryRun.Of(path, source, EncodingOption.Read(parsed, _encoding), network.Info, EpochsFrom(parsed, network), console);
 
     public bool IsShared(ParseResult parsed) => parsed.Has(_share);
 
@@ -94,6 +112,7 @@ internal sealed class StoreArguments
     public StoreOrder ToOrder(ParseResult parsed, NetworkDetails network, Address? owner) => new(EpochsFrom(parsed, network))
     {
         Permanent = parsed.Has(_permanent),
+        Encoding = EncodingOption.Read(parsed, _encoding),
         Force = parsed.Has(_force),
         Share = owner is null && IsShared(parsed),
         Owner = owner,
@@ -135,6 +154,8 @@ internal sealed class RelayOptions
                 result.AddError($"Use {_maxFee.Name} together with {_url.Name}: otherwise the gateway pays the fees.");
         });
     }
+
+    public bool IsUsed(CommandResult result) => result.GetResult(_url) is not null;
 
     public ulong? MaxFeeOf(ParseResult parsed) => parsed.Frost(_maxFee);
 

@@ -32,8 +32,7 @@ internal static class StoreCommand
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             open.RequireFit(Gateway.ParametersOf(network.Info));
             if (options.IsDryRun(parsed))
-                return DryRun.Report([.. open.All.Select(
-                    file => DryRun.Of(file.Path, file.Source, network.Info, options.EpochsFrom(parsed, network), console))]);
+                return DryRun.Report([.. open.All.Select(file => options.Estimate(parsed, file.Path, file.Source, network, console))]);
             using Ed25519Account? owner = options.IsShared(parsed) ? null : options.FindOwner(parsed);
             using IBlobStore store = await options.OpenStoreAsync(parsed, gateway, network, console, cancellationToken);
             StoreOrder order = options.ToOrder(parsed, network, owner?.Address);

@@ -28,11 +28,11 @@ internal sealed record MarkedInvalidBody(BlobId BlobId, [Unread] EventIdBody Eve
 
 internal sealed record BlobBody(
     ObjectId Id, [Unread] uint RegisteredEpoch, BlobId BlobId, [Unread] ulong Size,
-    [Unread, Keywords("""{"enum":["RS2"]}""")] string EncodingType,
+    [Unread, Keywords("""{"enum":["RS2","Compact"]}""")] string EncodingType,
     [Unread] uint? CertifiedEpoch, StorageResourceBody Storage, [Unread] bool Deletable)
 {
     public static BlobBody Of(LedgerBlob blob) => new(
-        blob.Id, blob.RegisteredEpoch.Value, blob.BlobId, blob.Size, "RS2", blob.CertifiedEpoch?.Value,
+        blob.Id, blob.RegisteredEpoch.Value, blob.BlobId, blob.Size, blob.Encoding.ToString(), blob.CertifiedEpoch?.Value,
         new StorageResourceBody(blob.Storage.Id, blob.Storage.Start.Value, blob.Storage.End.Value, blob.Storage.Size), blob.Deletable);
 }
 

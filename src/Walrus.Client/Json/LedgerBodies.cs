@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Json;
@@ -106,13 +107,16 @@ internal sealed record BlobStorageBody(
 
 internal sealed record BlobObjectBody(
     [Unread, Keywords("""{"const":"blob"}""")] string Type, ObjectId Id, [Unread, Description("null: it is shared.")] Address? Owner,
-    BlobId BlobId, Amount Size, [Unread] string EncodingType, uint RegisteredEpoch, uint? CertifiedEpoch, bool Deletable,
+    BlobId BlobId, Amount Size, [AlwaysSent] string? EncodingType, uint RegisteredEpoch, uint? CertifiedEpoch, bool Deletable,
     BlobStorageBody Storage, OrderedDictionary<string, string> Attributes)
 {
     public LedgerBlob ToBlob() => new(
         Id, BlobId, Size, new Epoch(RegisteredEpoch), CertifiedEpoch is { } certified ? new Epoch(certified) : null, Deletable,
         new LedgerStorage(Storage.Id, new Epoch(Storage.StartEpoch), new Epoch(Storage.EndEpoch), Storage.StorageSize),
-        [.. Attributes.Select(static pair => KeyValuePair.Create(pair.Key, pair.Value ?? ""))]);
+        [.. Attributes.Select(static pair => KeyValuePair.Create(pair.Key, pair.Value ?? ""))])
+    {
+        Encoding = EncodingNames.Find(EncodingType) ?? Core.Identifiers.EncodingType.RS2,
+    };
 }
 
 internal sealed record SharedBlobBody([Keywords("""{"const":"sharedBlob"}""")] string Type, ObjectId Id, Amount Funds, BlobObjectBody Blob);

@@ -14,7 +14,10 @@ namespace Walrus.Client.Ledger;
 /// <param name="Attributes">The attributes, in the order in which they were set.</param>
 public sealed record LedgerBlob(
     ObjectId Id, BlobId BlobId, ulong Size, Epoch RegisteredEpoch, Epoch? CertifiedEpoch, bool Deletable, LedgerStorage Storage,
-    ImmutableArray<KeyValuePair<string, string>> Attributes);
+    ImmutableArray<KeyValuePair<string, string>> Attributes)
+{
+    internal EncodingType Encoding { get; init; } = EncodingType.RS2;
+}
 
 /// <summary>Purchased storage space.</summary>
 /// <param name="Id">The storage object's id.</param>

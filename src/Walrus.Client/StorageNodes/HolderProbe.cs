@@ -11,22 +11,27 @@ namespace Walrus.Client.StorageNodes;
 internal sealed class HolderProbe(StorageNodeClients clients)
 {
     /// <summary>Returns true as soon as the nodes that confirm the blob have enough shards for a read.</summary>
-    public Task<bool> IsReadableAsync(BlobId blob, BlobPersistence persistence, CommitteeSnapshot committee, CancellationToken stop) =>
-        IsReadableAsync(blob, persistence, [.. committee.Members.Select(member => new Holder(clients.For(member), member.Weight))], stop);
+    public Task<bool> IsReadableAsync(
+        BlobId blob, EncodingType encoding, BlobPersistence persistence, CommitteeSnapshot committee, CancellationToken stop)
+    {
+        Holder[] holders = [.. committee.Members.Select(member => new Holder(clients.For(member), member.Weight))];
+        return IsReadableAsync(blob, encoding, persistence, holders, stop);
+    }
 
-    /// <summary>Checks whether a blob is readable, using the committee that the ledger API returned.</summary>
+    /// <summary>Checks whether a full blob is readable, using the committee that the ledger API returned.</summary>
     public Task<bool> IsReadableAsync(BlobId blob, BlobPersistence persistence, LedgerInfo network, CancellationToken stop)
     {
         Holder[] holders = [.. network.Members.Select(node => new Holder(clients.For(node.Url, node.NetworkKey), node.Shards.Length))];
-        return IsReadableAsync(blob, persistence, holders, stop);
+        return IsReadableAsync(blob, EncodingType.RS2, persistence, holders, stop);
     }
 
     private static async Task<bool> IsReadableAsync(
-        BlobId blob, BlobPersistence persistence, Holder[] holders, CancellationToken cancellationToken)
+        BlobId blob, EncodingType encoding, BlobPersistence persistence, Holder[] holders, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         int shards = holders.Sum(static holder => holder.Shards);
-        int missing = shards - 2 * ShardWeights.MaxFaulty(shards);
+        int faulty = ShardWeights.MaxFaulty(shards);
+        int missing = shards - (encoding == EncodingType.Compact ? faulty : 2 * faulty);
         Task<int>[] answers = Array.ConvertAll(holders, holder => CountHeldShardsAsync(holder, blob, persistence, stop.Token));
         try
         {

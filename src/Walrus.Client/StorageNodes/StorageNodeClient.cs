@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json;
 using Walrus.Client.Buffers;
 using Walrus.Client.Http;
+using Walrus.Client.Writing;
 using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Core.Challenges;
@@ -37,6 +38,7 @@ public sealed class StorageNodeClient
         _parameters = parameters;
         _options = options ?? new StorageNodeClientOptions();
         Bundles = new BundleClient(_channel, _options, time);
+        Uploads = new NodeUploadHistory(this, time);
     }
 
     /// <summary>The base URL of the node.</summary>
@@ -50,6 +52,8 @@ public sealed class StorageNodeClient
 
     /// <summary>The client for the routes that transfer several slivers in one request.</summary>
     internal BundleClient Bundles { get; }
+
+    internal NodeUploadHistory Uploads { get; }
 
     /// <summary>Gets the blob id and metadata as an unverified BCS-encoded BlobMetadataWithId.</summary>
     /// <exception cref="StorageNodeRefusedException">MetadataNotFound, ForbiddenBlob.</exception>

@@ -31,6 +31,8 @@ public sealed record StoreOrder(uint Epochs)
     /// <summary>The account that receives the blob object; null for the gateway.</summary>
     public Address? Owner { get; init; }
 
+    internal EncodingType Encoding { get; init; } = EncodingType.RS2;
+
     /// <summary>The file name and content type to set on the blob object.</summary>
     internal FileHeaders File { get; init; } = FileHeaders.None;
 }

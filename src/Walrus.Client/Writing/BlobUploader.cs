@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Walrus.Client.Buffers;
 using Walrus.Client.Committees;
@@ -6,7 +5,6 @@ using Walrus.Client.Reading;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Watching;
 using Walrus.Client.Work;
-using Walrus.Core;
 using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
@@ -32,6 +30,8 @@ public sealed class BlobUploader(
 {
     private const int RememberedBlobs = 1024;
 
+    private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(2);
+
     private readonly LruCache<BlobId, ConfirmationCertificate> _certified = new(RememberedBlobs);
     private readonly BlobUploaderOptions _options = options ?? new BlobUploaderOptions();
     private readonly BackgroundUploads _background = new(memory.TotalBytes / 4);
@@ -53,12 +53,17 @@ public sealed class BlobUploader(
     /// <param name="source">The blob's content, which must stay readable until the last upload has completed.</param>
     /// <exception cref="BlobTooLargeException">The blob exceeds the network's maximum blob size.</exception>
     /// <exception cref="IOException">The source cannot be read.</exception>
-    public async Task<PreparedBlob> PrepareAsync(RedStuffParameters parameters, IBlobSource source, CancellationToken cancellation)
+    public Task<PreparedBlob> PrepareAsync(RedStuffParameters parameters, IBlobSource source, CancellationToken cancellation) =>
+        PrepareAsync(parameters, EncodingType.RS2, source, cancellation);
+
+    /// <summary>Prepares a blob in the given encoding. The upload of a compact blob succeeds only if every node confirms it.</summary>
+    internal async Task<PreparedBlob> PrepareAsync(
+        RedStuffParameters parameters, EncodingType type, IBlobSource source, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(parameters);
         ArgumentNullException.ThrowIfNull(source);
-        BlobEncoder encoder = new(parameters) { MaxParity = _options.ParityBytes };
-        SliverBatch? slivers = await TryMakeRoomAsync(parameters, source.Length, cancellation).ConfigureAwait(false);
+        BlobEncoder encoder = new(parameters) { EncodingType = type, MaxParity = _options.ParityBytes };
+        SliverBatch? slivers = await TryMakeRoomAsync(parameters, type, source.Length, cancellation).ConfigureAwait(false);
         Interlocked.Increment(ref _encodings);
         try
         {
@@ -83,7 +88,8 @@ public sealed class BlobUploader(
             if (slivers is null)
                 return encoder.ComputeMetadata(source, encoding);
             VerifiedBlobMetadata metadata = encoder.Encode(source, slivers, encoding);
-            Known?.AddEncoded(metadata, slivers);
+            if (!metadata.IsCompact)
+                Known?.AddEncoded(metadata, slivers);
             return metadata;
         }
     }
@@ -110,8 +116,45 @@ public sealed class BlobUploader(
     /// <exception cref="InsufficientConfirmationsException">A quorum became impossible, or did not confirm in time.</exception>
     /// <exception cref="MemoryBudgetException">The wait for memory for the slivers timed out.</exception>
     /// <exception cref="IOException">The source cannot be read.</exception>
-    public async Task<UploadResult> UploadAsync(
-        PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, CancellationToken cancellation)
+    public Task<UploadResult> UploadAsync(
+        PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, CancellationToken cancellation) =>
+        UploadAsync(blob, committee, persistence, limit, _options, cancellation);
+
+    /// <summary>Uploads a compact blob without waiting for a node that is stopped or has stalled, and records such nodes.</summary>
+    /// <exception cref="InsufficientConfirmationsException">A node did not confirm the blob.</exception>
+    internal async Task<UploadResult> UploadOrFailFastAsync(
+        PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        BlobUploaderOptions settings =
+            _options with { WaitsForStoppedNodes = false, RecoveryWait = StallTimeout, StallTimeout = StallTimeout };
+        try
+        {
+            return await UploadAsync(blob, committee, persistence, limit, settings, cancellationToken).ConfigureAwait(false);
+        }
+        catch (InsufficientConfirmationsException failure)
+        {
+            foreach (NodeUploadResult node in failure.Nodes.Where(static node => node.State == NodeUploadState.Failed))
+                clients.For(node.Member).Uploads.RecordOutage(node.Failure!.Message);
+            throw;
+        }
+    }
+
+    /// <summary>Names the members that made a compact upload fail and have not returned since. Returns null if there are none.</summary>
+    internal async Task<string?> DescribeAbsentNodesAsync(CommitteeSnapshot committee, CancellationToken cancellationToken)
+    {
+        string?[] outages = await Task.WhenAll(committee.Members.Select(DescribeOutageAsync)).ConfigureAwait(false);
+        string[] absent = [.. outages.OfType<string>()];
+        return absent.Length == 0 ? null : InsufficientConfirmationsException.DescribeAbsent(absent);
+
+        async Task<string?> DescribeOutageAsync(CommitteeMember member) =>
+            await clients.For(member).Uploads.FindOutageAsync(cancellationToken).ConfigureAwait(false) is { } cause
+                ? $"{member.Name} ({cause})"
+                : null;
+    }
+
+    private async Task<UploadResult> UploadAsync(
+        PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, BlobUploaderOptions settings,
+        CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(blob);
         ArgumentNullException.ThrowIfNull(committee);
@@ -124,8 +167,8 @@ public sealed class BlobUploader(
         using CancellationTokenSource deadline = new(limit < TimeSpan.Zero ? TimeSpan.Zero : limit, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
         long start = time.GetTimestamp();
-        UploadJob job = new(metadata, persistence, committee.Epoch, _options, time);
-        UploadQuorum quorum = new(committee, metadata.BlobId, persistence, _options, verifier, time);
+        UploadJob job = new(metadata, persistence, committee.Epoch, settings, time);
+        UploadQuorum quorum = new(committee, job, verifier);
         // The nodes probably still hold a recently uploaded blob, so query them before sending slivers.
         SliverBatch? atOnce = _certified.Find(metadata.BlobId) is null ? blob.Slivers : null;
         RunningUpload upload =
@@ -139,14 +182,14 @@ public sealed class BlobUploader(
             TimeSpan quorumTime = time.GetElapsedTime(start);
             _quorumTime?.Record(quorumTime.TotalSeconds);
             blob.Slivers?.Lease.EndWorkAfter(quorumTime);
-            isInBackground = TryMoveToBackground(upload, blob);
+            isInBackground = !metadata.IsCompact && TryMoveToBackground(upload, blob);
             if (!isInBackground)
                 await GraceAsync(upload.Finished, quorumTime, stop.Token).ConfigureAwait(false);
             return new UploadResult(certificate, quorum.Results());
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new InsufficientConfirmationsException(metadata.BlobId, committee.Parameters.Shards, quorum.Results());
+            throw quorum.CreateFailure();
         }
         finally
         {
@@ -176,13 +219,13 @@ public sealed class BlobUploader(
 
     /// <summary>Allocates memory for all slivers of a blob. Returns null if they are too large, or the memory is not free.</summary>
     private async ValueTask<SliverBatch?> TryMakeRoomAsync(
-        RedStuffParameters parameters, long blobSize, CancellationToken cancellationToken)
+        RedStuffParameters parameters, EncodingType type, long blobSize, CancellationToken cancellationToken)
     {
-        long bytes = SliverBatch.BytesPerPair(parameters, blobSize) * parameters.Shards;
+        long bytes = SliverBatch.BytesPerPair(parameters, blobSize, type) * parameters.Shards;
+        SliverPairIndex[] pairs = [.. Enumerable.Range(0, parameters.Shards).Select(static pair => new SliverPairIndex(pair))];
         return bytes <= _options.OnePassBytes
             && await memory.TryTakeAsync(bytes, _options.MemoryWait, cancellationToken).ConfigureAwait(false) is { } lease
-            ? new SliverBatch(
-                parameters, blobSize, [.. Enumerable.Range(0, parameters.Shards).Select(static pair => new SliverPairIndex(pair))], lease)
+            ? new SliverBatch(parameters, blobSize, pairs, lease, type)
             : null;
     }
 
@@ -190,118 +233,5 @@ public sealed class BlobUploader(
     {
         TimeSpan grace = TimeSpan.FromTicks(Math.Max(quorumTime.Ticks / 2, _options.MinGrace.Ticks));
         await nodes.WaitAsync(grace, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-}
-
-/// <summary>
-/// An upload in progress. It sends to all nodes and records their results in the quorum, until all nodes are done or it is disposed. It
-/// owns the job and the quorum.
-/// </summary>
-internal sealed class RunningUpload : IAsyncDisposable
-{
-    private readonly CancellationTokenSource _stop = new();
-    private readonly TaskCompletionSource _firstAnswer = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly UploadJob _job;
-    private readonly UploadQuorum _quorum;
-    private readonly SliverBatch? _atOnce;
-    private readonly SharedEncoding _encoding;
-
-    public RunningUpload(UploadJob job, UploadQuorum quorum, SliverBatch? atOnce, Func<CancellationToken, SharedEncoding> createEncoding) =>
-        (_job, _quorum, _atOnce, _encoding) = (job, quorum, atOnce, createEncoding(_stop.Token));
-
-    /// <summary>Completes when the uploads to all nodes have ended. It never fails.</summary>
-    public Task Finished { get; private set; } = Task.CompletedTask;
-
-    public void Start(CommitteeSnapshot committee, StorageNodeClients clients)
-    {
-        NodeUpload[] nodes = [.. committee.Members.Select(
-            member => new NodeUpload(_job, member.Name, committee.PairsOf(member, _job.Metadata.BlobId), clients.For(member)))];
-        // In-process nodes compete for the same processors. To reach the quorum sooner, spare nodes start only after the first response.
-        bool sharesProcess = _atOnce is not null && Array.TrueForAll(nodes, node => node.TakesDirectly(_atOnce));
-        var served = new Task[nodes.Length];
-        for (int member = 0, weight = 0; member < nodes.Length; weight += committee.Members[member++].Weight)
-        {
-            bool isSpare = sharesProcess && ShardWeights.IsQuorum(weight, committee.Parameters.Shards);
-            served[member] = ServeAsync(member, nodes[member], isSpare ? _firstAnswer.Task : Task.CompletedTask, _stop.Token);
-        }
-
-        Finished = Task.WhenAll(served);
-    }
-
-    /// <summary>Cancels the upload, and waits until neither the source nor the slivers are being read.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        await _stop.CancelAsync().ConfigureAwait(false);
-        await Finished.ConfigureAwait(false);
-        await _encoding.DisposeAsync().ConfigureAwait(false);
-        _quorum.Dispose();
-        _job.Dispose();
-        _stop.Dispose();
-    }
-
-    private async Task ServeAsync(int member, NodeUpload node, Task turn, CancellationToken stop)
-    {
-        using Activity? trace = WalrusTelemetry.Activities.StartActivity("upload to node");
-        trace?.SetTag("walrus.node", node.Name);
-        try
-        {
-            await turn.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            Backoff backoff = _job.NewBackoff();
-            for (bool isFirst = true; !await TryServeAsync(member, node, isFirst, stop).ConfigureAwait(false); isFirst = false)
-            {
-                if (!await _quorum.RetriesNeeded.WaitAsync(stop).ConfigureAwait(false))
-                    return;
-                await backoff.PauseAsync(stop).ConfigureAwait(false);
-                if (_quorum.Certified.IsCompleted)
-                    return;
-            }
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // The upload ended before this node finished, so its result remains Unfinished.
-        }
-        // Any failure that is not the node's fault ends the upload.
-        catch (Exception e)
-        {
-            _quorum.Break(e);
-        }
-    }
-
-    /// <summary>Uploads to one node. Returns false if it failed and can be retried.</summary>
-    private async Task<bool> TryServeAsync(int member, NodeUpload node, bool isFirst, CancellationToken stop)
-    {
-        try
-        {
-            // A retry uses the step-by-step protocol, which quickly detects that the node is back and sends only the missing slivers.
-            SignedMessage? confirmation = isFirst && _atOnce is not null
-                ? await node.TrySendAtOnceAsync(_atOnce, stop).ConfigureAwait(false)
-                : null;
-            _quorum.Confirm(member, confirmation ?? await SendInStepsAsync(member, node, stop).ConfigureAwait(false));
-            return true;
-        }
-        catch (Exception e) when (e is StorageNodeException or ProtocolException and not BlobTooLargeException)
-        {
-            _encoding.StopWaitingFor(member);
-            _quorum.Fail(member, e);
-            return !UploadFailure.MayRecover(e);
-        }
-        finally
-        {
-            _firstAnswer.TrySetResult();
-        }
-    }
-
-    private async Task<SignedMessage> SendInStepsAsync(int member, NodeUpload node, CancellationToken stop)
-    {
-        SignedMessage? confirmation = await node.PrepareAsync(stop).ConfigureAwait(false);
-        _quorum.Resume(member);
-        if (confirmation is null && node.LackingPairs is { Length: > 0 } lacking)
-        {
-            await foreach (SliverBatch batch in _encoding.BatchesAsync(member, lacking, stop).ConfigureAwait(false))
-                await node.SendAsync(batch, stop).ConfigureAwait(false);
-        }
-
-        _encoding.StopWaitingFor(member);
-        return confirmation ?? await node.ConfirmAsync(stop).ConfigureAwait(false);
     }
 }

@@ -8,7 +8,12 @@ public sealed class InsufficientConfirmationsException : Exception
 {
     /// <summary>Creates the exception with the result for each node.</summary>
     public InsufficientConfirmationsException(BlobId blob, int shards, ImmutableArray<NodeUploadResult> nodes)
-        : base(Describe(blob, shards, nodes))
+        : this(Describe(blob, shards, nodes), blob, nodes)
+    {
+    }
+
+    private InsufficientConfirmationsException(string message, BlobId blob, ImmutableArray<NodeUploadResult> nodes)
+        : base(message)
     {
         BlobId = blob;
         Nodes = nodes;
@@ -23,14 +28,25 @@ public sealed class InsufficientConfirmationsException : Exception
     /// <summary>The number of shards held by the nodes that confirmed.</summary>
     public int ConfirmedWeight => WeightOf(Nodes);
 
+    /// <summary>Creates the exception for a compact blob. If any node has failed, the unfinished nodes are not named.</summary>
+    internal static InsufficientConfirmationsException ForCompactBlob(BlobId blob, ImmutableArray<NodeUploadResult> nodes)
+    {
+        bool hasFailures = nodes.Any(static node => node.State == NodeUploadState.Failed);
+        NodeUploadState blamed = hasFailures ? NodeUploadState.Failed : NodeUploadState.Unfinished;
+        return new(DescribeAbsent(nodes.Where(node => node.State == blamed).Select(Describe)), blob, nodes);
+    }
+
+    internal static string DescribeAbsent(IEnumerable<string> nodes) =>
+        $"A compact blob needs every storage node. Absent: {string.Join("; ", nodes)}.";
+
+    private static string Describe(NodeUploadResult node) => $"{node.Member.Name} ({node.Failure?.Message ?? "not finished"})";
+
     private static int WeightOf(ImmutableArray<NodeUploadResult> nodes) =>
         nodes.Where(node => node.State == NodeUploadState.Confirmed).Sum(node => node.Member.Weight);
 
     private static string Describe(BlobId blob, int shards, ImmutableArray<NodeUploadResult> nodes)
     {
-        IEnumerable<string> missing = nodes
-            .Where(node => node.State != NodeUploadState.Confirmed)
-            .Select(node => $"{node.Member.Name} ({node.Failure?.Message ?? "not finished"})");
+        IEnumerable<string> missing = nodes.Where(node => node.State != NodeUploadState.Confirmed).Select(Describe);
         return $"Nodes with {WeightOf(nodes)} of {shards} shards confirmed blob {blob}, which is not a quorum. "
             + $"Missing: {string.Join("; ", missing)}.";
     }

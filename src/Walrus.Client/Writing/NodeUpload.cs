@@ -28,7 +28,9 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     private static readonly ConditionalWeakTable<IInProcessNode, MemoryBudget> DirectBudgets = [];
 
     // The slots are in the same order as in a batch.
-    private readonly SliverSlot[] _share = [.. pairs.OrderBy(static pair => pair.Value).SelectMany(SliverSlot.Of)];
+    private readonly SliverSlot[] _share =
+        [.. from pair in pairs orderby pair.Value from axis in job.Metadata.Axes select new SliverSlot(pair, axis)];
+
     private SliverSlot[] _lacking = [];
 
     /// <summary>The name of the node.</summary>
@@ -36,6 +38,8 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
 
     /// <summary>The pairs for which the node lacks slivers. This is set by <see cref="PrepareAsync"/>.</summary>
     public SliverPairIndex[] LackingPairs => [.. _lacking.Select(static slot => slot.Pair).Distinct()];
+
+    public NodeUploadHistory History => client.Uploads;
 
     private BlobId Blob => job.Metadata.BlobId;
 
@@ -191,7 +195,9 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
         await job.Transfers.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            return await RetryAsync(request, cancellationToken).ConfigureAwait(false);
+            T response = await RetryAsync(request, cancellationToken).ConfigureAwait(false);
+            History.Progress.Record();
+            return response;
         }
         finally
         {

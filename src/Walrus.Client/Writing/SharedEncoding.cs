@@ -28,6 +28,10 @@ internal sealed class SharedEncoding(
 
     private long BlobSize => job.Metadata.UnencodedLength;
 
+    private EncodingType Encoding => job.Metadata.EncodingType;
+
+    private long BytesPerPair => SliverBatch.BytesPerPair(Parameters, BlobSize, Encoding);
+
     /// <summary>
     /// Yields batches that together hold the slivers of <paramref name="pairs"/>. Each is valid until the next is requested.
     /// </summary>
@@ -128,8 +132,7 @@ internal sealed class SharedEncoding(
         Exception? failure = null;
         try
         {
-            int pairsPerBatch = (int)Math.Clamp(
-                Math.Min(job.Options.BatchBytes, memory.TotalBytes) / SliverBatch.BytesPerPair(Parameters, BlobSize), 1, Parameters.Shards);
+            int pairsPerBatch = (int)Math.Clamp(Math.Min(job.Options.BatchBytes, memory.TotalBytes) / BytesPerPair, 1, Parameters.Shards);
             // Sort the pairs, because the first pairs need only row encoding, and the remaining pairs need only column encoding. Sorting
             // also gives every node a share of each batch.
             (SliverConsumer Consumer, SliverPairIndex Pair)[] wanted =
@@ -167,7 +170,9 @@ internal sealed class SharedEncoding(
     private async Task DeliverAsync(SliverConsumer[] consumers)
     {
         long start = job.Time.GetTimestamp();
-        int awaited = consumers.Length - consumers.Length / 3;
+        // A compact blob needs every node, so dropping a slow one would gain nothing, unless the caller can fall back.
+        bool needsAll = job.Metadata.IsCompact && job.Options.StallTimeout is null;
+        int awaited = needsAll ? consumers.Length : consumers.Length - consumers.Length / 3;
         await foreach (Task _ in Task.WhenEach(consumers.Select(static consumer => consumer.Finished))
             .WithCancellation(stop).ConfigureAwait(false))
         {
@@ -185,16 +190,16 @@ internal sealed class SharedEncoding(
 
     private async Task<SliverBatch> EncodeAsync(SliverPairIndex[] pairs)
     {
-        long bytes = SliverBatch.BytesPerPair(Parameters, BlobSize) * pairs.Length;
+        long bytes = BytesPerPair * pairs.Length;
         if (memory.FreeBytes < bytes)
             background.Evict();
         MemoryLease lease = await memory.TakeAsync(bytes, job.Options.MemoryWait, stop).ConfigureAwait(false);
-        SliverBatch batch = new(Parameters, BlobSize, pairs, lease);
+        SliverBatch batch = new(Parameters, BlobSize, pairs, lease, Encoding);
         try
         {
             EncodingOptions options = new() { MaxDegreeOfParallelism = work.Slots, CancellationToken = stop };
-            await work.RunAsync(
-                () => new BlobEncoder(Parameters).EncodeSlivers(blob.Source, pairs, batch, options), stop).ConfigureAwait(false);
+            BlobEncoder encoder = new(Parameters) { EncodingType = Encoding };
+            await work.RunAsync(() => encoder.EncodeSlivers(blob.Source, pairs, batch, options), stop).ConfigureAwait(false);
             return batch;
         }
         catch

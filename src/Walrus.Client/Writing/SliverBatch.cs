@@ -33,28 +33,30 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
     private int _references = 1;
 
     /// <summary>Allocates memory for the slivers of <paramref name="pairs"/>, and takes ownership of the lease.</summary>
-    public SliverBatch(RedStuffParameters parameters, long blobSize, IReadOnlyCollection<SliverPairIndex> pairs, MemoryLease lease)
+    public SliverBatch(
+        RedStuffParameters parameters, long blobSize, IReadOnlyCollection<SliverPairIndex> pairs, MemoryLease lease,
+        EncodingType encoding = EncodingType.RS2)
     {
-        _primary = new Frame(parameters.SliverLength(Axis.Primary, blobSize));
-        _secondary = new Frame(parameters.SliverLength(Axis.Secondary, blobSize));
+        _primary = new Frame(parameters.SliverLength(Axis.Primary, blobSize, encoding));
+        _secondary = new Frame(parameters.SliverLength(Axis.Secondary, blobSize, encoding));
         _lease = lease;
-        _memory = NativePool.Rent(BytesPerPair(parameters, blobSize) * pairs.Count);
+        _memory = NativePool.Rent(BytesPerPair(parameters, blobSize, encoding) * pairs.Count);
         _positions = new int[parameters.Shards];
         Array.Fill(_positions, Absent);
-        int symbolSize = parameters.SymbolSize(blobSize), position = 0;
+        int symbolSize = parameters.SymbolSize(blobSize, encoding), position = 0;
         foreach (SliverPairIndex pair in pairs)
         {
             _positions[pair.Value] = position++;
-            foreach (Axis axis in (ReadOnlySpan<Axis>)[Axis.Primary, Axis.Secondary])
+            foreach (Axis axis in encoding.Axes())
                 FrameOf(axis)
                     .Write(_memory.Span(OffsetOf(pair, axis), FrameOf(axis).Length), axis, symbolSize, parameters.SliverOf(pair, axis));
         }
     }
 
-    /// <summary>Returns the memory needed for the two slivers of a pair, in bytes.</summary>
-    public static long BytesPerPair(RedStuffParameters parameters, long blobSize) =>
-        (long)new Frame(parameters.SliverLength(Axis.Primary, blobSize)).Length
-        + new Frame(parameters.SliverLength(Axis.Secondary, blobSize)).Length;
+    /// <summary>Returns the memory needed for the slivers of a pair, in bytes.</summary>
+    public static long BytesPerPair(RedStuffParameters parameters, long blobSize, EncodingType encoding = EncodingType.RS2) =>
+        (long)new Frame(parameters.SliverLength(Axis.Primary, blobSize, encoding)).Length
+        + new Frame(parameters.SliverLength(Axis.Secondary, blobSize, encoding)).Length;
 
     /// <summary>The total size of the slivers in bytes.</summary>
     public long Bytes => _lease.Bytes;
@@ -120,7 +122,8 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
     {
         private const int TrailerLength = 2 * sizeof(ushort);
 
-        public int Length { get; } = SliverBundle.TagLength + Sliver.BcsLength(DataLength);
+        // A compact blob has no secondary slivers.
+        public int Length { get; } = DataLength == 0 ? 0 : SliverBundle.TagLength + Sliver.BcsLength(DataLength);
 
         public int HeaderLength => Length - TrailerLength - DataLength;
 

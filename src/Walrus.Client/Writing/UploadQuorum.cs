@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
-using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
 
@@ -9,13 +8,13 @@ namespace Walrus.Client.Writing;
 
 /// <summary>
 /// Tracks the confirmed and failed nodes by shard weight, to decide whether an upload has succeeded or failed, and whether failed nodes
-/// must be retried. This class is thread-safe.
+/// must be retried. A full blob needs a quorum of the shards, and a compact blob needs all of them. This class is thread-safe.
 /// </summary>
 internal sealed class UploadQuorum : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly CommitteeSnapshot _committee;
-    private readonly BlobId _blob;
+    private readonly UploadJob _job;
     private readonly ConfirmationAggregator _aggregator;
     private readonly Entry[] _entries;
     private readonly TaskCompletionSource<ConfirmationCertificate> _certified = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -26,19 +25,20 @@ internal sealed class UploadQuorum : IDisposable
 
     private readonly BlobUploaderOptions _options;
     private readonly ITimer _recovery;
+    private readonly long _startedAt;
+    private TimeSpan? _quorumTime;
     private bool _outOfReach;
 
-    public UploadQuorum(
-        CommitteeSnapshot committee, BlobId blob, BlobPersistence persistence, BlobUploaderOptions options, IAggregateVerifier? verifier,
-        TimeProvider time)
+    public UploadQuorum(CommitteeSnapshot committee, UploadJob job, IAggregateVerifier? verifier)
     {
-        _options = options;
-        _recovery =
-            time.CreateTimer(static quorum => ((UploadQuorum)quorum!).GiveUp(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _committee = committee;
-        _blob = blob;
-        _aggregator = new ConfirmationAggregator(
-            committee.Certifying, new ProtocolMessage(committee.Epoch, new StorageConfirmation(blob, persistence)), verifier);
+        _job = job;
+        _options = job.Options;
+        _startedAt = job.Time.GetTimestamp();
+        _recovery = job.Time.CreateTimer(
+            static quorum => ((UploadQuorum)quorum!).GiveUp(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        StorageConfirmation confirmation = new(job.Metadata.BlobId, job.Persistence);
+        _aggregator = new ConfirmationAggregator(committee.Certifying, new ProtocolMessage(committee.Epoch, confirmation), verifier);
         _entries = new Entry[committee.Members.Length];
     }
 
@@ -56,7 +56,9 @@ internal sealed class UploadQuorum : IDisposable
         {
             _aggregator.Add((ushort)member, confirmation);
             _entries[member] = new Entry(NodeUploadState.Confirmed, null, MayRecover: false, Failures: 0);
-            if (!_certified.Task.IsCompleted && _aggregator.TryCertify() is { } certificate)
+            if (_aggregator.IsEnough)
+                _quorumTime ??= _job.Time.GetElapsedTime(_startedAt);
+            if (!_certified.Task.IsCompleted && TryCertify() is { } certificate)
                 Decide(() => _certified.TrySetResult(certificate));
             foreach (ushort rejected in _aggregator.Rejected)
                 _entries[rejected] = new Entry(
@@ -88,6 +90,32 @@ internal sealed class UploadQuorum : IDisposable
         }
     }
 
+    /// <summary>
+    /// Fails the unfinished nodes that are idle. The timeout starts once a quorum has confirmed, because a full blob would have been no
+    /// faster until then. If all nodes are slow, the remaining ones get as long again as the quorum took.
+    /// </summary>
+    public void FailStalledNodes(TimeSpan timeout, Func<int, bool> isIdle)
+    {
+        lock (_gate)
+        {
+            TimeSpan elapsed = _job.Time.GetElapsedTime(_startedAt);
+            if (_quorumTime is not { } quorumTime || elapsed < quorumTime + timeout || elapsed < 2 * quorumTime)
+                return;
+            TimeoutException stall = new($"no progress for {(int)timeout.TotalSeconds} s");
+            for (int member = 0; member < _entries.Length; member++)
+            {
+                if (_entries[member].State is null or NodeUploadState.Unfinished && isIdle(member))
+                    _entries[member] = new Entry(NodeUploadState.Failed, stall, MayRecover: false, Failures: 1);
+            }
+
+            Review();
+        }
+    }
+
+    public InsufficientConfirmationsException CreateFailure() => _job.Metadata.IsCompact
+        ? InsufficientConfirmationsException.ForCompactBlob(_job.Metadata.BlobId, Results())
+        : new InsufficientConfirmationsException(_job.Metadata.BlobId, _committee.Parameters.Shards, Results());
+
     public void Dispose() => _recovery.Dispose();
 
     /// <summary>Fails the upload for a reason that is not caused by a node.</summary>
@@ -101,19 +129,25 @@ internal sealed class UploadQuorum : IDisposable
                 (member, i) => new NodeUploadResult(member, _entries[i].State ?? NodeUploadState.Unfinished, _entries[i].Failure))];
     }
 
+    private bool IsEnough(int weight) =>
+        _job.Metadata.IsCompact ? weight == _committee.Parameters.Shards : ShardWeights.IsQuorum(weight, _committee.Parameters.Shards);
+
+    // The weight is checked again because the aggregator drops invalid signatures, and is satisfied if a quorum remains.
+    private ConfirmationCertificate? TryCertify() =>
+        IsEnough(_aggregator.Weight) && _aggregator.TryCertify() is { } certificate && IsEnough(_aggregator.Weight) ? certificate : null;
+
     private void Review()
     {
         if (_certified.Task.IsCompleted)
             return;
-        int shards = _committee.Parameters.Shards;
-        bool outOfReach = !ShardWeights.IsQuorum(Weight(entry => entry.State != NodeUploadState.Failed), shards);
+        bool outOfReach = !IsEnough(Weight(entry => entry.State != NodeUploadState.Failed));
         if (outOfReach)
             _retries.TrySetResult(true);
         if (outOfReach != _outOfReach)
             _recovery.Change(outOfReach ? _options.RecoveryWait : Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _outOfReach = outOfReach;
-        if (!ShardWeights.IsQuorum(Weight(entry => entry.MayConfirm), shards) || OnlyStoppedNodesCouldHelp())
-            Decide(() => _certified.TrySetException(new InsufficientConfirmationsException(_blob, shards, Results())));
+        if (!IsEnough(Weight(entry => entry.MayConfirm)) || OnlyStoppedNodesCouldHelp())
+            Decide(() => _certified.TrySetException(CreateFailure()));
     }
 
     /// <summary>
@@ -122,7 +156,7 @@ internal sealed class UploadQuorum : IDisposable
     /// </summary>
     private bool OnlyStoppedNodesCouldHelp() => !_options.WaitsForStoppedNodes
         && _entries.All(static entry => entry.State is NodeUploadState.Confirmed or NodeUploadState.Failed)
-        && !ShardWeights.IsQuorum(Weight(static entry => entry.MayConfirm && !entry.IsStopped), _committee.Parameters.Shards);
+        && !IsEnough(Weight(static entry => entry.MayConfirm && !entry.IsStopped));
 
     /// <summary>Fails the upload because the failed nodes did not recover in time.</summary>
     private void GiveUp()
@@ -130,8 +164,7 @@ internal sealed class UploadQuorum : IDisposable
         lock (_gate)
         {
             if (_outOfReach && !_certified.Task.IsCompleted)
-                Decide(() =>
-                    _certified.TrySetException(new InsufficientConfirmationsException(_blob, _committee.Parameters.Shards, Results())));
+                Decide(() => _certified.TrySetException(CreateFailure()));
         }
     }
 

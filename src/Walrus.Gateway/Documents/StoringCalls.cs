@@ -16,7 +16,6 @@ internal static class StoringCalls
         Parameter.Query("share", "Wrap it in a shared Blob object.", Schema.Flag),
         Parameter.Query("force", "Store even when a sufficient copy is certified.", Schema.Flag),
         Parameter.Query("reuse_resources", "Use space and blobs that the gateway owns.", Schema.Flag),
-        Parameter.Query("encoding_type", "The encoding; only RS2 is supported.", Values.EncodingType),
         Parameter.Query("quilt_version", "Accepted and ignored: there is one version."),
     ];
 
@@ -57,6 +56,9 @@ internal static class StoringCalls
             [
                 .. Options,
                 Parameter.Query(
+                    "encoding_type", "A compact blob takes a third of the space, but every node must confirm it. It cannot be batched.",
+                    new("""{"type":"string","enum":["RS2","compact"],"default":"RS2"}""")),
+                Parameter.Query(
                     "batch",
                     "Share a quilt with other small files that arrive at the same time; "
                         + "the response is the same as for /v1/quilts, with the patch id of this file.",
@@ -83,6 +85,7 @@ internal static class StoringCalls
                 new(
                     400,
                     "Contradictory or malformed query, or the ledger refused: the reason is the ledger's, such as EInsufficientBalance. "
+                        + "UNSUPPORTED_ENCODING_TYPE if the network has not adopted compact blobs. "
                         + "Problem details if the body exceeds Upload-Length.",
                     Content.Text, Content.Error, ResumingCalls.Problem),
                 WrongToken,
@@ -91,7 +94,8 @@ internal static class StoringCalls
         },
         new("PUT", "/v1/quilts", "storeQuilt", "Store files as one quilt")
         {
-            Parameters = [.. Options, .. Headers],
+            Parameters =
+                [.. Options, Parameter.Query("encoding_type", "The encoding; only RS2 is supported.", Values.EncodingType), .. Headers],
             Body = [new("multipart/form-data", Schema.Of("QuiltForm"))],
             Answers = Answer.Join(Refusals,
             [

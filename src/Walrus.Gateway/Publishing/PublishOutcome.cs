@@ -24,10 +24,12 @@ internal abstract record PublishOutcome
         public static NewlyCreated Of(BlobObject blob, ResourceOperation operation, ulong cost, ObjectId? shared)
         {
             LedgerStorage space = new(blob.Storage.Id, blob.Storage.Start, blob.Storage.End, blob.Storage.Size);
-            return new(
-                new LedgerBlob(
-                    blob.Id, blob.BlobId, blob.Size, blob.RegisteredEpoch, blob.CertifiedEpoch, blob.Deletable, space, Attributes: []),
-                operation, cost, shared);
+            LedgerBlob created = new(
+                blob.Id, blob.BlobId, blob.Size, blob.RegisteredEpoch, blob.CertifiedEpoch, blob.Deletable, space, Attributes: [])
+            {
+                Encoding = blob.EncodingType,
+            };
+            return new(created, operation, cost, shared);
         }
     }
 

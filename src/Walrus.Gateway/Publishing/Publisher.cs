@@ -20,7 +20,7 @@ namespace Walrus.Gateway.Publishing;
 /// Stores blobs (HTTP API 5.1, control plane 6.2). Each store encodes its blob and joins the <see cref="BlobGrain"/>. It then either shares
 /// the result of an identical store, or leads and has a <see cref="StoreExecutor"/> execute the grain's steps.
 /// </summary>
-internal sealed class Publisher(
+internal sealed partial class Publisher(
     Ed25519Account payer, Func<BlobId, IBlobStoreGrain> grains, LedgerReplica replica,
     ILedgerOrderer ledger, CommitteeDirectory committees,
     AccountSubmitters submitters, BlobUploader uploader, HolderProbe holders, ConcurrencyLimiter limiter,
@@ -50,13 +50,13 @@ internal sealed class Publisher(
     public async Task<PublishOutcome> StoreAsync(
         Func<Task<IBlobSource>> assemble, StoreRequest request, Arrival arrival, CancellationToken cancellationToken)
     {
-        RequireLifetime(request.Epochs);
+        RequireAllowed(request);
         IBlobSource source;
         StoreTicket store;
         using (await limiter.AcquireAsync(1, cancellationToken))
         {
             source = await assemble();
-            using PreparedBlob prepared = await uploader.PrepareAsync(Parameters, source, cancellationToken);
+            using PreparedBlob prepared = await uploader.PrepareAsync(Parameters, request.Encoding, source, cancellationToken);
             store = CreateTicket(prepared.Metadata, request, arrival);
             if (await store.JoinAsync(wait: false, cancellationToken) is { } shared)
                 return shared;
@@ -72,10 +72,13 @@ internal sealed class Publisher(
         VerifiedBlobMetadata metadata, IBlobSource source, StoreRequest request, CancellationToken cancellationToken) =>
         WaitAsync(CreateTicket(metadata, request, Now()), source, cancellationToken);
 
-    /// <summary>Checks that the ledger allows storing a blob for this many epochs.</summary>
-    /// <exception cref="RefusalException">The number of epochs is outside the range that the ledger allows.</exception>
-    public void RequireLifetime(uint epochs)
+    /// <summary>Checks that the ledger allows the request's encoding and lifetime.</summary>
+    /// <exception cref="RefusalException">The network has no compact blobs, or the number of epochs is out of range.</exception>
+    public void RequireAllowed(StoreRequest request)
     {
+        if (request.Encoding == EncodingType.Compact && replica.Read(static machine => machine.ExplainNoCompactBlobs()) is { } cause)
+            throw new RefusalException(ErrorStatus.FailedPrecondition, "UNSUPPORTED_ENCODING_TYPE", cause);
+        uint epochs = request.Epochs;
         uint max = replica.Read(static machine => machine.Genesis.MaxEpochsAhead);
         if (epochs < 1 || epochs > max)
             throw new RefusalException(ErrorStatus.InvalidArgument, "INVALID_EPOCHS", $"epochs must be from 1 to {max}, not {epochs}");

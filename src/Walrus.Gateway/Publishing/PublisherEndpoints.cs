@@ -48,6 +48,8 @@ internal sealed class PublisherEndpoints(
             bool isBatched = query.Flag(Batch) ?? false;
             StoreRequest request =
                 Complete(http, StoreRequest.Parse(query), isBatched ? QuiltResponse.Attributes : FileAttributes(http.Request));
+            if (isBatched)
+                request.RequireFullEncoding("batches");
             token?.RequireRequest(request);
             token?.RequireAnnounced(http.Request.ContentLength);
             Arrival arrival = publisher.Now();
@@ -71,6 +73,7 @@ internal sealed class PublisherEndpoints(
         {
             using AdmittedToken? token = gate?.Admit(http.Request);
             StoreRequest request = Complete(http, StoreRequest.Parse(http.Request.Query), QuiltResponse.Attributes);
+            request.RequireFullEncoding("quilts");
             token?.RequireRequest(request);
             string boundary = QuiltForm.BoundaryOf(http.Request);
             Arrival arrival = publisher.Now();
@@ -109,7 +112,7 @@ internal sealed class PublisherEndpoints(
 
     private StoreRequest Complete(HttpContext http, StoreRequest request, BlobAttributes attributes)
     {
-        publisher.RequireLifetime(request.Epochs);
+        publisher.RequireAllowed(request);
         IdempotencyKey? key = IdempotencyHeader.Parse(http.Request);
         return request with { Key = key, Attributes = key?.AddTo(attributes) ?? attributes };
     }

@@ -80,10 +80,18 @@ internal sealed partial class StoreExecutor(
         _progress = new StoreProgress(new BlobRegistration(registered));
     }
 
-    private Task UploadAsync(StoreStep.Upload step, CancellationToken cancellationToken)
+    private async Task UploadAsync(StoreStep.Upload step, CancellationToken cancellationToken)
     {
         _progress = new StoreProgress(step.Registration);
-        return WithinEpochAsync(step.Committee, CollectConfirmationsAsync, cancellationToken);
+        try
+        {
+            await WithinEpochAsync(step.Committee, CollectConfirmationsAsync, cancellationToken);
+        }
+        catch (InsufficientConfirmationsException) when (store.Request.FailsFast)
+        {
+            await transactions.DeleteAsync(step.Registration);
+            throw;
+        }
 
         async Task CollectConfirmationsAsync(CommitteeSnapshot committee, CancellationToken stop)
         {
@@ -110,7 +118,7 @@ internal sealed partial class StoreExecutor(
         async Task RestoreAsync(CommitteeSnapshot committee, CancellationToken stop)
         {
             BlobPersistence persistence = new(step.DeletableObject);
-            if (!await holders.IsReadableAsync(store.Blob, persistence, committee, stop))
+            if (!await holders.IsReadableAsync(store.Blob, store.Metadata.EncodingType, persistence, committee, stop))
                 await SendSliversAsync(committee, persistence, stop);
             _progress = _progress with { IsReadable = true };
         }
@@ -148,7 +156,9 @@ internal sealed partial class StoreExecutor(
     {
         _uploadStartedAt ??= time.GetTimestamp();
         TimeSpan remaining = uploader.Deadline - time.GetElapsedTime(_uploadStartedAt.Value);
-        return uploader.UploadAsync(blob, committee, persistence, remaining, stop);
+        return store.Request.FailsFast
+            ? uploader.UploadOrFailFastAsync(blob, committee, persistence, remaining, stop)
+            : uploader.UploadAsync(blob, committee, persistence, remaining, stop);
     }
 
     /// <summary>Waits for the next block, because every payment is refused until the competing store's payment is in a block.</summary>

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
+using Walrus.Client.Text;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
@@ -44,6 +45,11 @@ internal sealed record StoreRequest
     /// <summary>Whether to reuse storage and registered blobs that the publisher's account owns.</summary>
     public required bool ReuseResources { get; init; }
 
+    public EncodingType Encoding { get; init; } = EncodingType.RS2;
+
+    /// <summary>Whether a compact store gives up as soon as a node is absent, and then deletes its registration.</summary>
+    public bool FailsFast { get; init; }
+
     /// <summary>Provides the reservation for a new blob object. If it is null, a reservation is purchased.</summary>
     public ISpaceSource? Space { get; init; }
 
@@ -86,15 +92,24 @@ internal sealed record StoreRequest
             Share = read.Flag("share") ?? false,
             Force = read.Flag("force") ?? false,
             ReuseResources = read.Flag("reuse_resources") ?? false,
+            Encoding = read.Text("encoding_type") is { } encoding ? ParseEncoding(encoding) : EncodingType.RS2,
         };
         if (request.Share && request.Receiver is not null)
             throw RefusalException.Malformed("share and send_object_to cannot be combined");
-        if (read.Text("encoding_type") is { } encoding
-            && !string.Equals(encoding, nameof(EncodingType.RS2), StringComparison.OrdinalIgnoreCase))
-            throw RefusalException.Malformed($"encoding_type '{encoding}' is not supported; it must be RS2");
         return permanent && deletable
             ? throw new RefusalException(
                 ErrorStatus.InvalidArgument, "INVALID_BLOB_PERSISTENCE", "a blob cannot be both permanent and deletable")
             : request;
     }
+
+    /// <summary>Rejects the compact encoding for a quilt, whose files are laid out in the slivers of a full blob.</summary>
+    /// <param name="subject">The kind of request, for the error message.</param>
+    public void RequireFullEncoding(string subject)
+    {
+        if (Encoding != EncodingType.RS2)
+            throw RefusalException.Malformed($"encoding_type 'compact' is not supported for {subject}; it must be RS2");
+    }
+
+    private static EncodingType ParseEncoding(string name) => EncodingNames.Find(name)
+        ?? throw RefusalException.Malformed($"encoding_type '{name}' is not supported; it must be RS2 or compact");
 }

@@ -4,6 +4,7 @@ using Walrus.Client.Ledger;
 using Walrus.Client.Writing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
+using Walrus.Core.Parameters;
 using Walrus.Grains.Blobs;
 using Walrus.Grains.Contracts.Blobs;
 using Walrus.Grains.Ledger;
@@ -24,7 +25,7 @@ internal readonly record struct Arrival(long Timestamp, ulong Height);
 /// </summary>
 internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica replica, TimeProvider time, ILogger logger)
 {
-    private const string NoQuorum = "INSUFFICIENT_CONFIRMATIONS";
+    public const string NoQuorum = "INSUFFICIENT_CONFIRMATIONS";
 
     private static readonly TimeSpan RenewalPeriod = TimeSpan.FromSeconds(IBlobStoreGrain.LeaseSeconds) / 5;
     private static readonly TimeSpan SlowAnswer = TimeSpan.FromMilliseconds(20);
@@ -59,7 +60,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
 
     public BlobId Blob => Metadata.BlobId;
 
-    public ulong EncodedLength => (ulong)Metadata.Parameters.EncodedLength(Metadata.UnencodedLength);
+    public ulong EncodedLength => (ulong)Metadata.Parameters.EncodedLength(Metadata.UnencodedLength, Metadata.EncodingType);
 
     /// <summary>The request as the grain sees it. It is available once this store leads.</summary>
     public StoreTerms Terms => field ??= new StoreTerms
@@ -78,6 +79,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         Attributes = Request.Attributes.Pairs,
         Key = Request.Key,
         Taken = Taken,
+        NeedsOwnRegistration = Request.FailsFast,
     };
 
     private StoreClaim Claim => new(
@@ -257,7 +259,10 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         LedgerBlob blob = new(
             created.Id, Blob, (ulong)Metadata.UnencodedLength, created.RegisteredEpoch,
             created.CertifiedEpoch, Deletable: !Request.Permanent,
-            new LedgerStorage(created.Storage, created.Start, created.End, created.StorageSize), Attributes: []);
+            new LedgerStorage(created.Storage, created.Start, created.End, created.StorageSize), Attributes: [])
+        {
+            Encoding = Metadata.EncodingType,
+        };
         return new PublishOutcome.NewlyCreated(
             blob, operations.Single(operation => operation.Name == created.Operation), created.Cost, created.SharedBlob);
     }

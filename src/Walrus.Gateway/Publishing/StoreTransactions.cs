@@ -84,6 +84,10 @@ internal sealed partial class StoreTransactions(
         return await TryPayAsync(transaction, step) is { } effects ? CostOf(effects) : null;
     }
 
+    /// <summary>Deletes a registration, which returns its reservation to the account.</summary>
+    public Task DeleteAsync(BlobRegistration registration) =>
+        submitter.SubmitOnceAsync(new TransactionBuilder().Add(new DeleteBlob(registration.Object)), ledger.SubmitAsync);
+
     /// <summary>Burns the blob object. The blob remains stored even if the ledger rejects this transaction.</summary>
     public async Task BurnAsync(ObjectId blob)
     {

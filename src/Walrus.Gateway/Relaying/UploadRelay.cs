@@ -22,17 +22,18 @@ internal sealed partial class UploadRelay(
     private readonly CommitteeWork _committeeWork = new(replica, committees);
 
     /// <summary>Rejects a blob that no node would confirm. This runs before the body is received, to avoid a wasted upload.</summary>
-    /// <exception cref="RefusalException">The blob is not registered as requested, or is blocked.</exception>
+    /// <exception cref="RefusalException">The blob is not registered as requested, is compact, or is blocked.</exception>
     /// <exception cref="LedgerBehindException">The replica is too far behind to tell.</exception>
     public async ValueTask RequireRegisteredAsync(RelayRequest request, CancellationToken cancellationToken)
     {
         if (blocked?.Contains(request.Blob) == true)
             throw new RefusalException(StatusCodes.Status451UnavailableForLegalReasons, $"the blob {request.Blob} is blocked");
-        if (IsRegistered(request))
-            return;
-        await replica.RequireCaughtUpAsync(cancellationToken);
+        if (!IsRegistered(request))
+            await replica.RequireCaughtUpAsync(cancellationToken);
         if (!IsRegistered(request))
             throw request.NotRegistered();
+        if (replica.Read(machine => machine.IsCompact(request.Blob)))
+            throw RefusalException.Malformed($"blob {request.Blob} is registered as compact, but the relay supports only RS2");
     }
 
     /// <summary>Uploads the blob and returns the confirmations of a quorum.</summary>

@@ -45,7 +45,7 @@ internal sealed class ResumableEndpoints(
         UploadHeaders.SetLimit(http.Response, intake.MaxBytes, ResumableUpload.EmptyRetention);
         using AdmittedToken? token = gate?.Admit(http.Request);
         StoreRequest request = StoreRequest.Parse(http.Request.Query);
-        publisher.RequireLifetime(request.Epochs);
+        publisher.RequireAllowed(request);
         token?.RequireRequest(request);
         long? length = UploadHeaders.Number(http.Request, UploadHeaders.TotalLength);
         intake.RequireRoom(length);

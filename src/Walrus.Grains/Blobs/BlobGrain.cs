@@ -112,7 +112,7 @@ internal sealed partial class BlobGrain(LedgerReplica replica, ILedgerOrderer le
             return unreported;
         if (facts.FindPermanentCopy() is { } copy)
             return copy;
-        if (facts.FindOwned() is not { } owned)
+        if (terms.NeedsOwnRegistration || facts.FindOwned() is not { } owned)
             return null;
 
         uint missingEpochs = terms.ReuseResources ? facts.MissingEpochs(owned) : 0;

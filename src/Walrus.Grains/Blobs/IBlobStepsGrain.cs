@@ -66,6 +66,13 @@ internal sealed record StoreTerms
     /// <summary>The objects that belong to other completed stores.</summary>
     [Id(13)]
     public ObjectId[] Taken { get; init; } = [];
+
+    /// <summary>
+    /// Whether the account's stores delete their registrations when they give up. Such a store must not take over another registration,
+    /// because the previous leader may still be alive, and could delete the object after this store has certified it.
+    /// </summary>
+    [Id(14)]
+    public bool NeedsOwnRegistration { get; init; }
 }
 
 /// <summary>The results of a store's steps so far. The gateway sends them with each call, so a new activation can continue.</summary>

@@ -4,6 +4,7 @@ using Orleans.Placement;
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Core.Parameters;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Contracts.Nodes;
@@ -14,6 +15,7 @@ using Walrus.Grains.Time;
 using Walrus.Ledger.Blobs;
 using Walrus.Node.Expiry;
 using Walrus.Node.Lifecycle;
+using Walrus.Storage.Slivers;
 
 namespace Walrus.Grains.Nodes;
 
@@ -160,8 +162,12 @@ internal sealed class NodeGrain : Grain, INodeGrain
     private bool AllShardsHold(BlobId blob)
     {
         CommitteeSnapshot committee = _committees.Current;
-        return _committees.ShardsOf(_node.Name) is { IsEmpty: false } shards
-            && shards.All(shard => _node.Shards.TakesWrites(shard, committee)) && _node.Store.WithoutPair(blob, shards).Length == 0;
+        EncodingType encoding = _replica.Read(machine => machine.FindBlob(blob)?.EncodingType) ?? EncodingType.RS2;
+        HashSet<SliverKey> held = [.. _node.Store.ListSlivers(blob)];
+        return _committees.ShardsOf(_node.Name) is { IsEmpty: false } shards && shards.All(Holds);
+
+        bool Holds(ShardIndex shard) =>
+            _node.Shards.TakesWrites(shard, committee) && encoding.Axes().All(axis => held.Contains(new SliverKey(blob, shard, axis)));
     }
 
     private static ConfirmationRefusal Registration(BlobInfo? info, ObjectId? deletableObject, Epoch now)

@@ -147,6 +147,7 @@ internal sealed partial class SliverIntake
     private (List<Sliver> Slivers, List<SliverPayload> Payloads) Lacking(BlobId blob, SliverBundle bundle)
     {
         CommitteeSnapshot committee = _committees.Current;
+        int sourceSlivers = _replica.Read(machine => machine.IsCompact(blob)) ? _parameters.SecondarySymbols : _parameters.PrimarySymbols;
         HashSet<SliverKey> held = [.. _node.Store.ListSlivers(blob)];
         List<Sliver> slivers = new(bundle.Slivers.Count);
         List<SliverPayload> payloads = new(bundle.Slivers.Count);
@@ -159,7 +160,7 @@ internal sealed partial class SliverIntake
             slivers.Add(sliver);
             payloads.Add(new SliverPayload(shard, sliver.Axis, bcs)
             {
-                IsRarelyRead = sliver.Axis != Axis.Primary || sliver.Index.Value >= _parameters.PrimarySymbols,
+                IsRarelyRead = sliver.Axis != Axis.Primary || sliver.Index.Value >= sourceSlivers,
             });
         }
 
@@ -247,14 +248,15 @@ internal sealed partial class SliverIntake
             throw IsOtherEncoding(metadata)
                 ? Refuse(
                     StorageNodeReason.UnsupportedEncodingType,
-                    $"encoding type {metadata[1]} is not supported: the network uses RS2 ({(byte)EncodingType.RS2})")
+                    $"encoding type {metadata[1]} is not supported: the network uses RS2 ({(byte)EncodingType.RS2})"
+                        + $" and compact ({(byte)EncodingType.Compact})")
                 : Refuse(StorageNodeReason.InvalidContentType, $"the body is not blob metadata in BCS: {malformed.Message}");
         }
     }
 
     /// <summary>Returns whether the metadata specifies an unsupported encoding in the byte after the version.</summary>
     private static bool IsOtherEncoding(ReadOnlySpan<byte> metadata) =>
-        metadata.Length > 1 && metadata[0] == 0 && metadata[1] != (byte)EncodingType.RS2;
+        metadata is [0, not ((byte)EncodingType.RS2 or (byte)EncodingType.Compact), ..];
 
     private Sliver ParseSliver(SliverKey key, ReadOnlyMemory<byte> bytes)
     {

@@ -8,6 +8,7 @@ using Walrus.Client.Writing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
+using Walrus.Core.Parameters;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Proofs;
 using Walrus.Ledger.Transactions;
@@ -51,12 +52,12 @@ internal sealed class DirectUpload(
         VerifiedBlobMetadata metadata = blob.Metadata;
         TransactionBuilder commands = new TransactionBuilder()
             .Add(
-                new ReserveSpace((ulong)metadata.Parameters.EncodedLength(metadata.UnencodedLength), order.Epochs),
+                new ReserveSpace((ulong)metadata.Parameters.EncodedLength(metadata.UnencodedLength, metadata.EncodingType), order.Epochs),
                 out ObjectArgument space)
             .Add(
                 new RegisterBlob(
                     space, metadata.BlobId, metadata.Metadata.ComputeRoot(), (ulong)metadata.UnencodedLength,
-                    (byte)EncodingType.RS2, !order.Permanent),
+                    (byte)metadata.EncodingType, !order.Permanent),
                 out ObjectArgument created)
             .Add(new SetAttribute(created, _mark.Key, _mark.Value));
         foreach ((string name, string value) in order.File.Pairs)

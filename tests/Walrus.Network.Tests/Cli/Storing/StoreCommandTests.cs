@@ -27,6 +27,23 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
         Assert.Equal("hello, walrus"u8.ToArray(), (await network.RunAsync("read", id, "--out", "-")).Bytes);
     }
 
+    [Fact]
+    public async Task A_compact_file_has_the_id_and_the_size_that_were_computed()
+    {
+        string wallet = await network.CreateWalletAsync();
+        string[] file = [_folder.Write("compact.txt", "compact"u8.ToArray()), "--encoding", "compact", "--url", "http://gateway.test"];
+        string id = (await network.RunAsync(["blob-id", .. file])).Out.Trim();
+        JsonElement estimate = (await network.RunAsync(["store", .. file, "--dry-run", "--json"])).Json()[0];
+
+        (await network.RunAsync(["store", .. file, "--wallet", wallet])).AssertDone();
+
+        JsonElement owned = (await network.RunAsync("list-blobs", "--wallet", wallet, "--json")).Json()[0];
+        Assert.Equal((id, "Compact"), (owned.GetProperty("blobId").GetString(), owned.GetProperty("encodingType").GetString()));
+        Assert.Equal(estimate.GetProperty("encodedSize").GetInt64(), owned.GetProperty("storage").GetProperty("storageSize").GetInt64());
+        (await network.RunAsync(["store", .. file, "--upload-relay", "http://relay.test"])).AssertFails(2, "cannot store a compact blob");
+        (await network.RunAsync(["store-quilt", "--paths", .. file])).AssertFails(2, "A quilt cannot use the compact encoding.");
+    }
+
     [Theory]
     [InlineData("", "größe.png", "image/png")]
     [InlineData("--upload-relay http://relay.test", "größe.png", "image/png")]

@@ -1,0 +1,81 @@
+using Walrus.Client.StorageNodes;
+using Walrus.Client.Work;
+
+namespace Walrus.Client.Writing;
+
+/// <summary>
+/// Tracks how this process's uploads to one node are going. A compact blob needs every node, so its store checks here before it encodes and
+/// pays. This class is thread-safe.
+/// </summary>
+internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider time)
+{
+    // Callers wait only this long from the start of a probe, so a frozen node delays few of them.
+    private static readonly TimeSpan ProbeWait = TimeSpan.FromMilliseconds(250);
+
+    // A node that passes the probe but cannot store, for example because its disk is full, is not tried again for this long.
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _gate = new();
+    private string? _outage;
+    private Task<bool>? _probe;
+    private long _probedAt;
+    private long? _relapsedAt;
+
+    /// <summary>The last time that the node accepted slivers or confirmed a blob, in any upload.</summary>
+    public Progress Progress { get; } = new(time);
+
+    private bool HasPassedProbe => _probe is { IsCompletedSuccessfully: true, Result: true };
+
+    /// <summary>Records that the node has confirmed a blob of either encoding, which ends its outage.</summary>
+    public void RecordConfirmation()
+    {
+        Progress.Record();
+        lock (_gate)
+            (_outage, _probe, _relapsedAt) = (null, null, null);
+    }
+
+    /// <summary>Records that a compact upload failed because of this node.</summary>
+    public void RecordOutage(string cause)
+    {
+        lock (_gate)
+        {
+            _outage = cause;
+            if (HasPassedProbe)
+                (_probe, _relapsedAt) = (null, time.GetTimestamp());
+        }
+    }
+
+    /// <summary>Returns the cause of the node's outage, or null if an upload is worth trying. Only a failed node gets a request.</summary>
+    public async Task<string?> FindOutageAsync(CancellationToken cancellationToken)
+    {
+        string outage;
+        Task<bool> probe;
+        TimeSpan wait;
+        lock (_gate)
+        {
+            if (_outage is null || (_relapsedAt is { } relapse && time.GetElapsedTime(relapse) < RetryDelay))
+                return _outage;
+            if (_probe is null || (_probe.IsCompleted && !HasPassedProbe))
+                (_probe, _probedAt) = (Task.Run(RespondsAsync, CancellationToken.None), time.GetTimestamp());
+            (outage, probe, wait) = (_outage, _probe, ProbeWait - time.GetElapsedTime(_probedAt));
+        }
+
+        if (wait > TimeSpan.Zero)
+            await ((Task)probe).WaitAsync(wait, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        return probe.IsCompleted && await probe.ConfigureAwait(false) ? null : outage;
+    }
+
+    private async Task<bool> RespondsAsync()
+    {
+        try
+        {
+            await node.GetMetadataStatusAsync(blob: default, CancellationToken.None).ConfigureAwait(false);
+            return true;
+        }
+        catch (StorageNodeException)
+        {
+            return false;
+        }
+    }
+}

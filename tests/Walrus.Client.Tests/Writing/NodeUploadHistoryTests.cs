@@ -1,0 +1,29 @@
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Client.Tests.Network;
+using Walrus.Client.Writing;
+
+namespace Walrus.Client.Tests.Writing;
+
+public sealed class NodeUploadHistoryTests
+{
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_node_that_responds_but_cannot_store_is_avoided_for_a_while_or_until_it_confirms_a_blob()
+    {
+        await using MemoryNetwork network = await MemoryNetwork.StartAsync(nodes: 4, shards: 10);
+        FakeTimeProvider time = new();
+        NodeUploadHistory history = new(network.Clients.For(network.Committee.Members[0]), time);
+        history.RecordOutage("disk full");
+        Assert.Null(await history.FindOutageAsync(Test));
+
+        history.RecordOutage("disk full");
+        Assert.Equal("disk full", await history.FindOutageAsync(Test));
+        time.Advance(TimeSpan.FromSeconds(10));
+        Assert.Null(await history.FindOutageAsync(Test));
+
+        history.RecordOutage("disk full");
+        history.RecordConfirmation();
+        Assert.Null(await history.FindOutageAsync(Test));
+    }
+}
