@@ -38,15 +38,12 @@ public sealed partial class WalrusNetwork
     internal async Task StartOperatorAsync(int number)
     {
         await FollowerStart.FoundAsync(Operators[number].Journal, _genesis, CancellationToken.None);
-        InProcessTestClusterBuilder builder = new(initialSilosCount: 1);
-        builder.Options.ConfigureFileLogging = false;
-        builder.ConfigureSiloHost((_, host) => ConfigureSilo(number, host));
-        InProcessTestCluster cluster = _clusters[number] = builder.Build();
+        InProcessTestCluster cluster = _clusters[number] = TestClusters.Create(silos: 1, (_, host) => ConfigureSilo(number, host));
         await cluster.DeployAsync();
         _silos[number] = cluster.Silos[0];
         if (number != 0)
             return;
-        Cluster = cluster;
+        _cluster = cluster;
         ConnectGateway();
     }
 
@@ -68,13 +65,10 @@ public sealed partial class WalrusNetwork
             return;
         }
 
-        InProcessTestClusterBuilder builder = new((short)_options.Silos);
-        builder.Options.ConfigureFileLogging = false;
-        builder.ConfigureSiloHost((silo, host) => ConfigureSilo(NumberOf(silo.SiloName), host));
-        Cluster = _clusters[0] = builder.Build();
-        await Cluster.DeployAsync();
+        _cluster = _clusters[0] = TestClusters.Create(_options.Silos, (silo, host) => ConfigureSilo(NumberOf(silo.SiloName), host));
+        await _cluster.DeployAsync();
         for (int silo = 0; silo < _options.Silos; silo++)
-            _silos[silo] = Cluster.Silos[silo];
+            _silos[silo] = _cluster.Silos[silo];
         ConnectGateway();
     }
 

@@ -58,6 +58,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
     private readonly ConcurrentQueue<GatewayHost> _listeners = new();
     private readonly Random _random;
     private readonly HttpClient _http;
+    private InProcessTestCluster _cluster = null!;
     private int _accounts;
 
     private WalrusNetwork(WalrusNetworkOptions options)
@@ -104,7 +105,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
     public WalrusTestBuckets S3 { get; }
 
     /// <summary>The Orleans test cluster that hosts the silos.</summary>
-    public InProcessTestCluster Cluster { get; private set; } = null!;
+    public InProcessTestCluster Cluster => _cluster.WithClient(_silos.Values);
 
     /// <summary>An older client, kept for existing tests. Use <see cref="Walrus"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -254,7 +255,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
         foreach (WalrusTestNode node in Nodes.Where(node => node.Index % Processes == silo))
             _transport.Closing(Hosted(node.Index));
         Record($"silo {silo} kill");
-        await _clusters.GetValueOrDefault(silo, Cluster).KillSiloAsync(_silos[silo]);
+        await _clusters.GetValueOrDefault(silo, _cluster).KillSiloAsync(_silos[silo]);
     }
 
     /// <summary>Restarts a killed silo with the same nodes and disks.</summary>
@@ -263,7 +264,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
         Record($"silo {silo} restart");
         if (Operators.Count > 0)
             throw new InvalidOperationException("With several operators, use Operators[i].StopAsync and StartAsync.");
-        _silos[silo] = await Cluster.StartSiloAsync(silo, Cluster.Options);
+        _silos[silo] = await _cluster.StartSiloAsync(silo, _cluster.Options);
         if (silo == 0)
             ConnectGateway();
     }

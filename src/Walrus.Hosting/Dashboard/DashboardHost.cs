@@ -85,7 +85,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
 
     private WebApplication Build(IPEndPoint endpoint)
     {
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        WebApplicationBuilder builder = SocketListener.CreateBuilder();
         builder.AddListenerDefaults(services);
         ProcessHealth.AddTo(builder, services, ListenerRoles.Dashboard);
         SiteHosts sites = services.GetService<GatewayOptions>()?.Sites ?? SiteHosts.Default;

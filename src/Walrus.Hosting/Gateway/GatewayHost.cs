@@ -71,7 +71,7 @@ public sealed class GatewayHost(IServiceProvider services, IGatewayListener list
         LedgerReplica replica = services.GetRequiredService<LedgerReplica>();
         await replica.WaitForPositionAsync(1, cancellationToken);
         GatewayLimits limits = services.GetRequiredService<GatewayOptions>().Limits;
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        WebApplicationBuilder builder = SocketListener.CreateBuilder();
         ProcessHealth.AddTo(builder, services, ListenerRoles.Gateway);
         builder.AddListenerDefaults(services);
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(ConnectionMemory.OfProcess);

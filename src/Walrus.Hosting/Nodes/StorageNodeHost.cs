@@ -137,7 +137,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
 
     private WebApplication Build()
     {
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        WebApplicationBuilder builder = SocketListener.CreateBuilder();
         builder.AddListenerDefaults(services);
         ProcessHealth.AddTo(builder, services, ListenerRoles.Node);
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(ConnectionMemory.OfProcess);
