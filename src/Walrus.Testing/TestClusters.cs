@@ -1,6 +1,8 @@
+using System.Diagnostics.Metrics;
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using OpenTelemetry.Metrics;
 using Orleans.Serialization.Configuration;
 using Orleans.TestingHost;
 
@@ -42,6 +44,20 @@ internal static class TestClusters
 
         return cluster;
     }
+
+    /// <summary>Keeps a silo from collecting the metrics of all other silos in the process, which OpenTelemetry does by default.</summary>
+    public static void CollectOnlyOwnMetrics(this IServiceCollection services) =>
+        services.ConfigureOpenTelemetryMeterProvider(static (provider, metrics) =>
+        {
+            IMeterFactory own = provider.GetRequiredService<IMeterFactory>();
+            metrics.AddView(instrument => instrument.Meter switch
+            {
+                { Scope: IMeterFactory factory } when factory != own => MetricStreamConfiguration.Drop,
+                // Each instrument preallocates all its series, which takes 26 MB per silo with the default limit.
+                { Name: "Microsoft.Orleans" or "System.Runtime" } => new MetricStreamConfiguration { CardinalityLimit = 50 },
+                _ => null,
+            });
+        });
 
     // Outside development, Orleans skips this check too.
     private static void SkipSerializerAnalysis(TypeManifestOptions manifest) => manifest.EnableConfigurationAnalysis = false;

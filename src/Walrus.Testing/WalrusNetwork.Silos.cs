@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using OpenTelemetry.Metrics;
 using Orleans.TestingHost;
 using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
@@ -93,10 +92,7 @@ public sealed partial class WalrusNetwork
         HostedNode[] nodes = [.. Enumerable.Range(0, _stores.Length).Where(index => index % Processes == number).Select(Hosted)];
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
         builder.AddServiceDefaults();
-        // Each instrument preallocates all its series, which takes 26 MB per silo with the default limit.
-        builder.Services.ConfigureOpenTelemetryMeterProvider(static metrics => metrics.AddView(
-            static instrument =>
-                instrument.Meter.Name is "Microsoft.Orleans" or "System.Runtime" ? new() { CardinalityLimit = 50 } : null));
+        builder.Services.CollectOnlyOwnMetrics();
         OrleansDefaults.Apply(builder.Configuration, folder);
         builder.Services.AddSingleton<IGatewayListener, MemoryGatewayListener>();
         // Tests inspect the nodes right after storing a blob, so the gateway waits for all nodes instead of finishing the upload in the

@@ -279,6 +279,9 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
             await listener.DisposeAsync();
         await S3.CloseAsync();
         await Task.WhenAll(_clusters.Values.Select(static cluster => cluster.DisposeAsync().AsTask()));
+        // A cluster does not keep track of restarted silos.
+        foreach (InProcessSiloHandle silo in _silos.Values.Where(static silo => silo.IsActive))
+            await silo.DisposeAsync();
         foreach (ISliverStore store in _stores)
             await store.DisposeAsync();
         await _journal.DisposeAsync();

@@ -9,6 +9,7 @@ using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
+using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
@@ -57,6 +58,7 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
             Logger logger = new();
             builder.Logging.SetMinimumLevel(LogLevel.Warning).AddProvider(logger);
             WalrusServer.Configure(builder, options, process);
+            builder.Services.CollectOnlyOwnMetrics();
             replace?.Invoke(builder.Services);
             host = builder.Build();
             await WalrusServer.StartAsync(host, CancellationToken.None);
