@@ -201,6 +201,7 @@ public static class ActorExtensions
     {
         services.AddHostedService<LedgerGauges>();
         services.AddSingleton<ClockDriver>();
+        services.AddSingleton<ExpiryGuard>();
         services.AddSingleton<ClockWatch>();
         services.AddHostedService(static provider => provider.GetRequiredService<ClockWatch>());
         services.AddHostedService<LedgerStarter>();

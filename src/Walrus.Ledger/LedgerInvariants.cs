@@ -106,7 +106,7 @@ public static class LedgerInvariants
         {
             if (BlobInfoCheck.Differs(info))
                 yield return $"5.6: the counts of blob {info.BlobId} differ from its objects";
-            if (info.Objects.Values.Any(item => item.End <= state.Now))
+            if (info.Objects.Values.Any(item => item.End < state.Now || (item.End == state.Now && !state.IsExpiring)))
                 yield return $"5.6: blob {info.BlobId} counts an object that has ended";
         }
     }

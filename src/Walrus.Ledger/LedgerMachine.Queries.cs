@@ -118,7 +118,7 @@ public sealed partial class LedgerMachine
     public BlobInfo? FindBlob(BlobId blob)
     {
         BlobLookups++;
-        return _state.Blobs.Find(blob);
+        return BlobRegistry.Find(_state, blob);
     }
 
     /// <summary>Whether the blob has an unexpired object, and is neither invalid nor denied.</summary>
@@ -137,6 +137,20 @@ public sealed partial class LedgerMachine
         IEnumerable<Epoch> pools =
             info.Pooled.Values.Select(item => FindStoragePool(item.Pool)).OfType<StoragePool>().Select(static pool => pool.End);
         return info.Objects.Values.Select(static item => item.End).Concat(pools).Max();
+    }
+
+    /// <summary>Whether blocks are still removing ended blobs. Until then, the counts and lists of certified blobs include them.</summary>
+    internal bool IsExpiring => _state.IsExpiring;
+
+    /// <summary>The time at which the ledger needs a block even if there are no transactions, or null if it needs none.</summary>
+    internal ulong? BlockDueMs => IsExpiring ? Head.Header.TimestampMs : ChallengeBlockDueMs;
+
+    /// <summary>Counts the blobs that end with the current epoch, but stops at the limit.</summary>
+    internal int CountEndingBlobs(int limit)
+    {
+        Epoch end = Epoch.Plus(1);
+        IEnumerable<BlobId> pooled = PoolSchedule.EndingAt(_state, end).SelectMany(pool => FindStoragePool(pool)!.Blobs.Keys);
+        return _indexes.EndingAt(end).Concat(pooled).Take(limit).Count();
     }
 
     /// <summary>The number of certified blobs.</summary>
@@ -169,7 +183,7 @@ public sealed partial class LedgerMachine
 
     /// <summary>Returns a blob's entry in the availability map, with its Merkle path to the root in the latest block.</summary>
     public AvailabilityEvidence ProveAvailability(BlobId blob) =>
-        new(blob, AvailabilityValue.Of(_state, FindBlob(blob)), _availability.Prove(blob.Bytes));
+        new(blob, AvailabilityValue.Of(_state, _state.Blobs.Find(blob)), _availability.Prove(blob.Bytes));
 
     private T[] ListBlobs<T>(IEnumerable<T> blobs, int limit)
     {

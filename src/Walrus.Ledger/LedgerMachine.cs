@@ -249,7 +249,6 @@ public sealed partial class LedgerMachine
         if (!epochChanged)
             return;
         _recent.DropExpired(_state.Now);
-        _state.Expiry.Drop(_state.Now);
         _session?.BeginEpoch();
     }
 }

@@ -29,7 +29,9 @@ internal static class AdoptRulesCommand
             NodeOperator owner = await NodeOperator.OpenAsync(gateway, parsed.GetValue(keys), console, cancellationToken);
             ShardMarket market = await owner.ReadMarketAsync(cancellationToken);
             List<Tally> tallies = [];
-            foreach (Feature feature in Features.NewRules)
+
+            // The vote for gradual expiry can end an overdue epoch, which closes all proposals.
+            foreach (Feature feature in Features.NewRules.OrderBy(static feature => feature == Feature.GradualExpiry))
             {
                 // The rules of an earlier release can be adopted before all members run this one.
                 GovernedChange change = new GovernedChange.Activate(feature);
@@ -55,8 +57,17 @@ internal static class AdoptRulesCommand
         GovernedChange.Activate change = new(Enum.Parse<Feature>(rule.Feature));
         ObjectId proposal = rule.Proposal ?? await SetParameterCommand.OpenProposalAsync(owner, own[0], change, cancellationToken);
         RegisteredNodeBody[] voters = [.. own.Where(node => !rule.Voters.Contains(node.Id))];
-        await SetParameterCommand.VoteAsync(owner, voters, proposal, support: true, cancellationToken);
-        return new Tally(change.Feature, proposal, rule.ShardsInFavor + voters.Sum(static node => node.Shards), market.Body.Shards);
+        int inFavor = rule.ShardsInFavor;
+        foreach (RegisteredNodeBody voter in voters)
+        {
+            await SetParameterCommand.VoteAsync(owner, [voter], proposal, support: true, cancellationToken);
+            inFavor += voter.Shards;
+            bool mayHaveBegun = change.Feature == Feature.GradualExpiry && ShardWeights.IsQuorum(inFavor, market.Body.Shards);
+            if (mayHaveBegun && (await owner.ReadMarketAsync(cancellationToken)).Body.FindMissing(rule.Feature) is null)
+                break;
+        }
+
+        return new Tally(change.Feature, proposal, inFavor, market.Body.Shards);
     }
 
     private static void WriteText(TextWriter output, List<Tally> tallies)

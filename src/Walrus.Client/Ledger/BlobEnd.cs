@@ -30,7 +30,8 @@ public static class BlobEnds
     {
         ArgumentNullException.ThrowIfNull(ledger);
         AvailabilityValue? value = (await ledger.GetProofAsync(blob, now, cancellation: cancellation).ConfigureAwait(false)).Evidence.Value;
-        return value is null ? null : value.Deletable.Select(static item => (Epoch?)item.End).Append(value.PermanentEnd).Max();
+        Epoch? end = value?.Deletable.Select(static item => (Epoch?)item.End).Append(value.PermanentEnd).Max();
+        return end > now ? end : null;
     }
 
     /// <summary>Searches recent events for a blob's expiry or deletion. Returns null if it finds neither.</summary>

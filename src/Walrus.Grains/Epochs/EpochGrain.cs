@@ -41,7 +41,8 @@ internal interface IChallengeRounds : IGrainWithIntegerKey
 /// crash, a duplicate activation or a race with another operator costs only a rejected transaction.
 /// </remarks>
 internal sealed partial class EpochGrain(
-    LedgerReplica replica, AccountSubmitters submitters, NetworkClock clock, ISiloStatusOracle silos, ILogger<EpochGrain> logger)
+    LedgerReplica replica, AccountSubmitters submitters, NetworkClock clock, ISiloStatusOracle silos, ExpiryGuard expiry,
+    ILogger<EpochGrain> logger)
     : Grain, IEpochGrain, IChallengeRounds
 {
     private readonly OverdueSync _sync = new(replica, submitters, clock, logger);
@@ -100,7 +101,11 @@ internal sealed partial class EpochGrain(
         await AttemptAsync(_rotationBackoff, rotation.Stage, step);
     }
 
-    private async Task EndVotingAsync() => await SubmitAsync(new VotingEnd());
+    private async Task EndVotingAsync()
+    {
+        if (!replica.Read(static machine => machine.IsExpiring))
+            await SubmitAsync(new VotingEnd());
+    }
 
     /// <summary>
     /// Pays the subsidies for all storage sold in the epoch, and starts the next epoch. If the subsidies cannot be paid, the epoch changes
@@ -108,6 +113,8 @@ internal sealed partial class EpochGrain(
     /// </summary>
     private async Task ChangeEpochAsync()
     {
+        if (replica.Read(expiry.FindObstacle) is not null)
+            return;
         if (!replica.Read(static machine => machine.Subsidies.IsInUse))
         {
             await SubmitAsync(new InitiateEpochChange());

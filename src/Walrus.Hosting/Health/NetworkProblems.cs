@@ -16,6 +16,7 @@ namespace Walrus.Hosting.Health;
 
 /// <summary>Reports the network's problems as this process sees them: unreachable nodes, an old ledger, late epochs.</summary>
 internal sealed class NetworkProblems(
+    ExpiryGuard expiry,
     HealthRegistry registry, ProcessIdentity identity, LedgerReplica replica, CommitteeProbe probe, LocalNodes own, NetworkClock clock,
     ClusterNodes cluster, DevelopmentMode development) : IJob, IHostedService
 {
@@ -135,10 +136,17 @@ internal sealed class NetworkProblems(
     }
 
     // A stalled ledger also stops the epochs, and is reported separately.
-    private string? FindLateEpoch(LedgerMachine machine) =>
-        machine.EpochStatus.NextDeadline() + Minute < clock.GetUtcNow() && replica.Trouble is null
-            ? $"The next step of epoch {machine.Epoch} is overdue, so no shards move and no rewards are paid. Check that a process has WAL."
-            : null;
+    private string? FindLateEpoch(LedgerMachine machine)
+    {
+        bool isLate = machine.EpochStatus.NextDeadline() + Minute < clock.GetUtcNow();
+        if (!isLate || replica.Trouble is not null)
+            return null;
+        if (machine.IsExpiring)
+            return $"Epoch {machine.Epoch} is still removing expired blobs, and continues by itself afterwards.";
+        return expiry.FindObstacle(machine)
+            ?? $"The next step of epoch {machine.Epoch} is overdue, so no shards move and no rewards are paid. "
+            + "Check that a process has WAL.";
+    }
 
     private string? FindLateShards(LedgerMachine machine)
     {

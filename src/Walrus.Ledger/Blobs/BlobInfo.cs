@@ -7,8 +7,8 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Blobs;
 
 /// <summary>
-/// An immutable summary of all objects with the same blob id, on which nodes base their decisions. The ledger removes expired objects at
-/// each epoch change, so the counts do not depend on the current time.
+/// An immutable summary of all objects with the same blob id, on which nodes base their decisions. The ledger never returns
+/// expired objects in a summary, so the counts are those of the current epoch.
 /// </summary>
 public sealed partial record BlobInfo
 {

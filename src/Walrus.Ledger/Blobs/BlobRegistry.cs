@@ -1,5 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Errors;
+using Walrus.Ledger.Expiry;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Pools;
 using Walrus.Ledger.State;
@@ -9,8 +10,12 @@ namespace Walrus.Ledger.Blobs;
 /// <summary>Maintains the <c>BlobInfo</c> of each blob id in the ledger state.</summary>
 internal static class BlobRegistry
 {
+    /// <summary>Returns a blob's entry without any copies that have ended, or null if nothing else is known about the blob.</summary>
+    public static BlobInfo? Find(LedgerState state, BlobId blob) =>
+        state.Blobs.Find(blob) is { } stored && ExpiryRules.WithoutEnded(state, stored) is { IsEmpty: false } live ? live : null;
+
     /// <summary>Returns a blob's entry, or an empty entry if the blob is unknown.</summary>
-    public static BlobInfo Get(LedgerState state, BlobId blob) => state.Blobs.Find(blob) ?? new BlobInfo(blob);
+    public static BlobInfo Get(LedgerState state, BlobId blob) => Find(state, blob) ?? new BlobInfo(blob);
 
     /// <summary>Returns a blob's entry, and throws if the blob is denied and may not be registered.</summary>
     /// <exception cref="LedgerException"><c>EBlobDenied</c>.</exception>

@@ -37,7 +37,6 @@ internal static class BlobRules
         EventPlace place = context.Emit(new BlobRegistered(
             context.Now, blob.BlobId, blob.Size, command.EncodingType, blob.End, blob.Deletable, blob.Id));
         BlobRegistry.Put(context.State, info.Registered(blob.Id, context.Now, blob.End, blob.Deletable, place));
-        context.State.Expiry.Add(blob.End, blob.BlobId);
     }
 
     public static void Certify(TransactionContext context, CertifyBlob command)
@@ -100,7 +99,7 @@ internal static class BlobRules
         context.Remove(blob.Id);
         context.Emit(new BlobBurned(context.Now, blob.BlobId, blob.Id));
         bool recordsSize = blob.EncodingType == EncodingType.Compact || context.State.IsActive(Feature.SizedChallenges);
-        if (recordsSize && context.State.Blobs.Find(blob.BlobId) is { BurnedSize: null } info)
+        if (recordsSize && BlobRegistry.Find(context.State, blob.BlobId) is { BurnedSize: null } info)
             BlobRegistry.Put(context.State, info with { BurnedSize = blob.Size });
     }
 
@@ -132,7 +131,6 @@ internal static class BlobRules
             blob.CertifiedEpoch!.Value, blob.BlobId, storage.End, blob.Deletable, blob.Id, IsExtension: true));
         BlobInfo info = BlobRegistry.Get(context.State, blob.BlobId);
         BlobRegistry.Put(context.State, info.Extended(blob.Id, storage.End, place));
-        context.State.Expiry.Add(storage.End, blob.BlobId);
         LiveSpace.Extend(context.State, Occupancy.Of(context.State, blob), storage.End);
         return blob with { Storage = storage };
     }

@@ -1,13 +1,11 @@
-using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounting;
-using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
+using Walrus.Ledger.Expiry;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
-using Walrus.Ledger.Pools;
 using Walrus.Ledger.Renewing;
 using Walrus.Ledger.Staking;
 using Walrus.Ledger.State;
@@ -22,6 +20,8 @@ internal static class EpochChange
         EpochState epochs = state.Epochs.Value;
         LedgerException.Require(epochs.Phase.Kind == EpochPhaseKind.ChangeDone, Reason.EWrongEpochState);
         LedgerException.Require(nowMs >= VotingEndMs(epochs, state.Rules.EpochDurationMs), Reason.EWrongEpochState);
+        // Challenges count the certified blobs at this point, so the count must be exact.
+        LedgerException.Require(!state.IsExpiring, Reason.EWrongEpochState);
         if (epochs.Previous is { } paid)
             PoolRules.ClearBlocked(state, paid);
         state.ActiveSet.Value = ActiveSetRules.Candidates(state);
@@ -52,8 +52,7 @@ internal static class EpochChange
             SyncStartMs = nowMs,
         };
         PoolRules.AdvanceAll(state, rewards.Rewards, settled, next.Except(epochs.Current));
-        ExpireBlobs(state, next.Epoch);
-        PoolSchedule.Expire(state, next.Epoch);
+        ExpiryRules.BeginEpoch(state);
         state.Markets.EventBlobs.Value = state.Markets.EventBlobs.Value.InNewEpoch();
         emit(new EpochChangeStart(next.Epoch));
         UpdatePrices(state, emit);
@@ -132,13 +131,4 @@ internal static class EpochChange
     // Saturate instead of overflowing, so that the deadline is never reached.
     private static ulong Later(ulong timeMs, ulong durationMs) =>
         timeMs > ulong.MaxValue - durationMs ? ulong.MaxValue : timeMs + durationMs;
-
-    private static void ExpireBlobs(LedgerState state, Epoch now)
-    {
-        foreach (BlobId blob in state.Expiry.Due(now))
-        {
-            if (state.Blobs.Find(blob) is { } info && info.Objects.Values.Any(copy => copy.End <= now))
-                BlobRegistry.Put(state, info.ExpiredAt(now));
-        }
-    }
 }

@@ -67,7 +67,6 @@ internal static class EventBlobRules
         if (state.IsActive(Feature.SizedChallenges))
             info = info with { BurnedSize = command.Size };
         BlobRegistry.Put(state, info.Registered(id, context.Now, end, deletable: false, registered).Certified(id, context.Now, certified));
-        state.Expiry.Add(end, command.BlobId);
         EventBlobState blobs = state.Markets.EventBlobs.Value;
         state.Markets.EventBlobs.Value = EventBlobState.Initial with
         {

@@ -5,6 +5,7 @@ using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
+using Walrus.Ledger.Expiry;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Pools;
@@ -86,7 +87,12 @@ internal sealed class BlockDraft
     }
 
     /// <summary>Ends the block, after its last transaction.</summary>
-    public void Close() => _fees?.Close();
+    public void Close()
+    {
+        _fees?.Close();
+        if (State.IsExpiring)
+            ExpiryRules.Sweep(State, Events().Count(static item => item.Body is BlobRegistered or PooledBlobRegistered));
+    }
 
     /// <summary>Returns a copy of the availability map with this block's changes applied.</summary>
     public SparseMerkleMap Update(SparseMerkleMap availability)

@@ -46,6 +46,7 @@ internal static class Duties
         ulong durationMs = state.Rules.EpochDurationMs;
         return step.Commands[^1] switch
         {
+            VotingEnd when state.IsExpiring => false,
             VotingEnd => epochs.Phase.Kind == EpochPhaseKind.ChangeDone && nowMs >= EpochChange.VotingEndMs(epochs, durationMs),
             InitiateEpochChange => epochs.Next is not null && nowMs >= EpochChange.ChangeMs(epochs, durationMs),
             ForceSyncDone => epochs.Phase.Kind == EpochPhaseKind.ChangeSync && nowMs >= EpochChange.SyncTimeoutMs(state),

@@ -60,8 +60,12 @@ internal static class GovernanceEpoch
         emit(new ChangeExecuted(now, scheduled.Proposal, scheduled.Change));
         if (scheduled.Change is GovernedChange.SetParameter set)
             return governance.With(set.Parameter, set.Value);
-        Feature feature = ((GovernedChange.Activate)scheduled.Change).Feature;
-        // The feature may already be active, because two proposals for it can both pass.
+        return Activate(governance, ((GovernedChange.Activate)scheduled.Change).Feature, now, emit);
+    }
+
+    /// <summary>Activates a feature. It may already be active, for example because two proposals for it have passed.</summary>
+    public static GovernanceState Activate(GovernanceState governance, Feature feature, Epoch now, Action<EventBody> emit)
+    {
         if (governance.Features.ContainsKey(feature))
             return governance;
         governance = governance with { Features = governance.Features.Add(feature, now) };

@@ -36,6 +36,7 @@ internal static class ProposalRules
         Save(context, proposal with { NodeVotes = proposal.NodeVotes.Add(member.Node, command.Support) });
         context.Emit(new NodeVoted(context.Now, proposal.Id, member.Node, command.Support));
         MoveClockIfPassed(context, proposal.Id);
+        BeginGradualExpiryIfPassed(context, proposal.Id);
     }
 
     public static void VoteAsHolder(TransactionContext context, VoteWithStake command)
@@ -74,6 +75,20 @@ internal static class ProposalRules
             state.Markets.Proposals.Remove(overtaken);
         context.Emit(new ChangeDecided(context.Now, id, tally, context.Now));
         context.Emit(new ChangeExecuted(context.Now, id, proposal.Change));
+    }
+
+    /// <summary>
+    /// Activates gradual expiry as soon as its proposal passes, because the epoch may be unable to end without it. The feature changes
+    /// nobody's rights, so it needs no time lock. The proposal stays open, and is decided as usual.
+    /// </summary>
+    private static void BeginGradualExpiryIfPassed(TransactionContext context, ObjectId id)
+    {
+        LedgerState state = context.State;
+        if (state.Markets.Proposals.Find(id) is not { Change: GovernedChange.Activate { Feature: Feature.GradualExpiry } } proposal)
+            return;
+        Cell<GovernanceState> governance = state.Markets.Governance;
+        if (ProposalTally.Of(state, state.Epochs.Value.Current, proposal).Passes(state.Rules.Shards))
+            governance.Value = GovernanceEpoch.Activate(governance.Value, Feature.GradualExpiry, context.Now, context.Record);
     }
 
     private static bool IsAllowed(LedgerState state, GovernedChange.SetParameter set) => set.Parameter switch

@@ -19,7 +19,7 @@ internal static class PoolInvariants
                 yield return $"1.8: bucket {bucket.Id} wraps no pool";
             if (item is not StoragePool pool)
                 continue;
-            live += pool.End > state.Now ? 1 : 0;
+            live += pool.End > state.Now || (pool.End == state.Now && state.IsExpiring) ? 1 : 0;
             foreach (string violation in Check(state, pool))
                 yield return violation;
         }

@@ -41,6 +41,12 @@ public enum Feature : ushort
 
     /// <summary>Allows blobs in the compact encoding, which take a third of the space and need a certificate from every shard.</summary>
     CompactBlobs = 7,
+
+    /// <summary>
+    /// Spreads the removal of expired blobs over many blocks. This feature begins as soon as its proposal has enough votes, because a
+    /// network may need it to end the current epoch.
+    /// </summary>
+    GradualExpiry = 8,
 }
 
 /// <summary>The list of all known features.</summary>
@@ -51,7 +57,7 @@ public static class Features
     [
         Feature.DeniedBlobsEnd, Feature.ShortChallenges, Feature.OpenNetwork,
         Feature.AssuredRenewals, Feature.SizedChallenges, Feature.DeclaredRepairs,
-        Feature.CompactBlobs,
+        Feature.CompactBlobs, Feature.GradualExpiry,
     ];
 
     /// <summary>The features since release 1.2. New networks start with them, and an older network adopts them together.</summary>

@@ -9,11 +9,10 @@ namespace Walrus.Ledger.Pools;
 /// <summary>The immutable set of pools that expire in one epoch, so that the epoch change visits only those pools.</summary>
 internal sealed record PoolSchedule(ImmutableSortedSet<ObjectId> Pools)
 {
-    public static void Add(LedgerState state, Epoch end, ObjectId pool)
-    {
-        ImmutableSortedSet<ObjectId> pools = state.Markets.PoolEnds.Find(end)?.Pools ?? [];
-        state.Markets.PoolEnds.Set(end, new PoolSchedule(pools.Add(pool)));
-    }
+    public static ImmutableSortedSet<ObjectId> EndingAt(LedgerState state, Epoch end) => state.Markets.PoolEnds.Find(end)?.Pools ?? [];
+
+    public static void Add(LedgerState state, Epoch end, ObjectId pool) =>
+        state.Markets.PoolEnds.Set(end, new PoolSchedule(EndingAt(state, end).Add(pool)));
 
     public static void Remove(LedgerState state, Epoch end, ObjectId pool)
     {
@@ -28,7 +27,7 @@ internal sealed record PoolSchedule(ImmutableSortedSet<ObjectId> Pools)
     /// <summary>Removes the blobs of the pools that expire in <paramref name="epoch"/> from the per-blob summaries.</summary>
     public static void Expire(LedgerState state, Epoch epoch)
     {
-        foreach (ObjectId id in state.Markets.PoolEnds.Find(epoch)?.Pools ?? [])
+        foreach (ObjectId id in EndingAt(state, epoch))
         {
             foreach (PooledBlob blob in ((StoragePool)state.Objects.Find(id)!).Blobs.Values)
                 BlobRegistry.Put(state, BlobRegistry.Get(state, blob.BlobId).PooledGone(blob.Id));

@@ -6,6 +6,7 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Execution;
+using Walrus.Ledger.Expiry;
 using Walrus.Ledger.Renewing;
 
 namespace Walrus.Ledger.Pools;
@@ -62,12 +63,14 @@ internal static class PooledBlobRules
         BlobRegistry.Put(context.State, BlobRegistry.Get(context.State, blob.BlobId).PooledGone(blob.Id));
     }
 
-    /// <summary>Removes a blob from an expired pool. The blob's summary was already updated when the pool expired.</summary>
+    /// <summary>Removes a blob from an expired pool.</summary>
     public static void BurnExpired(TransactionContext context, BurnExpiredPooledBlob command)
     {
         StoragePool pool = context.Owned<StoragePool>(command.Pool);
         LedgerException.Require(context.Now >= pool.End, Reason.EInvalidEpochsAhead);
         PooledBlob blob = Find(pool, command.BlobId);
+        // The sweep finds copies through their pool, so it would miss this copy afterwards.
+        ExpiryRules.RemoveEnded(context.State, blob.BlobId);
         Remove(context, pool, blob);
         context.Emit(new PooledBlobBurned(context.Now, blob.BlobId, blob.Id, pool.Id));
     }

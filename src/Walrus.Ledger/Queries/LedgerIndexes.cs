@@ -9,12 +9,13 @@ using Walrus.Ledger.Stores;
 
 namespace Walrus.Ledger.Queries;
 
-/// <summary>The indexes that queries and storage challenges need. They are derived from the state and updated with each block.</summary>
+/// <summary>The indexes that queries, expiry and challenges need. They are derived from the state and updated with each block.</summary>
 internal sealed class LedgerIndexes
 {
     // The certified blobs. Each key includes the blob's size, because the objects that store the size may be removed before the blob is.
     private readonly SortedKeys<(BlobId Blob, ulong Size)> _certified;
     private readonly SortedKeys<(ulong Position, BlobId Blob)> _certifiedByPosition;
+    private readonly SortedKeys<(Epoch End, BlobId Blob)> _byFirstEnd;
     private readonly Cell<Total> _certifiedBytes = new(new Total(0));
 
     /// <summary>Creates the indexes in a store, or in memory if <paramref name="session"/> is null.</summary>
@@ -22,6 +23,7 @@ internal sealed class LedgerIndexes
     {
         _certified = new(session, Section.Certified, KeyFormats.BlobId.Then(KeyFormats.U64));
         _certifiedByPosition = new(session, Section.CertifiedByPosition, KeyFormats.U64.Then(KeyFormats.BlobId));
+        _byFirstEnd = new(session, Section.Expiry, KeyFormats.Epoch.Then(KeyFormats.BlobId));
         Owned = new(session, Section.Owned);
         Reservations = new(session, Section.Reservations);
         Published = new(session);
@@ -43,6 +45,10 @@ internal sealed class LedgerIndexes
     public CompactIndex Compact { get; }
 
     public ulong CertifiedBytes => _certifiedBytes.Value.Value;
+
+    /// <summary>Enumerates the blobs whose earliest copy outside pools has this end, by id from <paramref name="first"/>.</summary>
+    public IEnumerable<BlobId> EndingAt(Epoch end, BlobId first = default) =>
+        _byFirstEnd.Between((end, first), (end, KeyFormats.BlobId.Last)).Select(static entry => entry.Blob);
 
     /// <summary>Enumerates the certified blobs after <paramref name="after"/>, ordered by id.</summary>
     public IEnumerable<BlobId> CertifiedAfter(BlobId? after) =>
@@ -91,6 +97,9 @@ internal sealed class LedgerIndexes
         return indexes;
     }
 
+    private static (Epoch, BlobId)? FindFirstEnd(BlobInfo? blob) =>
+        blob is { Objects.IsEmpty: false } ? (blob.Objects.Values.Min(static copy => copy.End), blob.BlobId) : null;
+
     private IEnumerable<BlobId> CertifiedBetween(BlobId first, BlobId last) =>
         _certified.Between((first, 0), (last, ulong.MaxValue)).Select(static entry => entry.Blob);
 
@@ -103,6 +112,7 @@ internal sealed class LedgerIndexes
 
     private void Follow(LedgerState state, BlobInfo? before, BlobInfo? after)
     {
+        _byFirstEnd.Replace(FindFirstEnd(before), FindFirstEnd(after));
         if (before?.CertifiedPosition == after?.CertifiedPosition)
             return;
         if (before is { CertifiedPosition: { } former, BlobId: var blob })

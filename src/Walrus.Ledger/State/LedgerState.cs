@@ -5,6 +5,7 @@ using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Epochs;
+using Walrus.Ledger.Expiry;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
@@ -37,7 +38,7 @@ internal sealed class LedgerState
         Slashings = Own(new Table<ObjectId, SlashingProposal>());
         Blobs = Own(new Table<BlobId, BlobInfo>());
         Wrappers = Own(new Table<ObjectId, Wrapper>());
-        Expiry = Own(new ExpiryQueue());
+        Expiry = Own(new Cell<ExpiryCursor>(ExpiryCursor.Done));
         Markets = Own(markets ?? new MarketState());
         Challenge = Own(new Cell<EpochChallenge>(EpochChallenge.None));
         Certified = Own(new Cell<CertifiedBlobs>(CertifiedBlobs.None));
@@ -61,7 +62,7 @@ internal sealed class LedgerState
         Slashings = Own(new Table<ObjectId, SlashingProposal>(parent.Slashings));
         Blobs = Own(new Table<BlobId, BlobInfo>(parent.Blobs));
         Wrappers = Own(new Table<ObjectId, Wrapper>(parent.Wrappers));
-        Expiry = Own(new ExpiryQueue(parent.Expiry));
+        Expiry = Own(new Cell<ExpiryCursor>(parent.Expiry));
         Markets = Own(new MarketState(parent.Markets));
         Challenge = Own(new Cell<EpochChallenge>(parent.Challenge));
         Certified = Own(new Cell<CertifiedBlobs>(parent.Certified));
@@ -106,7 +107,14 @@ internal sealed class LedgerState
     /// <summary>The indexes of the committed state. Only the bottom layer of a running ledger has them.</summary>
     public LedgerIndexes? Indexes { get; set; }
 
-    public ExpiryQueue Expiry { get; }
+    /// <summary>The indexes of the bottom layer, which describe the latest block.</summary>
+    public LedgerIndexes? CommittedIndexes => Indexes ?? Parent?.CommittedIndexes;
+
+    /// <summary>The progress of expiry. It is not serialized until <see cref="Feature.GradualExpiry"/> is active.</summary>
+    public Cell<ExpiryCursor> Expiry { get; }
+
+    /// <summary>Whether <see cref="Blobs"/> may still have ended copies. <see cref="BlobRegistry.Find"/> hides them.</summary>
+    public bool IsExpiring => Expiry.Value.IsRunning;
 
     /// <summary>Pools, deny lists, event blobs, subsidies, read channels and governance.</summary>
     public MarketState Markets { get; }

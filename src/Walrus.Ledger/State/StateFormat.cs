@@ -6,6 +6,7 @@ using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Epochs;
+using Walrus.Ledger.Expiry;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
@@ -51,6 +52,8 @@ internal static class StateFormat
         state.ActiveSet.Value = source.Next(ActiveSet.Read);
         if (state.IsActive(Feature.OpenNetwork))
             state.Attendance.Value = source.Next(Attendance.Read);
+        if (state.IsActive(Feature.GradualExpiry))
+            state.Expiry.Value = source.Next(ExpiryCursor.Read);
         foreach ((Address address, Account account) in source.Table(ReadAccount))
             state.Accounts.Set(address, account);
         foreach (LedgerObject item in source.Table(LedgerObject.Read))
@@ -71,11 +74,7 @@ internal static class StateFormat
         foreach (SlashingProposal proposal in source.Table(SlashingProposal.Read))
             state.Slashings.Set(proposal.Candidate, proposal);
         foreach (BlobInfo info in source.Table(BlobInfo.Read))
-        {
             state.Blobs.Set(info.BlobId, info);
-            foreach (BlobObjectInfo item in info.Objects.Values)
-                state.Expiry.Add(item.End, info.BlobId);
-        }
 
         if (hasChallenge)
             state.Challenge.Value = source.Next(EpochChallenge.Read);
@@ -98,6 +97,8 @@ internal static class StateFormat
         state.ActiveSet.Value.Write(writer);
         if (state.IsActive(Feature.OpenNetwork))
             state.Attendance.Value.Write(writer);
+        if (state.IsActive(Feature.GradualExpiry))
+            state.Expiry.Value.Write(writer);
         return WriteTable(state.Accounts, writer, static (w, key, account) =>
             {
                 w.Value(key);

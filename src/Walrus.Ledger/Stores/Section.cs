@@ -71,4 +71,5 @@ internal enum Section : byte
     // Sections that release 1.2 does not have
     CompactByPosition,
     CompactSums,
+    ExpiryCursor,
 }

@@ -7,6 +7,7 @@ using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.EventBlobs;
+using Walrus.Ledger.Expiry;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Reads;
@@ -57,6 +58,7 @@ internal static class StateLayout
         Mirror(Section.Excess, state.Fees.Excess, Excesses.Read, static (v, w) => v.Write(w));
         Mirror(Section.LiveSpace, state.Renewals.Space, LiveSpace.Read, static (v, w) => v.Write(w));
         Mirror(Section.PriceHistory, state.Renewals.Prices, PriceHistory.Read, static (v, w) => v.Write(w));
+        session.Mirror(Section.ExpiryCursor, state.Expiry, new(ExpiryCursor.Read, static (v, w) => v.Write(w)), isOptional: true);
 
         void Mirror<T>(Section section, Cell<T> cell, BcsReader.ElementReader<T> read, Action<T, BcsWriter> write) where T : class =>
             session.Mirror(section, cell, new(read, write));
@@ -89,15 +91,9 @@ internal static class StateLayout
     private static void MoveBlobs(StoreSession session, LedgerState state)
     {
         ValueFormat<BlobInfo> blobs = new(BlobInfo.Read, static (v, w) => v.Write(w));
-        SortedKeys<(Epoch, BlobId)> byFirstEnd = new(session, Section.Expiry, KeyFormats.Epoch.Then(KeyFormats.BlobId));
-        state.Expiry.Index = byFirstEnd;
         state.Blobs.MoveTo(new(session, Section.Blobs, KeyFormats.BlobId, blobs, CacheShare.Large)
         {
-            Follow = (before, after) => byFirstEnd.Replace(FindFirstEnd(before), FindFirstEnd(after)),
             CountItems = static blob => blob.Objects.Count + blob.Pooled.Count,
         });
     }
-
-    private static (Epoch, BlobId)? FindFirstEnd(BlobInfo? blob) =>
-        blob is { Objects.IsEmpty: false } ? (blob.Objects.Values.Min(static copy => copy.End), blob.BlobId) : null;
 }

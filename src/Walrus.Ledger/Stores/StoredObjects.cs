@@ -25,7 +25,8 @@ internal sealed class StoredObjects(StoreSession session)
         state.Markets.PoolChanges.Committed = Put;
 
         // The schedule is rebuilt from the unexpired pools. Saving it directly would rewrite many ids for each new pool.
-        foreach ((Epoch end, ObjectId pool) in session.IsNew ? [] : _poolsByEnd.From((state.Now.Plus(1), default)))
+        Epoch firstEnd = state.IsExpiring ? state.Now : state.Now.Plus(1);
+        foreach ((Epoch end, ObjectId pool) in session.IsNew ? [] : _poolsByEnd.From((firstEnd, default)))
             PoolSchedule.Add(state, end, pool);
     }
 

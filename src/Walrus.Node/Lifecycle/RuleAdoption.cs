@@ -62,6 +62,6 @@ internal sealed partial class RuleAdoption(
         LocalNode? FindLocal(ObjectId id) => nodes.All.FirstOrDefault(node => node.Account.Address == machine.FindNode(id)!.Account);
     }
 
-    [LoggerMessage(1, LogLevel.Information, "The nodes vote for the feature {Feature}, which applies in two epochs.")]
+    [LoggerMessage(1, LogLevel.Information, "The nodes vote for the feature {Feature}, which applies within two epochs.")]
     private static partial void LogProposed(ILogger logger, Feature feature);
 }

@@ -94,10 +94,7 @@ internal sealed class RuleBench
         for (uint ended = current.Epoch.Value + 1; ended <= epoch; ended++)
             PoolSchedule.Expire(State, new Epoch(ended));
         State.Markets.EventBlobs.Value = State.Markets.EventBlobs.Value.InNewEpoch();
-        foreach (BlobId blob in State.Expiry.Due(new Epoch(epoch)))
-        {
-            if (State.Blobs.Find(blob) is { } info)
-                BlobRegistry.Put(State, info.ExpiredAt(new Epoch(epoch)));
-        }
+        foreach ((_, BlobInfo info) in State.Blobs.Sorted())
+            BlobRegistry.Put(State, info.ExpiredAt(new Epoch(epoch)));
     }
 }

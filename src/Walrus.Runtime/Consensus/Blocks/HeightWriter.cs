@@ -120,7 +120,7 @@ internal sealed class HeightWriter(
             ulong idleAtMs = head.TimestampMs + Math.Min((ulong)idleBlock.TotalMilliseconds, machine.Genesis.EpochDurationMs / 50);
             return new Facts(
                 head, machine.CurrentCommittee, machine.ClockOffsetMs, (long)machine.Parameter(GovernedParameter.ChallengeSkewMillis),
-                machine.RunningRound is not null, (long)Math.Min(idleAtMs, machine.ChallengeBlockDueMs ?? ulong.MaxValue));
+                machine.RunningRound is not null, (long)Math.Min(idleAtMs, machine.BlockDueMs ?? ulong.MaxValue));
         }
     }
 }

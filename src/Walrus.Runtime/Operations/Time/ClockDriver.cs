@@ -104,6 +104,10 @@ public sealed class ClockDriver(
     /// </summary>
     private async Task StepAsync(DateTimeOffset target, CancellationToken cancellationToken)
     {
+        // Voting cannot end while blocks are removing expired blobs.
+        for (Task moved = replica.NextMove(); replica.Read(static machine => machine.IsExpiring); moved = replica.NextMove())
+            await moved.WaitAsync(StageTimeout, clock.Underlying, cancellationToken);
+
         Stage stage = Inspect();
         DateTimeOffset next = stage.Deadline is { } due && due < target ? due : target;
         if (stage.Deadline is not null && challenge?.FindNext(clock.GetUtcNow()) is { } step && step < next)

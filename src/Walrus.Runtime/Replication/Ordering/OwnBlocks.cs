@@ -115,13 +115,13 @@ internal sealed class OwnBlocks : IBlockSource
     }
 
     /// <summary>
-    /// Returns the time until the next empty block. It is shorter than usual before a storage challenge pauses reads, and while a round is
-    /// running.
+    /// Returns the time until the next empty block. It is shorter than usual before a storage challenge pauses reads, while a round is
+    /// running, and while blobs are expiring.
     /// </summary>
     private TimeSpan UntilNextBlock()
     {
         double idle = Math.Min(_options.IdleBlock.TotalMilliseconds, _writer.Machine.Genesis.EpochDurationMs / 50.0);
-        if (_writer.Machine.ChallengeBlockDueMs is not { } due)
+        if (_writer.Machine.BlockDueMs is not { } due)
             return TimeSpan.FromMilliseconds(idle);
         // Always wait briefly, to avoid a busy loop when the journal is full and rejects every block.
         double wait = Math.Max((double)due - _clock.GetUnixMilliseconds(), MinPauseMs);

@@ -1,6 +1,10 @@
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using Walrus.Cli.Tests.Support;
 using Walrus.Core.Bcs;
+using Walrus.Grains.Contracts.Epochs;
+using Walrus.Grains.Epochs;
+using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;
@@ -61,6 +65,28 @@ public sealed class OpenNetworkTests
         Assert.Contains("already", (await AdoptAsync(all)).Out, StringComparison.Ordinal);
 
         Task<CliRun> AdoptAsync(string keys, params string[] more) => live.RunAsync(["node", "adopt-rules", "--keys", keys, .. more]);
+    }
+
+    [Fact]
+    public async Task Adopt_rules_ends_an_epoch_that_was_held_back_because_too_many_blobs_expire()
+    {
+        await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 4, Shards = 40, WithoutNewRules = true });
+        WalrusNetwork network = await live.GetAsync();
+        IServiceProvider services = network.Services(0);
+        ExpiryGuard guard = services.GetRequiredService<ExpiryGuard>();
+        guard.Limit = 1;
+        await network.Client.StoreAsync(new byte[1], epochs: 1);
+        await services.GetRequiredService<ILedgerOrderer>().AdvanceClockAsync(TimeSpan.FromMilliseconds(network.Genesis.EpochDurationMs));
+        await Until("voting has ended", () => network.Ledger.Read(static machine => machine.NextCommittee is not null));
+
+        EpochReport report = await services.GetRequiredService<IGrainFactory>().GetGrain<IEpochGrain>(1).WakeAsync();
+        Assert.Equal(EpochStage.Closing, report.Stage);
+        Assert.Contains("adopt-rules", network.Ledger.Read(guard.FindObstacle), StringComparison.Ordinal);
+
+        await StateAsync(network, "1.3", 0, 1, 2, 3);
+        (await live.RunAsync(["node", "adopt-rules", "--keys", live.WriteKeys()])).AssertDone();
+        await Until("the epoch has ended", () => network.Ledger.Read(static machine => machine.Epoch.Value == 2));
+        Assert.Empty(network.Ledger.Read(static machine => machine.MissingRules()));
     }
 
     [Fact]
