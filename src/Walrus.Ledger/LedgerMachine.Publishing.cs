@@ -12,7 +12,7 @@ public sealed partial class LedgerMachine
     internal PublishedObjects Published => _indexes.Published;
 
     /// <summary>Returns a site's pointer, or null if the object is not a site.</summary>
-    internal SitePointer? FindSite(ObjectId id) => SitePointer.Of((FindObject(id) as BlobObject)?.Attributes);
+    internal SitePointer? FindSite(ObjectId id) => SitePointer.Of((PeekObject(id) as BlobObject)?.Attributes?.Labels);
 
     /// <summary>Returns a blob's certified copies and their end epochs.</summary>
     internal Holding FindHolding(BlobId blob, Address? owner)
@@ -23,7 +23,7 @@ public sealed partial class LedgerMachine
         BlobObjectInfo[] copies = [.. info.Objects.Values.Where(static copy => copy.CertifiedEpoch is not null)];
         BlobObject[] owned = owner is null
             ? []
-            : [.. copies.Select(copy => FindObject(copy.Id)).OfType<BlobObject>().Where(copy => copy.Owner == owner && Fits(copy))];
+            : [.. copies.Select(copy => PeekObject(copy.Id)).OfType<BlobObject>().Where(copy => copy.Owner == owner && Fits(copy))];
         SharedBlob? kept = copies
             .Select(copy => _state.FindShared(copy.Id) is { } shared ? FindObject(shared) : null)
             .OfType<SharedBlob>()

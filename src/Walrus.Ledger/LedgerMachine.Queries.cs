@@ -70,10 +70,22 @@ public sealed partial class LedgerMachine
         _indexes.Reservations.Of(owner).Select(id => (StorageReservation)_state.Objects.Find(id)!);
 
     /// <summary>Returns the object with this id, or null. An object that is wrapped in another object is not found.</summary>
-    public LedgerObject? FindObject(ObjectId id) => _state.Objects.Find(id);
+    public LedgerObject? FindObject(ObjectId id) => _state.Objects.Find(id) switch
+    {
+        // A later block may change these attributes, so they are read now. Those of a shared blob never change.
+        BlobObject { Attributes.Detached: not null } blob => blob with { Attributes = blob.Attributes.Load() },
+        var other => other,
+    };
+
+    /// <summary>Like <see cref="FindObject"/>, but for surveys. Of large attributes, an owned blob may have only the labels.</summary>
+    internal LedgerObject? PeekObject(ObjectId id) => _state.Objects.Find(id) switch
+    {
+        BlobObject { Attributes.Detached: not null } blob => blob with { Attributes = blob.Attributes.Labels },
+        var other => other,
+    };
 
     /// <summary>Returns the blob object for the id of an owned or shared blob, or null.</summary>
-    public BlobObject? FindBlobObject(ObjectId id) => _state.Objects.Find(id) switch
+    public BlobObject? FindBlobObject(ObjectId id) => FindObject(id) switch
     {
         BlobObject blob => blob,
         SharedBlob shared => shared.Blob,
@@ -90,7 +102,9 @@ public sealed partial class LedgerMachine
     /// anyone can register the blob again.
     /// </summary>
     internal IReadOnlyList<(ulong Size, BlobAttributes? Attributes)> RegistrationsOf(BlobId blob, int limit) =>
-        FindBlob(blob) is { } info ? [.. BlobRegistry.Registrations(_state, info).Take(limit)] : [];
+        FindBlob(blob) is { } info
+            ? [.. BlobRegistry.Registrations(_state, info).Take(limit).Select(static copy => (copy.Size, copy.Attributes?.Load()))]
+            : [];
 
     /// <summary>Returns a blob's unencoded size, or null if the ledger does not know the size.</summary>
     internal ulong? FindSize(BlobId blob) => FindBlob(blob) is { } info ? BlobRegistry.FindSize(_state, info) : null;

@@ -45,6 +45,7 @@ internal static class LedgerFailure
         [Reason.ENotCertified] = ("the storage nodes never confirmed that they hold the blob", "Store it again."),
         [Reason.EResourceBounds] = ("the blob has expired", "Store it again."),
         [Reason.EBlobNotDeletable] = ("the blob was stored as permanent", "It stays until it expires."),
+        [Reason.EAttributesTooLarge] = ("the attributes of a blob may have at most 64 KiB in all", "Store large values as blobs."),
         [Reason.EMissingMetadata] = ("the blob has no such attribute", "`walrus get-blob-attribute` shows those it has."),
         [Reason.EStakeBelowThreshold] = ("the minimum stake is 1 WAL", "Use a larger amount."),
         [Reason.EPoolIsNotActive] =

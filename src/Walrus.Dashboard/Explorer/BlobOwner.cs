@@ -16,7 +16,7 @@ internal sealed record BlobOwner(ObjectId Object, Address? Account, bool IsDelet
             return ([], 0);
         IEnumerable<BlobOwner> single =
             from item in info.Objects
-            select new BlobOwner(item.Key, machine.FindObject(item.Key)?.Owner, item.Value.Deletable, IsPooled: false);
+            select new BlobOwner(item.Key, machine.PeekObject(item.Key)?.Owner, item.Value.Deletable, IsPooled: false);
         IEnumerable<BlobOwner> pooled =
             from item in info.Pooled
             select new BlobOwner(item.Key, machine.FindStoragePool(item.Value.Pool)?.Owner, item.Value.Deletable, IsPooled: true);

@@ -41,6 +41,7 @@ internal static class OutdatedRules
         Feature.AssuredRenewals => "anybody who buys up an epoch can block renewals",
         Feature.SizedChallenges or Feature.DeclaredRepairs => "a node with much data can lose its shards to a deadline",
         Feature.GradualExpiry => "anybody who registers many blobs with the same end can stall the ledger",
+        Feature.BoundedAttributes => "anybody can slow the ledger down with large attributes",
         _ => null,
     };
 

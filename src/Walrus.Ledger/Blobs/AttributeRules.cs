@@ -30,7 +30,7 @@ internal static class AttributeRules
     private static void Change(TransactionContext context, ObjectArgument argument, Func<BlobAttributes?, BlobAttributes?> change)
     {
         BlobObject blob = context.Owned<BlobObject>(argument);
-        context.Put(blob with { Attributes = change(blob.Attributes) });
+        context.Put(blob with { Attributes = AttributeChanges.Apply(context.State, blob.Attributes, change) });
         context.Emit(new BlobAttributesChanged(context.Now, blob.BlobId, blob.Id));
     }
 }

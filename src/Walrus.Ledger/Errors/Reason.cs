@@ -48,6 +48,7 @@ public static class Reason
     public const string EBlobNotDeletable = nameof(EBlobNotDeletable);
     public const string EDuplicateMetadata = nameof(EDuplicateMetadata);
     public const string EMissingMetadata = nameof(EMissingMetadata);
+    public const string EAttributesTooLarge = nameof(EAttributesTooLarge);
 
     // Renewals.
     public const string EPriceSpike = nameof(EPriceSpike);

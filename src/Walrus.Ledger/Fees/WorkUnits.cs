@@ -2,6 +2,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Governance;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Pools;
 using Walrus.Ledger.State;
@@ -25,6 +26,7 @@ internal static class WorkUnits
     private const ulong PerRingEntry = 2;
     private const ulong RingEntriesPerUnit = 32;
     private const ulong AttributesPerUnit = 32;
+    private const ulong AttributeBytesPerUnit = 64;
     private const int CoveredCopies = 8;
     private const ulong CopiesPerUnit = 8;
     private const ulong PerPooledCopy = 1;
@@ -38,8 +40,11 @@ internal static class WorkUnits
         {
             units += anyCommand + OfChecks(state, command) + OfScans(state, transaction.Digest, command);
             addedAttributes += (ulong)(StateGrowth.AttributesOf(command)?.Pairs.Length ?? 0);
-            if (CountAttributes(state, transaction.Digest, command) is { } present)
-                units += (present + addedAttributes) / AttributesPerUnit;
+            if (FindCopiedAttributes(state, transaction.Digest, command) is not { } present)
+                continue;
+            units += ((ulong)present.Count + addedAttributes) / AttributesPerUnit;
+            if (state.IsActive(Feature.BoundedAttributes))
+                units += (ulong)present.Size / AttributeBytesPerUnit;
         }
 
         return units;
@@ -96,22 +101,23 @@ internal static class WorkUnits
             ? (ulong)(proposal.HolderVotes.Count + proposal.NodeVotes.Count + state.Markets.Governance.Value.Electorate.Count)
             : 0;
 
-    /// <summary>Returns the number of attributes that a command must copy to change one of them, or null for other commands.</summary>
-    private static ulong? CountAttributes(LedgerState state, TransactionDigest digest, Command command)
+    /// <summary>Returns the attributes that a command must copy to change one of them, or null for other commands.</summary>
+    private static BlobAttributes? FindCopiedAttributes(LedgerState state, TransactionDigest digest, Command command)
     {
         return command switch
         {
             SetAttribute set => OfBlob(set.Blob),
             RemoveAttribute remove => OfBlob(remove.Blob),
             RemoveAttributeIfPresent remove => OfBlob(remove.Blob),
-            PooledAttributeCommand pooled =>
-                Count(FindPool(state, digest, PoolArgument.Pool(pooled.Pool))?.Blobs.GetValueOrDefault(pooled.BlobId)?.Attributes),
+            PooledAttributeCommand pooled => OfPooled(FindPool(state, digest, PoolArgument.Pool(pooled.Pool)), pooled.BlobId),
             _ => null,
         };
 
-        ulong OfBlob(ObjectArgument blob) => Count((state.Objects.Find(blob.Resolve(digest)) as BlobObject)?.Attributes);
+        BlobAttributes OfBlob(ObjectArgument blob) =>
+            (state.Objects.Find(blob.Resolve(digest)) as BlobObject)?.Attributes ?? BlobAttributes.Empty;
 
-        static ulong Count(BlobAttributes? attributes) => (ulong)(attributes?.Pairs.Length ?? 0);
+        static BlobAttributes OfPooled(StoragePool? pool, BlobId blob) =>
+            pool?.Blobs.GetValueOrDefault(blob)?.Attributes ?? BlobAttributes.Empty;
     }
 
     private static ulong Members(LedgerState state) => (ulong)state.Epochs.Value.Current.Members.Count;

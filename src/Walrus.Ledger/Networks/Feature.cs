@@ -47,6 +47,9 @@ public enum Feature : ushort
     /// network may need it to end the current epoch.
     /// </summary>
     GradualExpiry = 8,
+
+    /// <summary>Limits the attributes of an object to 64 KiB, and makes the fee for changing them depend on their size.</summary>
+    BoundedAttributes = 9,
 }
 
 /// <summary>The list of all known features.</summary>
@@ -57,7 +60,7 @@ public static class Features
     [
         Feature.DeniedBlobsEnd, Feature.ShortChallenges, Feature.OpenNetwork,
         Feature.AssuredRenewals, Feature.SizedChallenges, Feature.DeclaredRepairs,
-        Feature.CompactBlobs, Feature.GradualExpiry,
+        Feature.CompactBlobs, Feature.GradualExpiry, Feature.BoundedAttributes,
     ];
 
     /// <summary>The features since release 1.2. New networks start with them, and an older network adopts them together.</summary>

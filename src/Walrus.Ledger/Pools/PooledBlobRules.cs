@@ -80,7 +80,7 @@ internal static class PooledBlobRules
     {
         StoragePool pool = context.Owned<StoragePool>(command.Pool);
         PooledBlob blob = Find(pool, command.BlobId);
-        Put(context, pool, blob with { Attributes = change(blob.Attributes) });
+        Put(context, pool, blob with { Attributes = AttributeChanges.Apply(context.State, blob.Attributes, change) });
         context.Emit(new BlobAttributesChanged(context.Now, blob.BlobId, blob.Id));
     }
 

@@ -1,5 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Blobs;
+using Walrus.Ledger.Objects;
 
 namespace Walrus.Ledger.Publishing;
 
@@ -56,7 +57,8 @@ internal sealed class ExpirySurvey(int count = 10, int pageSize = 1000)
     /// <summary>Describes the site or collection with this id. Returns null for a site that has been deleted.</summary>
     private static PublishedExpiry? FindSubject(LedgerMachine machine, ObjectId id)
     {
-        if (machine.FindBlobObject(id) is not { } blob)
+        LedgerObject? item = machine.PeekObject(id);
+        if ((item is SharedBlob shared ? shared.Blob : item) is not BlobObject blob)
             return null;
         SitePointer? site = machine.FindSite(id);
         return new PublishedExpiry(id, site?.Collection ?? blob.BlobId, site, blob.Owner, blob.Attributes ?? BlobAttributes.Empty);

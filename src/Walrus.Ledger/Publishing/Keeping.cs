@@ -35,7 +35,7 @@ internal sealed record Keeping(uint MaxEpochsAhead, ulong StoragePrice, ulong Re
     public static bool IsKept(SharedBlob shared) => AsksForRenewal(shared) && !shared.Blob.Deletable;
 
     public static bool AsksForRenewal(SharedBlob shared) =>
-        shared.Blob.CertifiedEpoch is not null && shared.Blob.Attributes?.Find(Attribute) is not null;
+        shared.Blob.CertifiedEpoch is not null && shared.Blob.Attributes?.Labels.Find(Attribute) is not null;
 
     /// <summary>Returns the funds that are needed to store a blob of this encoded size for additional epochs.</summary>
     public UInt128 FundsFor(ulong encodedSize, uint epochs) =>

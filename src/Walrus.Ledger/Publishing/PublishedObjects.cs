@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Queries;
@@ -15,6 +16,9 @@ internal sealed class PublishedObjects(StoreSession? session)
 
     /// <summary>The attribute that marks the blobs in which S3 backs up its names database.</summary>
     public const string SnapshotAttribute = "s3-snapshot";
+
+    /// <summary>The attributes on which the indexes depend. A store keeps them in the object's row, however large the others are.</summary>
+    public static readonly ImmutableArray<string> Labels = [TypeAttribute, SnapshotAttribute, Keeping.Attribute, .. SitePointer.Keys];
 
     private readonly OwnedIds _keptRoots = new(session, Section.KeptRoots);
 
@@ -51,11 +55,11 @@ internal sealed class PublishedObjects(StoreSession? session)
 
     private static bool IsRoot(LedgerObject? item) =>
         (item is SharedBlob shared ? shared.Blob : item) is BlobObject { CertifiedEpoch: not null } blob
-        && blob.Attributes?.Find(TypeAttribute) == RootType;
+        && blob.Attributes?.Labels.Find(TypeAttribute) == RootType;
 
-    private static bool IsSite(LedgerObject? item) => item is BlobObject blob && SitePointer.Of(blob.Attributes) is not null;
+    private static bool IsSite(LedgerObject? item) => item is BlobObject blob && SitePointer.Of(blob.Attributes?.Labels) is not null;
 
-    private static bool IsSnapshot(LedgerObject? item) => (item as BlobObject)?.Attributes?.Find(SnapshotAttribute) is not null;
+    private static bool IsSnapshot(LedgerObject? item) => (item as BlobObject)?.Attributes?.Labels.Find(SnapshotAttribute) is not null;
 
     private static bool IsKeptRoot(LedgerObject? item) => item is SharedBlob shared && Keeping.IsKept(shared) && IsRoot(shared);
 
@@ -63,7 +67,8 @@ internal sealed class PublishedObjects(StoreSession? session)
     {
         if (item is not SharedBlob shared || !IsKeptRoot(shared))
             return null;
-        return Address.TryParse(shared.Blob.Attributes?.Find(Keeping.Attribute), out Address account) ? (account, shared.Id) : null;
+        string? keeper = shared.Blob.Attributes?.Labels.Find(Keeping.Attribute);
+        return Address.TryParse(keeper, out Address account) ? (account, shared.Id) : null;
     }
 }
 

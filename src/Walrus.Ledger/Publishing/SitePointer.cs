@@ -21,6 +21,8 @@ internal sealed record SitePointer(BlobId Collection, BlobId? Previous, DateTime
 
     private static readonly SearchValues<char> NameLetters = SearchValues.Create("abcdefghijklmnopqrstuvwxyz0123456789-");
 
+    public static IEnumerable<string> Keys => [CollectionKey, PreviousKey, MovedKey, NameKey];
+
     public IEnumerable<(string Key, string Value)> Attributes
     {
         get

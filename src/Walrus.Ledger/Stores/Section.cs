@@ -72,4 +72,5 @@ internal enum Section : byte
     CompactByPosition,
     CompactSums,
     ExpiryCursor,
+    Attributes,
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Pools;
 using Walrus.Ledger.State;
@@ -11,8 +12,8 @@ namespace Walrus.Ledger.Stores;
 internal sealed class StoredObjects(StoreSession session)
 {
     private static readonly KeyFormat<(ObjectId Pool, BlobId Blob)> PooledKeys = KeyFormats.ObjectId.Then(KeyFormats.BlobId);
-    private static readonly ValueFormat<PooledBlob> PooledValues = new(PooledBlob.Read, static (blob, w) => blob.Write(w));
 
+    private readonly StoredAttributes _attributes = new(session);
     private readonly SortedKeys<(Epoch, ObjectId)> _poolsByEnd = new(session, Section.PoolEnds, KeyFormats.Epoch.Then(KeyFormats.ObjectId));
 
     public void Attach(LedgerState state)
@@ -20,6 +21,7 @@ internal sealed class StoredObjects(StoreSession session)
         state.Objects.MoveTo(new(session, Section.Objects, KeyFormats.ObjectId, new(Read, Write), CacheShare.Large)
         {
             Follow = Follow,
+            Split = DetachAttributes,
             CountItems = static item => (item as StoragePool)?.Blobs.Count ?? 0,
         });
         state.Markets.PoolChanges.Committed = Put;
@@ -30,8 +32,28 @@ internal sealed class StoredObjects(StoreSession session)
             PoolSchedule.Add(state, end, pool);
     }
 
+    private static BlobObject? BlobOf(LedgerObject? item) => item is SharedBlob shared ? shared.Blob : item as BlobObject;
+
+    private static LedgerObject WithAttributes(LedgerObject item, BlobAttributes attributes)
+    {
+        BlobObject blob = BlobOf(item)! with { Attributes = attributes };
+        return item is SharedBlob shared ? shared with { Blob = blob } : blob;
+    }
+
+    private LedgerObject DetachAttributes(LedgerObject item) =>
+        BlobOf(item) is { } blob && _attributes.Detach((blob.Id, blob.BlobId), blob.Attributes) is { } placeholder
+            ? WithAttributes(item, placeholder)
+            : item;
+
     private static void Write(LedgerObject item, BcsWriter writer)
     {
+        if (BlobOf(item)?.Attributes is { Detached: not null } placeholder)
+        {
+            WithAttributes(item, placeholder.Labels).Write(writer);
+            StoredAttributes.WriteSummary(placeholder, writer);
+            return;
+        }
+
         if (item is not StoragePool pool)
         {
             item.Write(writer);
@@ -45,13 +67,32 @@ internal sealed class StoredObjects(StoreSession session)
     private LedgerObject Read(ref BcsReader reader)
     {
         LedgerObject item = LedgerObject.Read(ref reader);
+        if (reader.Remaining > 0 && BlobOf(item) is { } labeled)
+            return WithAttributes(item, _attributes.ReadSummary((labeled.Id, labeled.BlobId), labeled.Attributes, ref reader));
         if (item is not StoragePool pool)
             return item;
+        ValueFormat<PooledBlob> format = PooledFormat(pool.Id);
         ImmutableSortedDictionary<BlobId, PooledBlob> blobs = session
             .Scan(Section.PooledBlobs, PooledKeys, (pool.Id, default), (pool.Id, KeyFormats.BlobId.Last))
-            .Select(row => session.Decode(row.Value, PooledValues))
+            .Select(row => session.Decode(row.Value, format))
             .ToImmutableSortedDictionary(static blob => blob.BlobId, static blob => blob);
         return blobs.Count == reader.U32() ? pool with { Blobs = blobs } : throw session.Unusable($"pool {pool.Id} is damaged");
+    }
+
+    private ValueFormat<PooledBlob> PooledFormat(ObjectId pool) => new((ref reader) => ReadPooled(pool, ref reader), WritePooled);
+
+    private static void WritePooled(PooledBlob blob, BcsWriter writer)
+    {
+        (blob with { Attributes = blob.Attributes?.Labels }).Write(writer);
+        StoredAttributes.WriteSummary(blob.Attributes, writer);
+    }
+
+    private PooledBlob ReadPooled(ObjectId pool, ref BcsReader reader)
+    {
+        PooledBlob blob = PooledBlob.Read(ref reader);
+        return reader.Remaining == 0
+            ? blob
+            : blob with { Attributes = _attributes.ReadSummary((pool, blob.BlobId), blob.Attributes, ref reader) };
     }
 
     private static (Epoch, ObjectId)? FindPoolEnd(LedgerObject? item) => item is StoragePool pool ? (pool.End, pool.Id) : null;
@@ -59,6 +100,8 @@ internal sealed class StoredObjects(StoreSession session)
     private void Follow(LedgerObject? before, LedgerObject? after)
     {
         _poolsByEnd.Replace(FindPoolEnd(before), FindPoolEnd(after));
+        if (BlobOf(before) is { Attributes.Detached: not null } former)
+            _attributes.Release((former.Id, former.BlobId));
 
         // A pool restored from a snapshot already contains blobs, so save them. Destroyed pools are always empty and need no cleanup.
         if (before is not null || after is not StoragePool pool)
@@ -69,7 +112,10 @@ internal sealed class StoredObjects(StoreSession session)
 
     private void Put(ObjectId pool, BlobId id, PooledBlob? blob)
     {
-        session.Put(PooledKeys.Encode(Section.PooledBlobs, (pool, id)), blob, PooledValues);
+        _attributes.Release((pool, id));
+        if (blob is not null && _attributes.Detach((pool, id), blob.Attributes) is { } placeholder)
+            blob = blob with { Attributes = placeholder };
+        session.Put(PooledKeys.Encode(Section.PooledBlobs, (pool, id)), blob, PooledFormat(pool));
         session.CountChange();
     }
 }

@@ -39,6 +39,9 @@ internal sealed class StoredTable<TKey, TValue>
     /// <summary>Called with the old and the new value of each row that is set or removed.</summary>
     public Action<TValue?, TValue?>? Follow { get; init; }
 
+    /// <summary>Saves the parts of a new value that have rows of their own, and returns the value to keep in this table.</summary>
+    public Func<TValue, TValue>? Split { get; init; }
+
     /// <summary>Counts the items in a value that can grow without limit, such as the blobs of a pool or the copies of a blob.</summary>
     public Func<TValue, int>? CountItems { get; init; }
 
@@ -62,7 +65,7 @@ internal sealed class StoredTable<TKey, TValue>
         if (!exists && value is null)
             return;
         Count += (value is null ? 0 : 1) - (exists ? 1 : 0);
-        _unsaved[key] = value;
+        _unsaved[key] = value is null || Split is null ? value : Split(value);
         _session.CountChange();
     }
 

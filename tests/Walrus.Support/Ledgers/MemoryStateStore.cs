@@ -16,6 +16,8 @@ internal sealed class MemoryStateStore : IStateStore
     /// <summary>The total number of lookups, scans and scanned entries.</summary>
     public long Reads { get; private set; }
 
+    public long ReadBytes { get; private set; }
+
     public long WrittenBytes { get; private set; }
 
     public int LargestBatch { get; private set; }
@@ -26,7 +28,9 @@ internal sealed class MemoryStateStore : IStateStore
     public byte[]? Find(ReadOnlySpan<byte> key)
     {
         CountRead();
-        return Entries.TryGetValue(new StateEntry(key.ToArray(), []), out StateEntry found) ? found.Value : null;
+        byte[]? value = Entries.TryGetValue(new StateEntry(key.ToArray(), []), out StateEntry found) ? found.Value : null;
+        ReadBytes += value?.Length ?? 0;
+        return value;
     }
 
     public IEnumerable<StateEntry> Scan(byte[] first, byte[] end, bool descending)
@@ -35,6 +39,7 @@ internal sealed class MemoryStateStore : IStateStore
         foreach (StateEntry entry in Range(Entries, first, end, descending))
         {
             CountRead();
+            ReadBytes += entry.Value.Length;
             yield return entry;
         }
     }

@@ -79,6 +79,7 @@ internal sealed class RandomHistory(TestLedger ledger, Random random)
             (PublishedObjects.TypeAttribute, PublishedObjects.RootType),
             (PublishedObjects.SnapshotAttribute, "1"),
             (Keeping.Attribute, owner.Address.ToString()),
+            ("padding", new string('x', _blobs.Count % 3 * 1500)),
             .. new SitePointer(blob.BlobId, Previous: null, DateTimeOffset.UnixEpoch, Name: null).Attributes,
         ];
         ledger.Ok(owner, [.. attributes.Where(_ => random.Next(4) > 0).Select(pair => new SetAttribute(blob.Id, pair.Key, pair.Value))]);

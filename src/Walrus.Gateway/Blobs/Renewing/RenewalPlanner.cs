@@ -94,7 +94,7 @@ internal sealed class RenewalPlanner(LedgerMachine machine, RenewalPayer payer)
     /// <summary>Returns the desired extension, or null if the blob has expired, lasts long enough, or has no funds left.</summary>
     private Extension? FindWanted(DueBlob due)
     {
-        LedgerObject? target = machine.FindObject(due.Id);
+        LedgerObject? target = machine.PeekObject(due.Id);
         if (RenewalRules.FindRenewable(_state, target, payer.Account.Address) is not { } blob)
             return null;
         uint until = Math.Min(due.Until.Value, machine.Epoch.Value + _keeping.MaxEpochsAhead);
