@@ -6,6 +6,7 @@ using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
 using Walrus.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
@@ -16,15 +17,19 @@ namespace Walrus.Hosting.Disks;
 
 /// <summary>
 /// Keeps each node's capacity vote in line with its disks, or with <c>--capacity</c>. A vote that is neither the node's initial vote nor
-/// one cast by this job was set by the operator, and is left unchanged.
+/// one cast by this job was set by the operator, and stays until <c>--capacity</c> changes.
 /// </summary>
 internal sealed class CapacityVoter(
-    ServerOptions options, ProcessDisks disks, LocalNodes nodes, LedgerReplica replica, ILedgerOrderer orderer) : IJob
+    ServerOptions options, ProcessParts parts, LocalNodes nodes, LedgerReplica replica, ILedgerOrderer orderer) : IJob
 {
     private const double Tolerance = 0.02;
+    private const double LargeRise = 1.1;
 
-    // A vote may cost a fee, and counts only once an epoch.
-    private readonly Dictionary<string, Epoch> _votedIn = [];
+    private readonly ProcessDisks? _disks = parts.Disks;
+    private readonly CapacityOptionFile _lastOption = new(options.DataFolder);
+
+    // A vote may cost a fee, so a node votes once in an epoch, unless its disks have grown considerably.
+    private readonly Dictionary<string, (Epoch Epoch, ulong Bytes)> _lastVotes = [];
 
     public JobOptions Options { get; } = new("capacity_vote") { StartsAtOnce = true };
 
@@ -42,12 +47,18 @@ internal sealed class CapacityVoter(
             ulong wanted = (ulong)(options.Capacity ?? MeasureCapacity(local.Name));
             if (wanted == 0 || replica.Read(machine => Draft(machine, local, wanted)) is not { } ballot)
                 continue;
-            if (Math.Abs((double)ballot.Current - wanted) <= wanted * Tolerance)
-                disks.SaveAutomaticVotes(local.Name, ballot.Current);
-            else if (!IsAutomatic(local.Name, ballot.Current))
-                overruled.Add($"{local.Name} keeps its operator's vote instead of {wanted} bytes ({RoundText.Size(wanted)})");
-            else if (_votedIn.GetValueOrDefault(local.Name) != ballot.Epoch)
+            bool isClose = Math.Abs((double)ballot.Current - wanted) <= wanted * Tolerance;
+            if (IsNewOption(local.Name, ballot.Current) || (!isClose && IsAutomatic(local.Name, ballot.Current)))
+            {
                 failure = await VoteAsync(local, ballot, cancellationToken) ?? failure;
+                continue;
+            }
+
+            RecordOption(local.Name);
+            if (isClose)
+                _disks?.SaveAutomaticVotes(local.Name, ballot.Current);
+            else
+                overruled.Add($"{local.Name} keeps its operator's vote instead of {wanted} bytes ({RoundText.Size(wanted)})");
         }
 
         Progress = overruled is [] ? null : string.Join("; ", overruled);
@@ -58,7 +69,7 @@ internal sealed class CapacityVoter(
     private long MeasureCapacity(string node)
     {
         long capacity = 0;
-        IEnumerable<Disk> working = disks.All.Where(static disk => disk.Tenants.Exists(static tenant => tenant.IsInService));
+        IEnumerable<Disk> working = _disks!.All.Where(static disk => disk.Tenants.Exists(static tenant => tenant.IsInService));
         foreach (IGrouping<string, Disk> fileSystem in working.GroupBy(static disk => disk.Mount!.FileSystem))
         {
             DiskTenant[] tenants = [.. fileSystem.SelectMany(static disk => disk.Tenants)];
@@ -70,13 +81,34 @@ internal sealed class CapacityVoter(
         return capacity / 10 * 9;
     }
 
+    /// <summary>Whether <c>--capacity</c> has changed. If its former value is unknown, it may only raise the vote.</summary>
+    private bool IsNewOption(string node, ulong vote)
+    {
+        if ((ulong?)options.Capacity is not { } option || option == vote)
+            return false;
+        return (_lastOption.Find(node) ?? FindInitialVote(node)) is { } former ? option != former : option > vote;
+    }
+
+    private void RecordOption(string node)
+    {
+        if (options.Capacity is { } option)
+            _lastOption.Save(node, (ulong)option);
+    }
+
     private bool IsAutomatic(string node, ulong vote)
     {
-        if (disks.FindAutomaticVotes(node) is { } automatic)
+        if (_disks is null)
+            return false;
+        if (_disks.FindAutomaticVotes(node) is { } automatic)
             return automatic.Contains(vote);
+        return vote == (FindInitialVote(node) ?? vote);
+    }
+
+    private ulong? FindInitialVote(string node)
+    {
         ulong? founded = replica.Read(machine => machine.Genesis.Nodes.FirstOrDefault(founder => founder.Name == node)?.Votes.NodeCapacity);
         ulong? registered = OperatorNote.Find(options.KeysFolder) is { } note && note.Name == node ? note.Capacity : null;
-        return vote == (founded ?? registered ?? vote);
+        return founded ?? registered;
     }
 
     /// <summary>
@@ -98,15 +130,22 @@ internal sealed class CapacityVoter(
     /// <summary>Returns why the vote failed, or null.</summary>
     private async Task<string?> VoteAsync(LocalNode local, Ballot ballot, CancellationToken cancellationToken)
     {
+        (Epoch lastEpoch, ulong lastBytes) = _lastVotes.GetValueOrDefault(local.Name);
+        if (lastEpoch == ballot.Epoch && ballot.Wanted < lastBytes * LargeRise)
+            return null;
+
         // Save the vote first, because the ledger may apply it even if the response is lost.
-        ulong[] earlier = disks.FindAutomaticVotes(local.Name) ?? [];
-        disks.SaveAutomaticVotes(local.Name, [ballot.Current, .. earlier.TakeLast(8), ballot.Wanted]);
+        ulong[] earlier = _disks?.FindAutomaticVotes(local.Name) ?? [];
+        _disks?.SaveAutomaticVotes(local.Name, [ballot.Current, .. earlier.TakeLast(8), ballot.Wanted]);
         LedgerSubmission submission = new(local.Account.Sign(ballot.Transaction).ToBytes());
         SubmissionReply reply = await orderer.SubmitAsync(submission).WaitAsync(cancellationToken);
         if (reply.Refusal is null)
-            _votedIn[local.Name] = ballot.Epoch;
+            _lastVotes[local.Name] = (ballot.Epoch, ballot.Wanted);
         string? reason = reply.Refusal ?? BcsFormat.FromBytes<TransactionEffects>(reply.Effects).Status.AbortReason;
-        return reason is null ? null : $"The ledger refused the capacity vote of {local.Name}: {reason}.";
+        if (reason is not null)
+            return $"The ledger refused the capacity vote of {local.Name}: {reason}.";
+        RecordOption(local.Name);
+        return null;
     }
 
     private sealed record Ballot(Epoch Epoch, ulong Current, ulong Wanted, Transaction Transaction);

@@ -20,6 +20,12 @@ internal static class DiskServices
 
     public static void AddDisks(this IServiceCollection services, ServerOptions options, ProcessParts parts)
     {
+        if (parts.Nodes is not [] && (parts.Disks is not null || options.Capacity is not null))
+        {
+            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<CapacityVoter>(provider, options, parts));
+            services.AddJob<CapacityVoter>();
+        }
+
         if (options.Slivers != StorageKind.Local || parts.Nodes is [])
             return;
         DiskReport report = parts.Disks is { } listed ? ReportOn(listed, options.Hardware) : ReportOnDataFolder(options, parts);
@@ -27,8 +33,7 @@ internal static class DiskServices
         if (parts.Disks is null)
             return;
         services.AddSingleton(parts.Disks);
-        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<CapacityVoter>(provider, options));
-        services.AddJob<DiskHealthMonitor>().AddJob<DiskMoves>().AddJob<HealingRecorder>().AddJob<CapacityVoter>();
+        services.AddJob<DiskHealthMonitor>().AddJob<DiskMoves>().AddJob<HealingRecorder>();
     }
 
     private static DiskReport ReportOn(ProcessDisks disks, IDiskHardware hardware)

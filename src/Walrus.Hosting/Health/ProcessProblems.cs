@@ -10,6 +10,7 @@ using Walrus.Grains.Epochs;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Outlook;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Process;
 using Walrus.Ledger;
@@ -126,6 +127,6 @@ internal sealed class ProcessProblems(
 
     private static string? FindLowCapacity(LedgerMachine machine) => machine.UsedCapacity >= NearlySold * machine.TotalCapacity
         ? string.Create(CultureInfo.InvariantCulture, $"{machine.UsedCapacity:N0} of {machine.TotalCapacity:N0} bytes are sold. ")
-            + "Add a node with `walrus node add`, or raise the nodes' capacity with `walrus node set-votes`."
+            + machine.AdviseOnCapacity()
         : null;
 }

@@ -128,7 +128,7 @@ internal static class OptionTable
     public static readonly TypedOption<long?> Capacity = Optional(
         "capacity",
         Size(max: 1L << 54), "90% of the free disk space",
-        "encoded bytes that each node offers when it founds or joins a network; with --disks, also later");
+        "encoded bytes that each node offers; restart with another value to change it");
     public static readonly TypedOption<IReadOnlyList<string>?> Disks = Optional(
         "disks", CommaList.Where("a comma-separated list of folders", static list => list.Count > 0), "<data>",
         "folders for slivers, one on each disk; a disk that is taken off the list is emptied");

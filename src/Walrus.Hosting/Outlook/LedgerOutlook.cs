@@ -11,8 +11,6 @@ namespace Walrus.Hosting.Outlook;
 /// <summary>Reports the ledger resources that can run out: the capacity for sale, and the gateway's balance.</summary>
 internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity identity) : IOutlookSource
 {
-    private const string AddCapacity = "Add a node with `walrus node add`, or raise the nodes' capacity with `walrus node set-votes`.";
-
     // Node-only processes would all duplicate the gateways' report.
     private bool ServesClients => identity.Roles is not ["node"];
 
@@ -36,7 +34,7 @@ internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity ident
         {
             Left = free,
             Consequence = "Nothing new can be stored then.",
-            Remedy = AddCapacity,
+            Remedy = machine.AdviseOnCapacity(),
             IsForOperator = ServesClients,
         };
     }
@@ -47,7 +45,7 @@ internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity ident
         {
             RunsOut = machine.StartOf(epoch.Value),
             Consequence = "New blobs cannot be stored for that epoch. Renewals are not affected.",
-            Remedy = AddCapacity,
+            Remedy = machine.AdviseOnCapacity(),
         };
         if (machine.IsActive(Feature.AssuredRenewals))
             return entry;

@@ -1,6 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
+using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
@@ -40,6 +41,7 @@ internal static class NodeRules
     {
         StorageNode node = Owned(context, command.Node);
         Put(context, node with { Votes = command.Votes });
+        CapacityRules.Recount(context.State);
         context.Emit(new NodeVotesSet(context.Now, node.Id, command.Votes));
     }
 

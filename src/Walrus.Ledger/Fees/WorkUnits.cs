@@ -86,6 +86,7 @@ internal static class WorkUnits
         ExtendPool extension => PerPooledBlob * (ulong)(FindPool(state, digest, extension.Pool)?.Blobs.Count ?? 0),
         AddSubsidy or AddPerEpochSubsidies or ProcessSubsidies => PerRingEntry * state.Rules.MaxEpochsAhead + Members(state),
         UpdatePrices or OpenChallenge => Members(state),
+        SetNodeVotes when state.IsActive(Feature.ImmediateCapacity) => Members(state),
         ProposeChange => Members(state) * ProposalRules.MaxOpenPerNode,
         DisputeAnswers => Members(state) * (ulong)state.Rules.Shards / RingEntriesPerUnit,
         VoteOnChange vote => OfTally(state, vote.Proposal),

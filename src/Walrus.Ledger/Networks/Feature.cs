@@ -50,6 +50,9 @@ public enum Feature : ushort
 
     /// <summary>Limits the attributes of an object to 64 KiB, and makes the fee for changing them depend on their size.</summary>
     BoundedAttributes = 9,
+
+    /// <summary>Applies a rise in capacity as soon as a quorum has voted for it. A fall still waits for the next committee.</summary>
+    ImmediateCapacity = 10,
 }
 
 /// <summary>The list of all known features.</summary>
@@ -60,7 +63,7 @@ public static class Features
     [
         Feature.DeniedBlobsEnd, Feature.ShortChallenges, Feature.OpenNetwork,
         Feature.AssuredRenewals, Feature.SizedChallenges, Feature.DeclaredRepairs,
-        Feature.CompactBlobs, Feature.GradualExpiry, Feature.BoundedAttributes,
+        Feature.CompactBlobs, Feature.GradualExpiry, Feature.BoundedAttributes, Feature.ImmediateCapacity,
     ];
 
     /// <summary>The features since release 1.2. New networks start with them, and an older network adopts them together.</summary>

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Nodes;
+using Walrus.Hosting.Disks;
 using Walrus.Storage.Slivers;
 using Walrus.Support.Stores;
 using Walrus.Testing;
@@ -154,12 +155,30 @@ public sealed class DiskTests : IAsyncDisposable
 
         await RestartAsync(Create("a"));
         ulong share = (ulong)new DriveInfo(At("a")).TotalSize / 4;
-        await Gateway.WaitForAsync("the votes fit the disk", status => status.Nodes[1..].All(node => (ulong)node.CapacityBytes < share));
+        NetworkStatusBody voted = await Gateway.WaitForAsync(
+            "the votes fit the disk", status => status.Nodes[1..].All(node => (ulong)node.CapacityBytes < share));
+        Assert.Equal(own, (ulong)voted.Nodes[0].CapacityBytes);
 
         await RestartAsync([.. Disks("a"), "--capacity", $"{given}"]);
         await Gateway.WaitForAsync(
             "the option counts",
-            static status => status.Nodes.Select(static node => (ulong)node.CapacityBytes).ToArray() is [own, given, given, given]);
+            static status => status.Nodes.Select(static node => (ulong)node.CapacityBytes).ToArray() is [given, given, given, given]);
+    }
+
+    [Fact]
+    public async Task A_changed_capacity_option_applies_at_once_and_an_unchanged_one_keeps_the_operators_vote()
+    {
+        await RestartAsync("--capacity", "1MiB");
+        await RestartAsync("--capacity", "1GiB");
+        await Gateway.WaitForAsync("all have voted", static status => status.Nodes.All(node => (ulong)node.CapacityBytes == 1 << 30));
+        await new WalrusTestClient(Gateway).StoreAsync(new byte[2 << 20], epochs: 5);
+
+        await HostedCommand.OutputAsync(
+            "node", "set-votes", "node-0", "--node-capacity", "2000000000", "--url", $"{Gateway.BaseAddress}", "--keys", At("data/keys"));
+        await RestartAsync("--capacity", "1GiB");
+        CapacityVoter voter = _server!.Services.GetRequiredService<CapacityVoter>();
+        await Until("the votes were checked", () => voter.Progress is not null);
+        Assert.StartsWith("node-0 keeps its operator's vote", voter.Progress, StringComparison.Ordinal);
     }
 
     [Fact]

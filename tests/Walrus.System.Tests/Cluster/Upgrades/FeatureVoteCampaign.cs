@@ -42,8 +42,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
                 Assert.Contains(Operators[3].Name, await Operators[0].RunAsync($"! {command} 2>&1"), StringComparison.Ordinal);
 
             await UpgradeAsync(Operators[3]);
-            if (ListVotesFor(release) is not [])
-                await VoteAsync(opensNetwork: release == Release10);
+            await VoteAsync(release);
         }
         finally
         {
@@ -73,12 +72,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
     }
 
     /// <summary>Returns the commands that enable the rules that are missing from a network founded with the given release.</summary>
-    private static string[] ListVotesFor(string release) => release switch
-    {
-        Release10 => [Propose, Adopt],
-        Release11 => [Adopt],
-        _ => [],
-    };
+    private static string[] ListVotesFor(string release) => release == Release10 ? [Propose, Adopt] : [Adopt];
 
     private async Task UpgradeAsync(OperatorHost each)
     {
@@ -106,17 +100,18 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
         });
     }
 
-    private async Task VoteAsync(bool opensNetwork)
+    private async Task VoteAsync(string release)
     {
         // A proposal expires at the end of its epoch, so wait for a new epoch to begin.
         var epoch = (await Operators[0].Ledger.GetInfoAsync()).Epoch;
         await _network.UntilAsync("an epoch has begun", async () => (await Operators[0].Ledger.GetInfoAsync()).Epoch != epoch);
-        if (opensNetwork)
+        if (release == Release10)
             await VoteForOpenNetworkAsync();
         await Operators[0].RunAsync(Adopt);
         await Task.WhenAll(Operators.Skip(1).Take(2).Select(static each => each.RunAsync(Adopt)));
+        int features = release switch { Release10 => 7, Release11 => 6, _ => 3 };
         await _network.UntilAsync("the features are on", async () =>
-            (await Operators[0].GetEventsAsync("ProtocolVersionUpdated")).Length == (opensNetwork ? 4 : 3));
+            (await Operators[0].GetEventsAsync("ProtocolVersionUpdated")).Length == features);
         await UntilFeesAsync();
     }
 
