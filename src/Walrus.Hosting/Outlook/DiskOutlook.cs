@@ -1,5 +1,7 @@
 using Walrus.Client.Text;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
+using Walrus.Grains.Time;
 using Walrus.Hosting.Disks;
 using Walrus.S3.Maintenance;
 using Walrus.Storage.Devices;
@@ -11,17 +13,21 @@ internal sealed record DiskUser(string Name, string Folder, bool IsNode = false)
 {
     /// <summary>Set for a folder of <c>--disks</c>.</summary>
     public Disk? Listed { get; init; }
+
+    /// <summary>The bytes that the renewal of one blob adds to the folder permanently.</summary>
+    public int BytesPerRenewal { get; init; }
 }
 
 /// <summary>The free space on each file system that this process writes to. A disk is named after its first user.</summary>
-internal sealed class DiskOutlook(DiskUser[] users) : IOutlookSource, ISliverDisks
+internal sealed class DiskOutlook(DiskUser[] users, LedgerReplica replica, NetworkClock clock) : IOutlookSource, ISliverDisks
 {
     private DiskUser[][]? _disks;
 
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken)
     {
         _disks ??= GroupByDisk(users);
-        return new(Array.ConvertAll(_disks, Describe));
+        LedgerGrowth growth = replica.Read(machine => LedgerGrowth.Of(machine, clock.GetUtcNow()));
+        return new(Array.ConvertAll(_disks, disk => growth.AddTo(Describe(disk), disk.Sum(static user => user.BytesPerRenewal))));
     }
 
     public bool ShareSpaceWith(string folder)

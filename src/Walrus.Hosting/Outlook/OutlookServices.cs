@@ -2,7 +2,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
+using Walrus.Grains.Time;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
@@ -44,13 +46,17 @@ internal static class OutlookServices
             .. from disk in parts.Disks?.All ?? []
                where disk is { IsListed: true, Absence: null }
                select new DiskUser(disk.Name, disk.Folder) { Listed = disk },
-            new("data", data),
-            new("ledger", StorageFactory.JournalFolder(options)),
+            new("data", data) { BytesPerRenewal = options.EventLogSize is null ? LedgerGrowth.EventBytesPerRenewal : 0 },
+            new("ledger", StorageFactory.JournalFolder(options))
+            {
+                BytesPerRenewal = options.Journal == StorageKind.Local ? LedgerGrowth.JournalBytesPerRenewal : 0,
+            },
             new("spool", parts.Gateway?.SpoolFolder ?? data),
         ];
-        DiskOutlook disks = new(users);
-        services.AddSingleton<IOutlookSource>(disks);
-        services.AddSingleton<ISliverDisks>(disks);
+        services.AddSingleton(
+            provider => new DiskOutlook(users, provider.GetRequiredService<LedgerReplica>(), provider.GetRequiredService<NetworkClock>()));
+        services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<DiskOutlook>());
+        services.AddSingleton<ISliverDisks>(static provider => provider.GetRequiredService<DiskOutlook>());
         services.TryAddHistory(Path.Combine(data, OutlookHistory.FileName));
         services.AddEmergencySpace([new("data", data), new("ledger", StorageFactory.JournalFolder(options))]);
     }
