@@ -16,9 +16,8 @@ namespace Walrus.Hosting.Health;
 
 /// <summary>Reports the network's problems as this process sees them: unreachable nodes, an old ledger, late epochs.</summary>
 internal sealed class NetworkProblems(
-    ExpiryGuard expiry,
     HealthRegistry registry, ProcessIdentity identity, LedgerReplica replica, CommitteeProbe probe, LocalNodes own, NetworkClock clock,
-    ClusterNodes cluster, DevelopmentMode development) : IJob, IHostedService
+    ClusterNodes cluster, DevelopmentMode development, ExpiryGuard expiry) : IJob, IHostedService
 {
     private const int NamedNodes = 4;
 

@@ -29,7 +29,7 @@ internal static class CapacityRules
         state.Epochs.Value = epochs with { VotedCapacity = Math.Max(epochs.VotedCapacity, CommitteeSelection.VotedCapacity(state, next)) };
     }
 
-    /// <summary>Returns the higher capacity that the current votes will bring, and its first epoch. Returns null if there is none.</summary>
+    /// <summary>Returns the higher capacity that the current votes will bring, and its first epoch, or null if there is none.</summary>
     public static (ulong Bytes, Epoch From)? FindPendingRise(LedgerState state)
     {
         EpochState epochs = state.Epochs.Value;

@@ -13,6 +13,7 @@ using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Evm.Sending;
 using Walrus.Gateway;
+using Walrus.Gateway.Tests.Evm;
 using Walrus.Keeper;
 using Walrus.Keeper.Work;
 using Walrus.Ledger.Objects;
@@ -35,6 +36,23 @@ public sealed class SharedServiceTests
             Timeout = TimeSpan.FromSeconds(2),
             Sending = SenderOptions.Default,
         };
+
+    [Fact]
+    public async Task The_keeper_and_the_proof_routes_refuse_a_compact_blob_by_name()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync();
+        KeeperBlobs keeper = ActivatorUtilities.CreateInstance<KeeperBlobs>(network.Services(0), Settings);
+        BlobId blob = await network.StoreCompactAsync();
+
+        string?[] refusals =
+        [
+            keeper.ExplainRefusal([blob], isNew: false),
+            $"{await network.GetEvmAsync($"proofs?blobs={blob}", status: 404)}",
+            $"{await network.GetEvmAsync($"bytes/{blob}?length=1", status: 400)}",
+        ];
+
+        Assert.All(refusals, refusal => Assert.Contains($"{blob} is compact", refusal, StringComparison.Ordinal));
+    }
 
     [Fact]
     public async Task All_roles_share_one_512_MiB_quilt_budget_and_one_node_reputation_tracker()

@@ -37,7 +37,8 @@ public static class Make
     public static BlsPublicKey Key(ulong number) => SecretKey(number).PublicKey;
 
     /// <summary>Derives a blob id from a root and a size.</summary>
-    public static BlobId Blob(ulong root, ulong size, EncodingType type = EncodingType.RS2) => BlobIdDerivation.Derive(type, size, Bytes(root));
+    public static BlobId Blob(ulong root, ulong size, EncodingType type = EncodingType.RS2) =>
+        BlobIdDerivation.Derive(type, size, Bytes(root));
 
     public static NodeIdentity Node(int index, ulong capacity)
     {

@@ -91,6 +91,7 @@ public sealed class EvmProofTests
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync();
         BlobId blob = await network.StorePermanentAsync(1), deletable = (await network.Client.StoreAsync(new byte[1], epochs: 20)).BlobId;
+        BlobId compact = await network.StoreCompactAsync();
         var place = network.Services(0).GetRequiredService<CommitteeDirectory>().Locate(network.Nodes[0].Id)!;
         var node = LedgerSource.OfNode(network.Services(0).GetRequiredService<IStorageNodeConnector>(), place.Url, place.NetworkKey);
         StatementRequest truth = new(MinHeight: 1, new Epoch(1), network.Now() * 1000, new Epoch(11), [blob]);
@@ -109,6 +110,7 @@ public sealed class EvmProofTests
             (truth with { TimeMs = truth.TimeMs - 31_000 }, "this node's clock"),
             (truth with { TimeMs = ulong.MaxValue }, "this node's clock"),
             (truth with { Blobs = [blob, deletable] }, $"{deletable} is not permanent"),
+            (truth with { Blobs = [blob, compact] }, $"{compact} is compact"),
             (truth with { Blobs = [default] }, "is not permanent"),
             (truth with { Blobs = [] }, "covers 1 to"),
         ];

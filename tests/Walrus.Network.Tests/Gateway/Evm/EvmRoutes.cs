@@ -21,6 +21,14 @@ internal static class EvmRoutes
     public static async Task<BlobId> StorePermanentAsync(this WalrusNetwork network, int seed, uint epochs = 10, int length = 100) =>
         (await network.Client.StoreAsync(GatewayFixture.Bytes(seed, length), epochs, permanent: true)).BlobId;
 
+    public static async Task<BlobId> StoreCompactAsync(this WalrusNetwork network)
+    {
+        using ByteArrayContent content = new(new byte[100]);
+        Uri route = new("/v1/blobs?encoding_type=compact&permanent=true&epochs=10", UriKind.Relative);
+        JsonElement stored = await ReadAsync(network.Gateway.PutAsync(route, content), 200);
+        return BlobId.Parse(stored.GetProperty("newlyCreated").GetProperty("blobObject").GetProperty("blobId").GetString()!);
+    }
+
     public static byte[] Hex(this JsonElement answer, string name) => Convert.FromHexString(answer.GetProperty(name).GetString()![2..]);
 
     public static Bytes32 Leaf(this BlobId blob) => Keccak256.Hash(blob.Bytes.ToArray());

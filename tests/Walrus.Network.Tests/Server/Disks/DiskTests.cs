@@ -171,7 +171,7 @@ public sealed class DiskTests : IAsyncDisposable
         await RestartAsync("--capacity", "1MiB");
         await RestartAsync("--capacity", "1GiB");
         await Gateway.WaitForAsync("all have voted", static status => status.Nodes.All(node => (ulong)node.CapacityBytes == 1 << 30));
-        await new WalrusTestClient(Gateway).StoreAsync(new byte[2 << 20], epochs: 5);
+        await new WalrusTestClient(Gateway).StoreAsync(new byte[1_500_000], epochs: 5);
 
         await HostedCommand.OutputAsync(
             "node", "set-votes", "node-0", "--node-capacity", "2000000000", "--url", $"{Gateway.BaseAddress}", "--keys", At("data/keys"));
