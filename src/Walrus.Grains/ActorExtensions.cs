@@ -244,7 +244,7 @@ public static class ActorExtensions
         services.AddSingleton(new ProcessIdentity(Environment.MachineName, Roles: [], Accounts: new Dictionary<string, Address>()));
         services.AddSingleton<ProcessReporter>();
         services.AddSingleton<CommitteeProbe>();
-        services.AddSingleton<NetworkSurvey>();
+        services.AddSingleton<NetworkSurvey>().AddSingleton<LayoutMonitor>();
     }
 
     /// <summary>Registers the storage node clients, which every role needs.</summary>

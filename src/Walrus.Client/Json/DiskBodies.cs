@@ -27,4 +27,6 @@ internal sealed record DiskBody(
 
 /// <summary>Indicates that a node stores slivers on a physical disk.</summary>
 internal sealed record NodeDeviceBody(
-    string Node, [Description("Equal for nodes that share a disk, also across processes.")] string Device);
+    string Node,
+    [Description("Equal for nodes that share a disk, also across processes.")] string Device,
+    [OmitNull, Description("Equal for nodes that share a machine.")] string? Host = null);

@@ -17,6 +17,7 @@ internal static class DiskServices
 
     // Containers on one machine have their own host names, but the same boot id.
     private static readonly string Machine = File.Exists(BootIdFile) ? File.ReadAllText(BootIdFile) : Environment.MachineName;
+    private static readonly string Host = Anonymize(Machine);
 
     public static void AddDisks(this IServiceCollection services, ServerOptions options, ProcessParts parts)
     {
@@ -42,7 +43,7 @@ internal static class DiskServices
         Dictionary<DiskTenant, string> devices =
             tenants.ToDictionary(static tenant => tenant, tenant => DeviceOf(hardware.FindMount(tenant.Part.Folder)));
         return new DiskReport(
-            () => [.. from tenant in tenants where tenant.IsInService select new NodeDeviceBody(tenant.Node, devices[tenant])],
+            () => [.. from tenant in tenants where tenant.IsInService select new NodeDeviceBody(tenant.Node, devices[tenant], Host)],
             () => [.. disks.All.Select(Describe)]);
     }
 
@@ -52,7 +53,7 @@ internal static class DiskServices
         [
             .. from hosted in parts.Nodes
                let mount = options.Hardware.FindMount(StorageFactory.SliverFolder(options, hosted.Node.Name))
-               select new NodeDeviceBody(hosted.Node.Name, DeviceOf(mount)),
+               select new NodeDeviceBody(hosted.Node.Name, DeviceOf(mount), Host),
         ];
         return new DiskReport(() => devices, static () => null);
     }
@@ -72,6 +73,7 @@ internal static class DiskServices
             disk.Folder);
     }
 
-    private static string DeviceOf(Mount mount) =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Machine} {mount.Disk}")), 0, 8);
+    private static string DeviceOf(Mount mount) => Anonymize($"{Machine} {mount.Disk}");
+
+    private static string Anonymize(string name) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, 8);
 }

@@ -33,6 +33,26 @@ internal static class FailureTolerance
             ShardWeights.MinCorrect(shards));
     }
 
+    /// <summary>Names a node, disk or host whose loss full blobs would survive but compact blobs would not, or returns null.</summary>
+    public static string? FindCompactRisk((string Name, int Shards)[] nodes, NodeDeviceBody[] devices)
+    {
+        int total = nodes.Sum(static node => node.Shards);
+        int spare = ShardWeights.MaxFaulty(total);
+        IEnumerable<(string Name, int Shards)> disks = Weigh("disk", devices.GroupBy(static device => device.Device));
+        IEnumerable<(string Name, int Shards)> hosts =
+            Weigh("host", devices.Where(static device => device.Host is not null).GroupBy(static device => device.Host!));
+        return nodes.Concat(disks).Concat(hosts)
+            .Where(unit => unit.Shards > spare && unit.Shards <= 2 * spare)
+            .Select(unit => $"{unit.Name} holds {unit.Shards} of {total} shards, so compact blobs would not survive its loss.")
+            .FirstOrDefault();
+
+        IEnumerable<(string Name, int Shards)> Weigh(string kind, IEnumerable<IGrouping<string, NodeDeviceBody>> units) =>
+            from unit in units
+            let names = unit.Select(static device => device.Node).ToHashSet()
+            let shards = nodes.Where(node => names.Contains(node.Name)).Sum(static node => node.Shards)
+            select ($"The {kind} of {string.Join(", ", names.Order(StringComparer.Ordinal))}", shards);
+    }
+
     /// <summary>
     /// Groups the nodes that fail together because they share a disk. A group that is a subset of another group is omitted, because it is
     /// never the worst case.

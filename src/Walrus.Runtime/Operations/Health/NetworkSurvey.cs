@@ -49,6 +49,15 @@ internal sealed class NetworkSurvey(
         }
     }
 
+    /// <summary>Lists the disks of the cluster's nodes. This queries only the processes, and omits those that do not respond.</summary>
+    public async Task<NodeDeviceBody[]> ListDevicesAsync()
+    {
+        ProcessStatusBody?[] processes = await Task.WhenAll(ListSilos().Select(QueryProcessAsync));
+        return [.. processes.SelectMany(static process => process?.Devices ?? [])];
+    }
+
+    private SiloAddress[] ListSilos() => [.. silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Union([silos.SiloAddress])];
+
     private async Task<NetworkStatusBody> SurveyAsync()
     {
         ulong height = replica.Read(static machine => machine.Head.Height);
@@ -212,7 +221,7 @@ internal sealed class NetworkSurvey(
     /// </summary>
     private async Task<ProcessStatusBody[]> QueryProcessesAsync()
     {
-        SiloAddress[] active = [.. silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Union([silos.SiloAddress])];
+        SiloAddress[] active = ListSilos();
         ProcessStatusBody?[] answers = await Task.WhenAll(active.Select(QueryProcessAsync));
         long now = clock.Underlying.GetTimestamp();
         List<ProcessStatusBody> found = [];

@@ -1,0 +1,50 @@
+using Walrus.Client.Committees;
+using Walrus.Client.Json;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+
+namespace Walrus.Grains.Health;
+
+/// <summary>Determines whether the layout of nodes, disks and hosts protects compact blobs. It is cheap enough for every upload.</summary>
+internal sealed class LayoutMonitor(NetworkSurvey survey, CommitteeDirectory committees, NetworkClock clock)
+{
+    private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _lock = new();
+    private Task<string?>? _latest;
+    private Task<string?>? _previous;
+    private CommitteeSnapshot? _committee;
+    private NodeDeviceBody[] _devices = [];
+    private long _startedAt;
+
+    /// <summary>
+    /// Names a node, disk or host whose loss full blobs would survive but compact blobs would not, or returns null. Only the first call
+    /// waits for other processes. Later calls return the previous result while it is being refreshed.
+    /// </summary>
+    public ValueTask<string?> FindCompactRiskAsync(CancellationToken cancellationToken)
+    {
+        CommitteeSnapshot committee = committees.Current;
+        lock (_lock)
+        {
+            bool isOutdated = committee != _committee || clock.Underlying.GetElapsedTime(_startedAt) > Lifetime;
+            if (_latest is null || _latest.IsFaulted || (_latest.IsCompleted && isOutdated))
+            {
+                (_previous, _committee, _startedAt) = (_latest, committee, clock.Underlying.GetTimestamp());
+                _latest = Task.Run(() => RefreshAsync(committee), CancellationToken.None);
+            }
+
+            Task<string?> result = !_latest.IsCompleted && _previous is { IsCompletedSuccessfully: true } ? _previous : _latest;
+            return new(result.WaitAsync(cancellationToken));
+        }
+    }
+
+    private async Task<string?> RefreshAsync(CommitteeSnapshot committee)
+    {
+        NodeDeviceBody[] reported = await survey.ListDevicesAsync();
+        HashSet<string> reporting = [.. reported.Select(static device => device.Node)];
+
+        // A node whose process does not respond is assumed to keep its disks.
+        _devices = [.. reported, .. _devices.Where(device => !reporting.Contains(device.Node))];
+        return FailureTolerance.FindCompactRisk([.. committee.Members.Select(static member => (member.Name, member.Weight))], _devices);
+    }
+}
