@@ -27,6 +27,7 @@ internal static class NodeServices
         services.AddSingleton(static provider =>
             ActivatorUtilities.CreateInstance<WholeBlobRebuild>(provider, provider.GetRequiredService<ActorParts>().SpoolFolder));
         services.AddSingleton<InconsistencyReporter>();
+        services.AddSingleton(CreateBudget).AddSingleton<CompactRecovery>().AddSingleton<ColumnRebuild>();
         services.AddSingleton(CreateRebuilder);
         services.AddSingleton<NodeHealers>();
         services.AddSingleton<FormerOwners>();
@@ -34,18 +35,24 @@ internal static class NodeServices
 
         services.AddSingleton<ChallengeMembers>();
         services.AddSingleton<Grains.Outlook.IOutlookSource, Challenges.ChallengeOutlook>();
-        services.AddSingleton<NodeMaintenanceRegistry>().AddJob<ExpiryJob>().AddJob<AuditJob>();
+        services.AddSingleton<NodeMaintenanceRegistry>().AddJob<ExpiryJob>().AddJob<AuditJob>().AddJob<HandoverJob>();
         services.AddHostedService<NodeDriver>();
+    }
+
+    private static RepairBudget CreateBudget(IServiceProvider services)
+    {
+        ReadPause challenge = services.GetRequiredService<ReadPause>();
+        return new RepairBudget(isPaused: () => challenge.IsOn, services.GetRequiredService<NetworkClock>().Underlying);
     }
 
     private static BlobRebuilder CreateRebuilder(IServiceProvider services)
     {
-        ReadPause challenge = Get<ReadPause>();
         return new BlobRebuilder(
             Get<BlobReader>(), Get<SymbolRecovery>(), Get<WholeBlobRebuild>(), Get<InconsistencyReporter>(), Get<CommitteeDirectory>(),
             Get<ReadingCommittees>(), Get<LedgerReplica>(), Get<ILogger<BlobRebuilder>>())
         {
-            Budget = new RepairBudget(isPaused: () => challenge.IsOn, Get<NetworkClock>().Underlying),
+            Budget = Get<RepairBudget>(),
+            Columns = Get<ColumnRebuild>(),
             Transfer = Get<BundleTransfer>(),
         };
 

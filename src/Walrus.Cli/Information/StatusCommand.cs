@@ -75,6 +75,7 @@ internal static class StatusCommand
             .Add("proposer", ledger.Proposer)
             .Add("database", ledger.DescribeDatabase())
             .Add("capacity", $"{HumanText.Size(used)} of {HumanText.Size(total)} sold ({(total == 0 ? 0 : (UInt128)used * 100 / total)}%)")
+            .Add("stored", status.Encodings?.Describe(static bytes => HumanText.Size(bytes)))
             .Add("challenges", status.NoChallenges)
             .WriteText(output);
 
@@ -176,6 +177,8 @@ internal static class StatusCommand
             output.WriteLine($"Warning: {warning}".Visible());
         foreach ((string where, string what) in problems)
             output.WriteLine($"{where}: {what}".Visible());
+        foreach (string blob in status.ListUnreadableBlobs().Where(id => !problems.Any(problem => problem.What.Contains(id))))
+            output.WriteLine($"Blob {blob} cannot be read.".Visible());
         if (status.Processes.Any(static process => process.Problems.Any(static problem => problem.Reason is null)))
             output.WriteLine("Each process logs the reasons. They also show here if you ask a gateway on loopback, as its user.");
 

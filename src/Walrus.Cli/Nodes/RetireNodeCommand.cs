@@ -113,8 +113,11 @@ internal static class RetireNodeCommand
                 "Nothing was changed. Add another node first.");
         }
 
-        return shards.Values.Max() > ShardWeights.MaxFaulty(all)
-            ? $"with the {HumanText.Count(members.Length, "node")} that remain, one failure can stop all writes."
-            : null;
+        if (shards.Values.Max() <= ShardWeights.MaxFaulty(all))
+            return null;
+        string risk = $"with the {HumanText.Count(members.Length, "node")} that remain, one failure can stop all writes";
+        return market.Body.HasCompactBlobs == true
+            ? $"{risk} and lose all compact blobs. Convert each bucket first, with `walrus s3 bucket set BUCKET --encoding full`."
+            : $"{risk}.";
     }
 }

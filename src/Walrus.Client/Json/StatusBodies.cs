@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Json;
@@ -18,7 +19,8 @@ internal sealed record NetworkStatusBody(
     [AlwaysSent, Description("Risks in how the shards are divided. They do not change the status.")] string[]? Warnings = null,
     [AlwaysSent, Description("What runs out, the most urgent first.")] OutlookBody[]? Outlook = null,
     [OmitNull, Description("How many more disks with slivers may fail. A node whose disks are unknown counts as one disk.")]
-    ToleranceBody? DiskTolerance = null)
+    ToleranceBody? DiskTolerance = null,
+    [AlwaysSent, Description("The certified blobs in each encoding.")] EncodingsBody? Encodings = null)
 {
     public const string Healthy = "Healthy", Degraded = "Degraded", Unhealthy = "Unhealthy";
     private const string Statuses = """{"enum":["Healthy","Degraded","Unhealthy"]}""";
@@ -41,6 +43,10 @@ internal sealed record NetworkStatusBody(
         from job in process.Jobs ?? []
         orderby job.FailuresInARow == 0
         select (process.Name, job);
+
+    /// <summary>Lists the examples of unreadable blobs that the processes report.</summary>
+    public string[] ListUnreadableBlobs() =>
+        [.. Processes.SelectMany(static process => process.UnreadableBlobs ?? []).Distinct().Order(StringComparer.Ordinal)];
 
     public IEnumerable<(string Process, DiskBody Disk)> ListDisks() =>
         from process in Processes from disk in process.Disks ?? [] select (process.Name, disk);
@@ -67,17 +73,35 @@ internal sealed record NetworkStatusBody(
     };
 }
 
-internal sealed record ToleranceBody(int Writes, int Reads)
+internal sealed record EncodingsBody(StoredBlobsBody Full, StoredBlobsBody Compact)
+{
+    public string Describe(Func<ulong, string> size) =>
+        $"{size(Full.Bytes)} in {RoundText.Count(Full.Blobs, "full blob")}, "
+        + $"{size(Compact.Bytes)} in {RoundText.Count(Compact.Blobs, "compact blob")}";
+}
+
+internal sealed record StoredBlobsBody(long Blobs, [Description("Their size before encoding.")] Amount Bytes);
+
+internal sealed record ToleranceBody(
+    int Writes,
+    [Description("For the weakest stored blobs.")] int Reads,
+    [OmitNull, Description("For full blobs. Present only while compact blobs are stored.")] int? FullReads = null)
 {
     public string Describe() => Describe("node");
 
     public string Describe(string unit) => (Writes, Reads) switch
     {
+        ( < 0, < 0) when FullReads >= 0 => "Too few nodes respond: nothing can be stored, and only full blobs can be read.",
+        (_, < 0) when FullReads >= 0 => $"Some compact blobs cannot be read. Writes survive {Failures(Writes, unit)}.",
         ( < 0, < 0) => "Too few nodes respond: nothing can be stored or read.",
         (_, < 0) => $"Some blobs cannot be read. Writes survive {Failures(Writes, unit)}.",
-        ( < 0, _) => $"Too few nodes respond: nothing can be stored. Reads survive {Failures(Reads, unit)}.",
-        _ => $"Writes survive {Failures(Writes, unit)}, reads {(Reads == 0 ? "none" : Reads.ToString(CultureInfo.InvariantCulture))}.",
+        ( < 0, _) => $"Too few nodes respond: nothing can be stored. Reads survive {Failures(Reads, unit)}{DescribeFull()}.",
+        _ => $"Writes survive {Failures(Writes, unit)}, reads {Number(Reads)}{DescribeFull()}.",
     };
+
+    private string DescribeFull() => FullReads > Reads ? $" (full blobs: {Number(FullReads.Value)})" : "";
+
+    private static string Number(int count) => count == 0 ? "none" : count.ToString(CultureInfo.InvariantCulture);
 
     private static string Failures(int count, string unit) => count switch
     {
@@ -146,7 +170,8 @@ internal sealed record ProcessStatusBody(
     [OmitNull, Description("Absent if it does not respond, or runs a release before 1.2.")] JobBody[]? Jobs = null,
     [OmitNull, Description("Sent only between processes. The network's outlook includes these entries.")] OutlookBody[]? Outlook = null,
     [OmitNull, Description("Absent if it runs without --disks.")] DiskBody[]? Disks = null,
-    [OmitNull, Description("Sent only between processes, for the disk tolerance.")] NodeDeviceBody[]? Devices = null)
+    [OmitNull, Description("Sent only between processes, for the disk tolerance.")] NodeDeviceBody[]? Devices = null,
+    [OmitNull, Description("The ids of some blobs that its nodes cannot recover.")] string[]? UnreadableBlobs = null)
 {
     public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
 }
@@ -180,7 +205,8 @@ internal sealed record StakingBody(
     [AlwaysSent, Description("The members that have to upgrade before release 1.1's features and parameters can be proposed.")]
     string[]? LaggingNodes = null,
     [AlwaysSent, Description("The features that every new network has, and that this one has not adopted.")]
-    MissingRuleBody[]? MissingRules = null)
+    MissingRuleBody[]? MissingRules = null,
+    [AlwaysSent, Description("Whether any certified blob is compact.")] bool? HasCompactBlobs = null)
 {
     public MissingRuleBody? FindMissing(string feature) => MissingRules?.FirstOrDefault(rule => rule.Feature == feature);
 }

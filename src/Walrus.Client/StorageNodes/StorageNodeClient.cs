@@ -174,9 +174,15 @@ public sealed class StorageNodeClient
     public Task<SignedMessage> PostInconsistencyProofAsync(BlobId blob, InconsistencyProof proof, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(proof);
-        string path = $"v1/blobs/{blob}/inconsistencyProof/{proof.Axis.WireName()}";
+        return PostInconsistencyEvidenceAsync(blob, proof.Axis, proof.ToBytes(), cancellation);
+    }
+
+    /// <summary>Sends an inconsistency proof for a full blob, or a member's claim about a compact blob.</summary>
+    internal Task<SignedMessage> PostInconsistencyEvidenceAsync(BlobId blob, Axis axis, byte[] evidence, CancellationToken cancellation)
+    {
+        string path = $"v1/blobs/{blob}/inconsistencyProof/{axis.WireName()}";
         return _channel.SendAsync(
-            HttpMethod.Post, path, new UploadContent(proof.ToBytes()), _options.TransferTimeout,
+            HttpMethod.Post, path, new UploadContent(evidence), _options.TransferTimeout,
             (response, token) => _channel.ReadJsonAsync(response, SignedMessage.FromJson, token), cancellation);
     }
 

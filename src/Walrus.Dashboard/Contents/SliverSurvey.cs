@@ -4,6 +4,7 @@ using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Grains.Epochs;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Blobs;
@@ -13,8 +14,8 @@ namespace Walrus.Dashboard.Contents;
 /// <summary>The slivers of a blob that one node holds.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Name">The node's name.</param>
-/// <param name="Shards">The node's shards, each of which should hold a pair of slivers.</param>
-/// <param name="Present">The shards that have both slivers, or null if the node does not respond.</param>
+/// <param name="Shards">The node's shards, each of which should hold a pair of slivers, or one column of a compact blob.</param>
+/// <param name="Present">The shards that have all their slivers, or null if the node does not respond.</param>
 public sealed record NodeSlivers(ObjectId Node, string Name, ImmutableArray<int> Shards, ImmutableArray<int>? Present);
 
 /// <summary>Queries which slivers of a blob the nodes hold. A node that confirms the whole blob is not queried for each sliver.</summary>
@@ -50,6 +51,11 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
         await again.WaitAsync(cancellation);
     }
 
+    internal bool IsCompact(BlobId blob) => replica.Read(machine => machine.IsCompact(blob));
+
+    internal int ShardsToRead(BlobId blob) =>
+        replica.Read(machine => StoredEncodings.ShardsToRead(machine.Genesis.Shards, machine.IsCompact(blob)));
+
     private static BlobPersistence? PersistenceOf(BlobInfo info) => info.PermanentTotal is not null
         ? new BlobPersistence(null)
         : info.Objects.Values.FirstOrDefault(static item => item.Deletable) is { } deletable ? new BlobPersistence(deletable.Id) : null;
@@ -84,16 +90,17 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
         }
     }
 
-    private static async Task<ImmutableArray<int>?> FindAsync(
+    private async Task<ImmutableArray<int>?> FindAsync(
         StorageNodeClient client, CommitteeSnapshot committee, CommitteeMember member, BlobId blob, CancellationToken cancellationToken)
     {
+        bool isCompact = IsCompact(blob);
         bool[] isPresent = new bool[member.Shards.Length];
         ParallelOptions limits = new() { MaxDegreeOfParallelism = QuestionsAtOnce, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, isPresent.Length, limits, async (index, token) =>
         {
             SliverPairIndex pair = committee.Parameters.PairOf(member.Shards[index], blob);
             isPresent[index] = await client.GetSliverStatusAsync(blob, pair, Axis.Primary, token) == StoredStatus.Stored
-                && await client.GetSliverStatusAsync(blob, pair, Axis.Secondary, token) == StoredStatus.Stored;
+                && (isCompact || await client.GetSliverStatusAsync(blob, pair, Axis.Secondary, token) == StoredStatus.Stored);
         });
         return [.. member.Shards.Where((_, index) => isPresent[index]).Select(static shard => (int)shard.Value)];
     }

@@ -20,6 +20,8 @@ public sealed record BlobView(
     /// <summary>The original file, as the blob's attributes describe it.</summary>
     public FileLabel Label { get; init; } = new(Name: null, Type: null);
 
+    internal bool IsCompact { get; init; }
+
     /// <summary>Whether the blob can be read.</summary>
     public bool IsReadable => Certified is not null;
 
@@ -48,6 +50,7 @@ public sealed record BlobView(
             isCertified ? info.InitialCertifiedEpoch?.Value : null,
             machine.FindEnd(id)?.Value)
         {
+            IsCompact = info.IsCompact,
             Label = FileLabel.Of(objects.Select(static item => item.Attributes)),
         };
     }

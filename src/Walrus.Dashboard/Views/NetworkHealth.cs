@@ -1,6 +1,7 @@
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Parameters;
 using Walrus.Dashboard.Watching;
+using Walrus.Grains.Health;
 using Walrus.Ledger.Committees;
 
 namespace Walrus.Dashboard.Views;
@@ -54,6 +55,9 @@ public sealed record NetworkHealth(
     /// <summary>The number of shards that are reachable and hold their data.</summary>
     internal int Held => Answering - Incomplete;
 
+    /// <summary>The number of shards that a full blob needs. It is less than <see cref="ToRead"/> if there are compact blobs.</summary>
+    internal int ToReadFull => StoredEncodings.ShardsToRead(Shards, isCompact: false);
+
     /// <summary>Evaluates the network's health from the nodes' data and from the resources that are running out.</summary>
     public static NetworkHealth Of(NetworkMoment moment)
     {
@@ -62,7 +66,7 @@ public sealed record NetworkHealth(
         IReadOnlyList<CommitteeMember> members = moment.Ledger.Current.Members;
         // Use the ledger's own quorum predicate, whose threshold is never less than n - f.
         int toWrite = Enumerable.Range(0, shards + 1).First(weight => ShardWeights.IsQuorum(weight, shards));
-        int toRead = new RedStuffParameters(shards).PrimarySymbols;
+        int toRead = StoredEncodings.ShardsToRead(shards, moment.Ledger.HasCompactBlobs);
         NetworkHealth health =
             new(Level.Unknown, "Checking the nodes", "This takes a few seconds.", shards, shards, toRead, toWrite, members.Count);
         if (moment.Outdated is { } outdated)
@@ -89,14 +93,21 @@ public sealed record NetworkHealth(
 
     private static (Level Level, string Headline) Judge(NetworkHealth health, NetworkMoment moment)
     {
-        if (health.Answering < health.ToRead)
+        if (health.Answering < health.ToReadFull)
             return (Level.Alarm, "Data is unavailable until more nodes are up");
+        if (health.Answering < health.ToRead)
+            return (Level.Alarm, "Compact blobs are unavailable until more nodes are up");
         if (!health.ReadsAreSafe)
             return (Level.Alarm, "Some data may be lost");
-        if (health.Incomplete > 0 && health.Held < health.ToWrite)
+        if ((health.Incomplete > 0 && health.Held < health.ToWrite) || HasNoCompactMargin(health, moment))
             return (Level.Warning, "Redundancy is low");
         return OutlookView.Judge(moment, health.WritesAreSafe);
     }
+
+    private static bool HasNoCompactMargin(NetworkHealth health, NetworkMoment moment) =>
+        moment.Ledger.HasCompactBlobs
+        && health.Held < health.Shards
+        && health.Held - moment.Ledger.Current.Members.Max(static member => member.Weight) < health.ToRead;
 
     private static string DescribeIncomplete(NetworkMoment moment) =>
         moment.Ledger.Current.Members.Count(member => moment.SignOf(member.Node)?.IncompleteShards > 0) switch
@@ -119,6 +130,8 @@ public sealed record NetworkHealth(
     {
         (true, true) => "Reads and writes work.",
         (true, false) => "Only reads work.",
+        (false, true) when health.Held >= health.ToReadFull => "Reads of compact blobs may fail.",
+        (false, false) when health.Held >= health.ToReadFull => "Only reads of full blobs work.",
         (false, true) => "Reads may fail.",
         _ => "Reads and writes fail.",
     };

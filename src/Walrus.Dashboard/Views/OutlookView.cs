@@ -29,7 +29,7 @@ internal static class OutlookView
     private static readonly string[] JudgedElsewhere =
     [
         "nodes_down", "nodes_impaired", "no_quorum", "cut_off", "node_stopped", "node_repairs", "node_unproven", "challenge_missed",
-        "running_out",
+        "running_out", "compact_at_risk",
     ];
 
     public static Level LevelOf(OutlookBody entry) => entry.Level switch

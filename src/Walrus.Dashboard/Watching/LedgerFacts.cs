@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Health;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Blocks;
@@ -67,6 +68,8 @@ public sealed record LedgerFacts
     /// <summary>The number of certified blobs.</summary>
     public long Blobs { get; init; }
 
+    internal bool HasCompactBlobs { get; init; }
+
     /// <summary>The number of encoded bytes that may be sold for each epoch.</summary>
     public ulong Capacity { get; init; }
 
@@ -125,6 +128,7 @@ public sealed record LedgerFacts
             // Until the next committee is chosen, every certified blob will be eligible.
             Eligible = machine.Challenge.SelectionPosition is null ? (ulong)machine.CertifiedCount : machine.EligibleBlobs,
             Blobs = machine.CertifiedCount,
+            HasCompactBlobs = machine.HasCompactBlobs(),
             Capacity = machine.TotalCapacity,
             Buckets = machine.FutureAccounting.Entries,
             Supply = machine.Supply,

@@ -3,11 +3,14 @@ using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Walrus.Client.Committees;
 using Walrus.Client.Http;
 using Walrus.Client.Json;
+using Walrus.Client.StorageNodes;
 using Walrus.Gateway.Development;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Contracts.Nodes;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 
@@ -15,7 +18,8 @@ namespace Walrus.Gateway.Administration;
 
 /// <summary>The admin API, which lets an operator list, drain and scrub the storage nodes from any machine. It requires a token.</summary>
 internal sealed class AdminEndpoints(
-    INodeAdministration nodes, GatewayDrain gateway, CommitteeDirectory committees, ClockDriver clock, AdminToken token)
+    INodeAdministration nodes, GatewayDrain gateway, CommitteeDirectory committees, ClockDriver clock, AdminToken token,
+    LedgerReplica replica, CommitteeProbe probe)
 {
     private const string Refusal = "NODE_NOT_READY";
 
@@ -49,7 +53,10 @@ internal sealed class AdminEndpoints(
         && string.Equals(given.Scheme, "Bearer", StringComparison.OrdinalIgnoreCase)
         && token.Matches(given.Parameter ?? "");
 
-    /// <summary>Drains a node. Unless the request is forced, it is rejected if uploads would no longer reach a quorum.</summary>
+    /// <summary>
+    /// Drains a node. Unless the request is forced, it is rejected if uploads would no longer reach a quorum, or if compact blobs could
+    /// become unreadable.
+    /// </summary>
     private async Task DrainAsync(HttpContext http)
     {
         bool isForced = QueryReader.Strict(http.Request.Query, "force").Flag("force") ?? false;
@@ -57,7 +64,8 @@ internal sealed class AdminEndpoints(
         IReadOnlyList<ControlledNode> all = await nodes.ListAsync(http.RequestAborted);
         int away = all.Where(node => node.Index == index || node.State != ControlledNode.Running).Sum(static node => node.Shards.Count);
         int spare = committees.Current.Parameters.MaxFaulty;
-        if (away > spare && !isForced && all.Any(node => node.Index == index && node.State == ControlledNode.Running))
+        ControlledNode? guarded = all.FirstOrDefault(node => !isForced && node.Index == index && node.State == ControlledNode.Running);
+        if (guarded is not null && away > spare)
         {
             await http.ErrorAsync(
                 ErrorStatus.FailedPrecondition, "QUORUM_AT_RISK",
@@ -66,7 +74,29 @@ internal sealed class AdminEndpoints(
             return;
         }
 
+        if (guarded is not null && await FindCompactRiskAsync(guarded.Name, http.RequestAborted) is { } risk)
+        {
+            await http.ErrorAsync(ErrorStatus.FailedPrecondition, "COMPACT_BLOBS_AT_RISK", risk);
+            return;
+        }
+
         await NodeControlResponses.ControlAsync(http, nodes.DrainAsync, Refusal);
+    }
+
+    /// <summary>Checks the other members' data. A node that is healing accepts uploads, but cannot serve older blobs yet.</summary>
+    private async Task<string?> FindCompactRiskAsync(string leaving, CancellationToken cancellationToken)
+    {
+        if (!replica.Read(StoredEncodings.HasCompactBlobs))
+            return null;
+        CommitteeMember[] others = [.. committees.Current.Members.Where(member => member.Name != leaving)];
+        ProbeResult[] results = await probe.QueryAsync(_ => others.Select(static member => member.NodeId), cancellationToken);
+        int held = results.Sum(static result => result.Health is { IsRecovering: false } health ? CountReady(health) : 0);
+        int needed = replica.Read(static machine => machine.ShardsToRead());
+        return held >= needed
+            ? null
+            : $"only {held} other shards hold their data, and compact blobs need {needed}; wait for the repairs, or add ?force=true";
+
+        static int CountReady(NodeHealth health) => health.Problems.Any(NodeHandicaps.StopsReads) ? 0 : health.ShardSummary.Ready;
     }
 
     private Task RehearseAsync(HttpContext http)

@@ -53,7 +53,7 @@ internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, C
                 node.Votes.NodeCapacity, machine.ExpectedBalance(node.Id, effective), machine.ReleaseOf(node).ToString(),
                 machine.IsAbsent(node.Id)))],
             machine.IsActive(Feature.OpenNetwork), [.. machine.LaggingMembers().Select(static node => node.Name)],
-            [.. machine.MissingRules().Select(feature => DescribeMissing(machine, feature))]);
+            [.. machine.MissingRules().Select(feature => DescribeMissing(machine, feature))], machine.HasCompactBlobs());
 
         ulong Until(ulong time) => time - Math.Min(time, now);
     }

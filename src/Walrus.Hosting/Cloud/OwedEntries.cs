@@ -1,6 +1,8 @@
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 using Walrus.Node.Expiry;
 using Walrus.Storage.Slivers.Bundles;
 
@@ -35,6 +37,9 @@ internal sealed class OwedEntries(NodeMaintenance maintenance, LedgerReplica rep
     /// </summary>
     public bool IsOwed(ShardIndex shard)
     {
+        // An attestation does not release compact blobs, so the shard is owed until the node has deleted it.
+        if (replica.Read(StoredEncodings.HasCompactBlobs) && maintenance.Node.Store.HoldsAnyOf(shard))
+            return true;
         CommitteeSnapshot current = committees.Current;
         CommitteeSnapshot[] recent = current.Previous is { } previous ? [current, previous] : [current];
         return recent.Any(committee => committee.HolderOf(shard).Name == maintenance.Node.Name) || !recent.Any(HasAttested);

@@ -50,6 +50,9 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
     /// </summary>
     public uint ReplacedInEpoch { get; set; }
 
+    /// <summary>Whether the network had compact blobs. The disks are checked before the ledger can be read.</summary>
+    public bool HasCompactBlobs { get; set; }
+
     public static string FileIn(string data) => Path.Combine(data, "disks.json");
 
     /// <exception cref="OptionException">The file is damaged.</exception>

@@ -1,4 +1,4 @@
-using Walrus.Core.Parameters;
+using Walrus.Grains.Health;
 using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Disks;
@@ -22,17 +22,18 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     {
         KnownDisk[] gone = [.. record.Disks.Where(disk => ListNodesWithoutStore(disk).Any())];
         int left = Math.Max(0, total - ListIncompleteNodes().Sum(shards.GetValueOrDefault));
-        int needed = new RedStuffParameters(total).PrimarySymbols;
+        int needed = StoredEncodings.ShardsToRead(total, record.HasCompactBlobs);
         if (left >= needed || gone.All(IsAwaited))
             return;
         string names = string.Join(", ", gone.Select(static disk => $"disk-{disk.Number} ({disk.Folder})"));
         string healing = record.Healing is [] ? "" : $" These nodes have not healed yet: {string.Join(", ", record.Healing)}.";
+        string read = record.HasCompactBlobs ? "a compact blob" : "a read";
         string earlier = gone.Any(IsReplacedByUsedDisk)
             ? " That flag also brings back earlier disks or copies, but blobs that were stored since their last use are then lost."
             : "";
         throw new OptionException(
             $"--disks: these disks are blank, missing, older or different from the last start: {names}.{healing} That leaves {left} of "
-            + $"{total} shards, and a read needs {needed}. Mount the disks of the last start. If they are lost for good, start once with "
+            + $"{total} shards, and {read} needs {needed}. Mount the disks of the last start. If they are lost for good, start once with "
             + $"{Flag}.{earlier}");
     }
 

@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Storage;
 
@@ -12,8 +14,8 @@ namespace Walrus.Hosting.Disks;
 /// as redundancy. It also tells the rebuilder when the operator last accepted a loss of disks.
 /// </summary>
 internal sealed partial class HealingRecorder(
-    ProcessDisks disks, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, ILogger<HealingRecorder> logger)
-    : IJob, IHostedService
+    ProcessDisks disks, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, LedgerReplica replica,
+    ILogger<HealingRecorder> logger) : IJob, IHostedService
 {
     private static readonly TimeSpan GrowthInterval = TimeSpan.FromMinutes(1);
 
@@ -69,6 +71,7 @@ internal sealed partial class HealingRecorder(
             if (healer.Repair.Plan.Owned.IsEmpty)
                 continue;
             disks.RecordHealing(node.Name, LacksSlivers(node, healer));
+            disks.RecordCompactBlobs(replica.Read(StoredEncodings.HasCompactBlobs));
             rebuilder.DisksReplacedIn = disks.DateReplacement(healer.Repair.Cursor.Epoch);
         }
 

@@ -133,6 +133,12 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
+    public void RecordCompactBlobs(bool exist)
+    {
+        lock (_lock)
+            _record.HasCompactBlobs = exist;
+    }
+
     public void Save()
     {
         lock (_lock)

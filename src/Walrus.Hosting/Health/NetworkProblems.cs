@@ -17,7 +17,7 @@ namespace Walrus.Hosting.Health;
 /// <summary>Reports the network's problems as this process sees them: unreachable nodes, an old ledger, late epochs.</summary>
 internal sealed class NetworkProblems(
     HealthRegistry registry, ProcessIdentity identity, LedgerReplica replica, CommitteeProbe probe, LocalNodes own, NetworkClock clock,
-    ClusterNodes cluster, DevelopmentMode development, ExpiryGuard expiry) : IJob, IHostedService
+    ClusterNodes cluster, DevelopmentMode development, ExpiryGuard expiry, CompactProblems compact) : IJob, IHostedService
 {
     private const int NamedNodes = 4;
 
@@ -54,6 +54,7 @@ internal sealed class NetworkProblems(
         replica.Contact?.Record(results);
         ReportImpaired(results, height);
         ReportRules(results);
+        compact.Evaluate(results);
         ProbeResult[] down = [.. results.Where(static result => !result.IsReachable)];
         (int shards, int away) = replica.Read(machine =>
             (machine.Genesis.Shards, down.Sum(result => machine.CurrentCommittee.Find(result.Node.Id)?.Weight ?? 0)));

@@ -33,9 +33,13 @@ internal sealed class ProcessProblems(
     {
         services.AddSingleton(provider => Identify(parts, provider));
         services.AddHostedService(provider => ActivatorUtilities.CreateInstance<ProcessProblems>(provider, parts));
-        services.AddJob<NetworkProblems>();
+        services.AddSingleton<CompactProblems>().AddJob<NetworkProblems>();
         if (parts.Nodes.Count > 0)
+        {
             services.AddJob<UnreadableProblem>();
+            services.AddSingleton(static provider => new LossReport(provider.GetRequiredService<UnreadableProblem>().ListBlobs));
+        }
+
         services.AddHostedService<NodeProblems>();
     }
 

@@ -1,6 +1,5 @@
 using Walrus.Client.Reading;
 using Walrus.Core.Identifiers;
-using Walrus.Core.Parameters;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
@@ -16,10 +15,14 @@ namespace Walrus.Hosting.Health;
 /// </summary>
 internal sealed class UnreadableProblem : IJob
 {
+    // A retry downloads what remains of each blob, so retries may take only a tenth of the time.
+    private const int RestFactor = 10;
+
     private readonly LocalNodes _nodes;
     private readonly NodeHealers _healers;
     private readonly BlobRebuilder _rebuilder;
     private readonly LedgerReplica _replica;
+    private TimeSpan _lastDuration;
 
     public UnreadableProblem(HealthRegistry registry, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, LedgerReplica replica)
     {
@@ -29,16 +32,21 @@ internal sealed class UnreadableProblem : IJob
 
     public JobOptions Options { get; } = new("unreadable_blobs");
 
-    public TimeSpan Period => TimeSpan.FromSeconds(5);
+    public TimeSpan Period => TimeSpan.FromSeconds(Math.Clamp(RestFactor * _lastDuration.TotalSeconds, 5, 300));
+
+    public BlobId[] ListBlobs() => [.. _rebuilder.Unreadable.Examples.Select(static example => example.Key).Where(IsCertified).Order()];
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
+        TimeProvider time = _rebuilder.Budget.Time;
+        long started = time.GetTimestamp();
         foreach ((BlobId blob, LocalNode node) in _rebuilder.Unreadable.Examples)
         {
             if (!IsCertified(blob) || !await StillFailsAsync(node, blob, cancellationToken))
                 _rebuilder.Unreadable.Remove(blob);
         }
 
+        _lastDuration = ListBlobs().Any(IsCompact) ? time.GetElapsedTime(started) : TimeSpan.Zero;
         return StepResult.Done;
     }
 
@@ -63,13 +71,17 @@ internal sealed class UnreadableProblem : IJob
 
     private bool IsCertified(BlobId blob) => _replica.Read(machine => machine.IsCertified(blob));
 
+    private bool IsCompact(BlobId blob) => _replica.Read(machine => machine.IsCompact(blob));
+
     private string? FindUnreadableBlob()
     {
-        BlobId[] blobs = [.. _rebuilder.Unreadable.Examples.Select(static example => example.Key).Where(IsCertified)];
-        return blobs is []
-            ? null
-            : $"Some blobs cannot be read, such as {blobs.Min()}: too few nodes have their slivers or respond. "
-                + "Bring back any missing disks and nodes. Otherwise delete these blobs, or let them expire.";
+        BlobId[] blobs = ListBlobs();
+        if (blobs is [])
+            return null;
+        string kind = blobs.All(IsCompact) ? "compact blobs" : "blobs";
+        return $"Some {kind} cannot be read, such as {string.Join(", ", blobs)}: too few nodes have their slivers or respond. "
+            + "Bring back any missing disks and nodes. Otherwise delete these blobs, or let them expire. "
+            + "`walrus s3 verify` lists the affected objects.";
     }
 
     /// <summary>
@@ -80,7 +92,7 @@ internal sealed class UnreadableProblem : IJob
     {
         int total = _replica.Read(static machine => machine.Genesis.Shards);
         int doubtful = _nodes.All.Sum(node => _healers.For(node).Repair.Cursor is { OwedUntil: > 0 } cursor ? cursor.Lacking.Count : 0);
-        return total - doubtful >= new RedStuffParameters(total).PrimarySymbols
+        return total - doubtful >= _replica.Read(static machine => machine.ShardsToRead())
             ? null
             : $"Some blobs may be unreadable: {doubtful} of {total} shards have lost slivers, and are still being checked. "
                 + "Check that the right disks are mounted.";

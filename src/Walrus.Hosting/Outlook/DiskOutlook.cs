@@ -76,6 +76,7 @@ internal sealed class DiskOutlook(DiskUser[] users, LedgerReplica replica, Netwo
         {
             State = state,
             Left = space.Free,
+            HoldsSlivers = sharing.Any(HasSlivers),
             IsAtRisk = space.Room < 0,
             Consequence = "A full disk takes no uploads.",
             Remedy = first switch

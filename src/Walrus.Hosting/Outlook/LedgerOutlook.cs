@@ -33,6 +33,7 @@ internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity ident
         return new(OutlookKind.Capacity, "network", "The network's capacity", $"{RoundText.Size(free)} of {RoundText.Size(total)} unsold.")
         {
             Left = free,
+            HoldsSlivers = true,
             Consequence = "Nothing new can be stored then.",
             Remedy = machine.AdviseOnCapacity(),
             IsForOperator = ServesClients,

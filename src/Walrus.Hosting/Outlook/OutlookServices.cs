@@ -20,7 +20,7 @@ internal static class OutlookServices
     {
         services.TryAddHistory(file: null);
         services.AddSingleton<OutlookRegistry>();
-        services.AddSingleton<SpendingMeter>();
+        services.AddSingleton<SpendingMeter>().AddSingleton<FallbackForecast>();
         services.AddSingleton<IOutlookSource, LedgerOutlook>();
         services.AddSingleton<IOutlookSource, RenewalOutlook>();
         if (parts.Gateway is not null || parts.Dashboard is not null)

@@ -58,7 +58,7 @@ internal sealed class StoreAudit(LocalNode node, LedgerReplica replica, NodeHeal
     private void CheckOwed(Epoch now)
     {
         IReadOnlyList<BlobId> page = replica.Read(machine => machine.CertifiedBlobs(Owed.After, PageSize));
-        foreach (BlobId blob in page.Where(blob => !node.Store.HoldsAll(blob, healer.Repair.Cursor.Shards)))
+        foreach (BlobId blob in page.Where(blob => !node.Store.HoldsAll(replica, blob, healer.Repair.Cursor.Shards)))
             healer.AddByAge(blob);
         Owed = Advance(Owed, now, page.Count < PageSize ? null : page[^1]);
     }

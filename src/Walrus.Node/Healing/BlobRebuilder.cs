@@ -23,7 +23,8 @@ namespace Walrus.Grains.Nodes;
 
 /// <summary>
 /// Restores a node's missing parts of a blob. It fetches the metadata, and then the slivers that the shards' former owners have. It
-/// recovers the remaining slivers from symbols or from the whole blob, whichever costs less. It also reports inconsistent blobs.
+/// recovers the remaining slivers from symbols or from the whole blob, whichever costs less. Compact blobs have no recovery
+/// symbols, so they are always decoded. It also reports inconsistent blobs.
 /// </summary>
 public sealed partial class BlobRebuilder(
     BlobReader reader, SymbolRecovery bySymbols, WholeBlobRebuild byBlob, InconsistencyReporter reporter,
@@ -40,6 +41,12 @@ public sealed partial class BlobRebuilder(
     private readonly ConcurrentDictionary<LocalNode, long> _healed = new(), _diskTriedAt = new();
 
     internal RepairBudget Budget { get; init; } = new(isPaused: static () => false, TimeProvider.System);
+
+    internal ColumnRebuild Columns
+    {
+        get => field ?? throw new NotSupportedException("Only the rebuilder that the host registers can rebuild compact blobs.");
+        init;
+    }
 
     internal UnreadableBlobs Unreadable { get; } = new();
 
@@ -70,7 +77,7 @@ public sealed partial class BlobRebuilder(
     {
         try
         {
-            if (node.Store.HoldsAll(blob, committees.ShardsOf(node.Name)))
+            if (node.Store.HoldsAll(replica, blob, committees.ShardsOf(node.Name)))
                 return [];
             RequireDisk(node);
             VerifiedBlobMetadata metadata = await FetchMetadataAsync(node, blob, cancellation);
@@ -82,13 +89,19 @@ public sealed partial class BlobRebuilder(
         }
         catch (BlobUnavailableException unavailable)
         {
-            Unreadable.Add(node, unavailable);
+            Unreadable.Add(node, unavailable, IsCompact(blob));
             throw;
         }
         catch (InconsistentSliverException inconsistent)
         {
             Log.Inconsistent(logger, node.Name, blob, inconsistent.Message);
             await reporter.ReportAsync(node, blob, inconsistent.Proof, cancellation);
+            return [];
+        }
+        catch (InconsistentBlobException inconsistent) when (IsCompact(blob))
+        {
+            Log.Inconsistent(logger, node.Name, blob, inconsistent.Message);
+            await reporter.ReportCompactAsync(node, blob, cancellation);
             return [];
         }
         finally
@@ -136,6 +149,30 @@ public sealed partial class BlobRebuilder(
     }
 
     /// <summary>
+    /// Returns whether a compact blob cannot be recovered for a reason outside this node. That requires responses from enough shards to
+    /// read a full blob, because a node that is cut off learns nothing from a failure.
+    /// </summary>
+    internal bool IsUnrecoverableCompact(BlobId blob, Exception failure)
+    {
+        if (!IsCompact(blob))
+            return false;
+        if (failure is not BlobUnavailableException unavailable)
+            return failure is InconsistencyNotCertifiedException;
+
+        HashSet<Uri> silent =
+        [
+            .. from error in unavailable.Failures
+               where error is NodeUnreachableException or StorageNodeRefusedException { IsTransient: true }
+               select error.Node,
+        ];
+        CommitteeSnapshot committee = committees.Current;
+        int responding = committee.Members.Where(member => !silent.Contains(member.Url)).Sum(static member => member.Weight);
+        return responding >= committee.Parameters.PrimarySymbols && !HeldRead.Explains(unavailable);
+    }
+
+    private bool IsCompact(BlobId blob) => replica.Read(machine => machine.IsCompact(blob));
+
+    /// <summary>
     /// Throws if the disk rejects writes, to avoid useless downloads. An occasional attempt is allowed, because only a write shows that the
     /// disk works again.
     /// </summary>
@@ -150,11 +187,11 @@ public sealed partial class BlobRebuilder(
 
     private static ShardIndex[] ShardsOf(SliverKey[] keys) => [.. keys.Select(static key => key.Shard).Distinct()];
 
-    private SliverKey[] Lost(LocalNode node, BlobId blob) =>
+    private SliverKey[] Lost(LocalNode node, VerifiedBlobMetadata metadata) =>
     [
         .. committees.ShardsOf(node.Name)
-            .SelectMany(shard => new[] { new SliverKey(blob, shard, Axis.Primary), new SliverKey(blob, shard, Axis.Secondary) })
-            .Except(node.Store.ListSlivers(blob)),
+            .SelectMany(shard => metadata.Axes.Select(axis => new SliverKey(metadata.BlobId, shard, axis)))
+            .Except(node.Store.ListSlivers(metadata.BlobId)),
     ];
 
     private Task RunStepAsync(LocalNode node, long bytes, Func<BoundedWork, Task> step) => Budget.RunAsync(bytes, work =>
@@ -174,7 +211,9 @@ public sealed partial class BlobRebuilder(
 
     private Task TransferAsync(LocalNode node, VerifiedBlobMetadata metadata, bool isLastResort)
     {
-        SliverKey[] incoming = Array.FindAll(Lost(node, metadata.BlobId), key => node.Incoming.Contains(key.Shard));
+        // Former owners keep compact columns even after this node has attested without them.
+        bool wantsAll = isLastResort && metadata.IsCompact;
+        SliverKey[] incoming = Array.FindAll(Lost(node, metadata), key => wantsAll || node.Incoming.Contains(key.Shard));
         if (Transfer is null || incoming.Length == 0 || !replica.Read(machine => machine.MovesWithShards(metadata.BlobId)))
             return Task.CompletedTask;
         long bytes = BundleTransfer.MemoryOf(metadata, ShardsOf(incoming).Length);
@@ -187,9 +226,12 @@ public sealed partial class BlobRebuilder(
         try
         {
             // Local slivers used for recovery may turn out to be damaged, and must then be recovered in another round.
-            for (int round = 0; round < Rounds && Lost(node, metadata.BlobId) is { Length: > 0 } lost; round++)
+            for (int round = 0; round < Rounds && Lost(node, metadata) is { Length: > 0 } lost; round++)
             {
-                await RecoverAsync(node, metadata, lost, cancellationToken);
+                if (metadata.IsCompact)
+                    await Columns.RebuildAsync(node, metadata, cancellationToken);
+                else
+                    await RecoverAsync(node, metadata, lost, cancellationToken);
                 rebuilt.UnionWith(ShardsOf(lost));
             }
         }
@@ -197,7 +239,7 @@ public sealed partial class BlobRebuilder(
         {
             // If most shards have moved, a slow former owner may be the only source.
             await TransferAsync(node, metadata, isLastResort: true);
-            if (Lost(node, metadata.BlobId).Length > 0)
+            if (Lost(node, metadata).Length > 0)
                 throw;
         }
 

@@ -3,6 +3,7 @@ using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core;
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Recovery;
@@ -10,6 +11,7 @@ using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Node.Recovery;
 
 namespace Walrus.Grains.Nodes;
 
@@ -32,9 +34,26 @@ public sealed partial class InconsistencyReporter(
     public async Task ReportAsync(LocalNode node, BlobId blob, InconsistencyProof proof, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(node);
+        ArgumentNullException.ThrowIfNull(proof);
+        await InvalidateAsync(node, blob, new Evidence(proof.Axis, proof.ToBytes()), committees.Current, cancellation);
+    }
+
+    /// <summary>Reports a compact blob that this process has found to be inconsistent. The other nodes repeat the check.</summary>
+    internal async Task ReportCompactAsync(LocalNode node, BlobId blob, CancellationToken cancellation)
+    {
         CommitteeSnapshot committee = committees.Current;
+        if (IsInvalid(blob) || committees.Find(node.Name) is not { } self)
+            return;
+        SignedMessage? statement = await SignAsync(node, committee.Epoch, new InvalidBlobIdMessage(blob), cancellation);
+        byte[] claim = BcsFormat.ToBytes(new InconsistencyClaim(self.NodeId, statement!));
+        await InvalidateAsync(node, blob, new Evidence(Axis.Primary, claim), committee, cancellation);
+    }
+
+    private async Task InvalidateAsync(
+        LocalNode node, BlobId blob, Evidence evidence, CommitteeSnapshot committee, CancellationToken cancellation)
+    {
         node.ThrowIfStopped();
-        Certificate? certificate = await CollectAsync(node, blob, proof, committee, cancellation);
+        Certificate? certificate = await CollectAsync(node, blob, evidence, committee, cancellation);
         if (certificate is null || IsInvalid(blob))
             return;
         await submitters.For(node.Account).SubmitAsync(new TransactionBuilder().Add(new InvalidateBlobId(certificate)), cancellation);
@@ -45,14 +64,14 @@ public sealed partial class InconsistencyReporter(
 
     /// <summary>Collects the certificate. Returns null if another node has already invalidated the blob.</summary>
     private async Task<Certificate?> CollectAsync(
-        LocalNode node, BlobId blob, InconsistencyProof proof, CommitteeSnapshot committee, CancellationToken cancellationToken)
+        LocalNode node, BlobId blob, Evidence evidence, CommitteeSnapshot committee, CancellationToken cancellationToken)
     {
         InvalidBlobIdMessage statement = new(blob);
         ConfirmationAggregator collected = new(committee.Certifying, new ProtocolMessage(committee.Epoch, statement));
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         List<Task<SignedMessage?>> asked = [.. committee.Members.Select(member => member.Name == node.Name
             ? SignAsync(node, committee.Epoch, statement, stop.Token)
-            : QueryAsync(member, blob, proof, stop.Token))];
+            : QueryAsync(member, blob, evidence, stop.Token))];
         Dictionary<Task, ushort> indices = asked.Select((task, index) => (task, index))
             .ToDictionary(static entry => (Task)entry.task, static entry => (ushort)entry.index);
         try
@@ -81,11 +100,11 @@ public sealed partial class InconsistencyReporter(
         work.RunAsync<SignedMessage?>(() => SignedMessage.Sign(node.KeyIn(replica, epoch), epoch, statement), cancellationToken);
 
     private async Task<SignedMessage?> QueryAsync(
-        CommitteeMember member, BlobId blob, InconsistencyProof proof, CancellationToken cancellationToken)
+        CommitteeMember member, BlobId blob, Evidence evidence, CancellationToken cancellationToken)
     {
         try
         {
-            return await clients.For(member).PostInconsistencyProofAsync(blob, proof, cancellationToken);
+            return await clients.For(member).PostInconsistencyEvidenceAsync(blob, evidence.Axis, evidence.Bytes, cancellationToken);
         }
         catch (StorageNodeException failure)
         {
@@ -105,6 +124,8 @@ public sealed partial class InconsistencyReporter(
             Log.NotConfirmed(logger, committee.Members[member].Name, blob, other.Message);
         }
     }
+
+    private sealed record Evidence(Axis Axis, byte[] Bytes);
 
     private static partial class Log
     {

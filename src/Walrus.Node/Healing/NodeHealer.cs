@@ -38,6 +38,9 @@ public sealed partial class NodeHealer(
     // A blob is usually certified while the publisher is still uploading this node's slivers.
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(3);
 
+    // An attempt on an unrecoverable compact blob downloads all its remaining columns, so the queue retries about one blob per interval.
+    private static readonly TimeSpan LostBlobInterval = TimeSpan.FromSeconds(2);
+
     private static readonly ParallelOptions Concurrency = new() { MaxDegreeOfParallelism = RepairBudget.MaxBlobs };
 
     private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(1);
@@ -64,6 +67,10 @@ public sealed partial class NodeHealer(
                 return int.CreateSaturating(_backlog.Count + node.Shards.Repair.BlobsLeft);
         }
     }
+
+    internal CompactRecovery Recovery => rebuilder.Columns.Recovery;
+
+    internal ColumnHandover Handover { get; } = new();
 
     internal long Healed => rebuilder.CountHealed(node);
 
@@ -124,12 +131,14 @@ public sealed partial class NodeHealer(
 
     private bool Add(BlobId blob, TimeSpan delay)
     {
-        if (TryEnqueue(blob, due: clock.GetTimestamp() + (long)(delay.TotalSeconds * clock.TimestampFrequency)))
+        if (TryEnqueue(blob, DueAfter(delay)))
             return true;
         if (FindPosition(blob) is { } position)
             Repair.Postpone(position);
         return false;
     }
+
+    private long DueAfter(TimeSpan delay) => clock.GetTimestamp() + (long)(delay.TotalSeconds * clock.TimestampFrequency);
 
     private bool TryEnqueue(BlobId blob, long due)
     {
@@ -153,7 +162,8 @@ public sealed partial class NodeHealer(
         while (NextTurn() is { } turn)
         {
             int healed = 0;
-            await Parallel.ForEachAsync(turn.Due, Concurrency, async (blob, _) =>
+            IEnumerable<BlobId> compactFirst = turn.Due.OrderByDescending(blob => replica.Read(machine => machine.IsCompact(blob)));
+            await Parallel.ForEachAsync(compactFirst, Concurrency, async (blob, _) =>
             {
                 if (await TryHealAsync(blob))
                     Interlocked.Increment(ref healed);
@@ -195,9 +205,9 @@ public sealed partial class NodeHealer(
         if (node.Stopped)
             return false;
         Begin(blob);
-        bool healed = await TryAsync(blob);
-        End(blob, healed);
-        return healed;
+        Attempt attempt = await TryAsync(blob);
+        End(blob, attempt);
+        return attempt == Attempt.Healed;
     }
 
     private void Begin(BlobId blob)
@@ -206,20 +216,20 @@ public sealed partial class NodeHealer(
             _backlog[blob] = InProgress;
     }
 
-    private void End(BlobId blob, bool healed)
+    private void End(BlobId blob, Attempt attempt)
     {
         lock (_lock)
         {
             if (_backlog.GetValueOrDefault(blob) != InProgress)
                 return;
-            if (healed)
+            if (attempt == Attempt.Healed)
                 _backlog.Remove(blob);
             else
-                _backlog[blob] = clock.GetTimestamp();
+                _backlog[blob] = DueAfter(attempt == Attempt.Unrecoverable ? _backlog.Count * LostBlobInterval : TimeSpan.Zero);
         }
     }
 
-    private async Task<bool> TryAsync(BlobId blob)
+    private async Task<Attempt> TryAsync(BlobId blob)
     {
         try
         {
@@ -227,12 +237,12 @@ public sealed partial class NodeHealer(
                 await HealAsync(blob);
             else
                 await ForgetAsync(blob);
-            return true;
+            return Attempt.Healed;
         }
         catch (Exception failure)
         {
             Log.NotHealed(logger, node.Name, blob, failure);
-            return false;
+            return rebuilder.IsUnrecoverableCompact(blob, failure) ? Attempt.Unrecoverable : Attempt.Failed;
         }
     }
 
@@ -247,7 +257,7 @@ public sealed partial class NodeHealer(
             // Notify a shard's grain only if the shard table and the store disagree about this blob.
             ShardIndex[] listed = node.Shards.Lacking(blob);
             ShardIndex[] lacking = replica.Read(machine => machine.IsCertified(blob))
-                ? node.Store.WithoutPair(blob, committees.ShardsOf(node.Name))
+                ? node.Store.ListIncompleteShards(replica, blob, committees.ShardsOf(node.Name))
                 : [];
             foreach (ShardIndex shard in listed.Except(lacking))
                 await Shard(shard).MarkHeldAsync(blob);
@@ -263,6 +273,13 @@ public sealed partial class NodeHealer(
     }
 
     private ISliverGrain Shard(ShardIndex shard) => grains.GetGrain<ISliverGrain>(SliverGrainKey.Of(node.Name, shard));
+
+    private enum Attempt
+    {
+        Healed,
+        Failed,
+        Unrecoverable,
+    }
 
     private readonly record struct Turn(List<BlobId> Due, TimeSpan Wait, Task Added);
 

@@ -22,9 +22,6 @@ internal sealed partial class NodeRepair(
 {
     private static readonly TimeSpan WakeInterval = TimeSpan.FromSeconds(1), StallTime = TimeSpan.FromMinutes(15);
 
-    // The pause after a pass, for each complete blob that it checked. Millions of complete blobs may lie between blobs that keep failing.
-    private static readonly TimeSpan RestPerCompleteBlob = TimeSpan.FromMilliseconds(1);
-
     private readonly Lock _lock = new();
     private volatile RepairCursor _cursor = new();
     private volatile bool _isKnown;
@@ -40,6 +37,9 @@ internal sealed partial class NodeRepair(
 
     public RepairCursor Cursor => _cursor;
 
+    /// <summary>Completes when the node must check more blobs than it knew of when the current pass began.</summary>
+    public Task NewWork => Volatile.Read(ref _newWork).Task;
+
     /// <summary>The epoch in which the ledger was last restored, or zero.</summary>
     public Epoch Restored { get; set; }
 
@@ -51,7 +51,8 @@ internal sealed partial class NodeRepair(
 
     /// <summary>The next blob to repair, or null if there is none.</summary>
     public BlobId? NextBlob => _cursor is { Left: > 0 } cursor && cursor.BeginPass().Current is { } range
-        ? replica.ListCertified(range.From, range.Until).Select(static blob => (BlobId?)blob.BlobId).FirstOrDefault()
+        ? replica.ListCertified(range.From, range.Until, isCompactOnly: range.Scope == RepairScope.Compact)
+            .Select(static blob => (BlobId?)blob.BlobId).FirstOrDefault()
         : null;
 
     /// <summary>Whether the node holds everything that an attestation covers. Individual missed uploads are ignored.</summary>
@@ -154,7 +155,7 @@ internal sealed partial class NodeRepair(
         foreach (CertifiedBlob blob in replica.ListCertified(_cursor.Followed, ulong.MaxValue))
         {
             // A quorum certifies a blob while the other nodes are still receiving it. The healer checks later that it has arrived.
-            if (!node.Store.HoldsAll(blob.BlobId, _cursor.Shards))
+            if (!node.Store.HoldsAll(replica, blob.BlobId, _cursor.Shards))
                 healer.AddByAge(blob.BlobId);
             Update(cursor => cursor with { Followed = blob.Position + 1 });
         }
@@ -180,17 +181,33 @@ internal sealed partial class NodeRepair(
     private Epoch LastAttested(LedgerMachine machine) =>
         machine.Nodes().FirstOrDefault(known => known.Name == node.Name)?.LastSyncDone ?? default;
 
+    /// <summary>Returns ranges for all certified blobs. Compact blobs come first, because they have the least redundancy.</summary>
+    private static RepairRange[] CoverAllBlobs(LedgerMachine machine)
+    {
+        long compact = machine.CertifiedTotals(EncodingType.Compact).Blobs;
+        RepairRange[] ranges =
+        [
+            new(0, machine.NextEventPosition, compact) { Scope = RepairScope.Compact },
+            new(0, machine.NextEventPosition, machine.CertifiedCount - compact)
+            {
+                Scope = compact > 0 ? RepairScope.Full : RepairScope.All,
+            },
+        ];
+        return Array.FindAll(ranges, static range => range.Blobs > 0);
+    }
+
     private void Restart(Func<RepairCursor, RepairCursor> change, bool owes)
     {
-        (ulong head, long blobs) = replica.Read(static machine => (machine.NextEventPosition, machine.CertifiedCount));
+        (ulong head, RepairRange[] all) = replica.Read(static machine => (machine.NextEventPosition, CoverAllBlobs(machine)));
         Replace(before =>
         {
             RepairCursor cursor = change(before);
+            RepairRange[] ranges = cursor.Shards.IsEmpty ? [] : all;
             return cursor with
             {
                 Followed = head,
-                Current = blobs == 0 || cursor.Shards.IsEmpty ? null : new RepairRange(0, head, blobs),
-                Later = [],
+                Current = ranges.FirstOrDefault(),
+                Later = [.. ranges.Skip(1)],
                 OwedUntil = owes ? head : cursor.OwedUntil,
                 Done = 0,
             };
@@ -260,8 +277,10 @@ internal sealed partial class NodeRepair(
                 await NodeDriver.TryWakeAsync(grains, node, logger);
             if (failure is null || pass.IsInterrupted)
                 continue;
+            if (failure == pass.Failure && pass.HasOnlyLosses && _cursor.CanProgress)
+                continue;
             Log.Incomplete(logger, node.Name, _cursor.Left, failure);
-            Task rest = Task.Delay(pass.CompleteInSparseRange * RestPerCompleteBlob, time);
+            Task rest = Task.Delay(pass.Rest, time);
             await Task.WhenAny(newWork, Task.WhenAll(rest, backoff.PauseAsync(CancellationToken.None)));
         }
     }
@@ -288,6 +307,8 @@ internal sealed partial class NodeRepair(
         {
             if (await pass.RunAsync(outcome => Record(pass, cursor => cursor.Advance(outcome))))
                 Record(pass, static cursor => cursor with { Current = null });
+            else if (pass.IsSuspended)
+                Record(pass, static cursor => cursor.Suspend());
             return pass.Failure;
         }
         catch (Exception unreadable)

@@ -49,25 +49,29 @@ internal sealed record RepairCursor
 
     private IEnumerable<RepairRange> Obtainable => (Current is null ? Later : Later.Add(Current)).Where(static range => !range.IsLost);
 
-    /// <summary>Adds a range for a later pass. If there are too many ranges, the two closest are merged.</summary>
+    /// <summary>Adds a range for a later pass. If there are too many ranges, the two closest of the same kind are merged.</summary>
     public RepairCursor Postpone(RepairRange range)
     {
         ImmutableList<RepairRange> later = Later.Contains(range) ? Later : Later.Add(range);
         if (later.Count <= MaxLaterRanges)
             return this with { Later = later };
-        RepairRange[] sorted = [.. later.OrderBy(static other => other.From)];
-        (RepairRange first, RepairRange second) =
-            sorted.Zip(sorted[1..]).MinBy(static pair => (long)pair.Second.From - (long)pair.First.Until);
+        (RepairRange first, RepairRange second) = later.OrderBy(static other => other.From)
+            .GroupBy(static other => (other.Scope, other.IsLost))
+            .SelectMany(static kind => kind.Zip(kind.Skip(1)))
+            .MinBy(static pair => (long)pair.Second.From - (long)pair.First.Until);
         return this with { Later = later.Remove(second).Replace(first, first.Join(second)) };
     }
 
     public RepairCursor BeginPass() => Current is null ? this with { Current = Later[0], Later = Later.RemoveAt(0) } : this;
 
+    /// <summary>Moves the rest of the running pass behind the other ranges.</summary>
+    public RepairCursor Suspend() => this with { Current = null, Later = Later.Add(Current!) };
+
     /// <summary>Moves past a blob of the running pass.</summary>
     public RepairCursor Advance(BlobOutcome blob)
     {
         RepairRange range = Current!;
-        int counted = range.IsSparse && blob.WasComplete ? 0 : 1;
+        int counted = blob.IsOutOfScope || (range.IsSparse && blob.WasComplete) ? 0 : 1;
         RepairCursor next = this with
         {
             Current = range with { From = blob.Position + 1, Blobs = Math.Max(1, range.Blobs - counted) },
@@ -75,7 +79,7 @@ internal sealed record RepairCursor
         };
         return blob.Failure is null
             ? next with { Done = Done + counted }
-            : next.Postpone(RepairRange.Of(blob.Position) with { IsLost = blob.IsLost });
+            : next.Postpone(RepairRange.Of(blob.Position) with { IsLost = blob.IsLost, Scope = blob.RetryScope });
     }
 
     /// <summary>Clears the state that no longer applies to the remaining ranges.</summary>
@@ -125,6 +129,14 @@ internal sealed record RepairCursor
         [.. reader.Vector(static (ref BcsReader source) => new ShardIndex(source.U16()))];
 }
 
+/// <summary>The encodings that a range covers. The values are stored as flags, which release 1.2 ignores.</summary>
+internal enum RepairScope
+{
+    All = 0,
+    Compact = 4,
+    Full = 8,
+}
+
 /// <summary>The blobs that were certified between two event positions.</summary>
 /// <param name="From">The first position.</param>
 /// <param name="Until">The position after the last.</param>
@@ -132,33 +144,37 @@ internal sealed record RepairCursor
 /// <param name="IsSparse">Whether the estimate excludes the blobs that are already complete.</param>
 internal sealed record RepairRange(ulong From, ulong Until, long Blobs, bool IsSparse = false)
 {
-    private const byte SparseFlag = 1, LostFlag = 2;
+    private const byte SparseFlag = 1, LostFlag = 2, ScopeFlags = 12;
 
-    /// <summary>Whether the range is missing only blobs that no node has. They are retried, but do not delay an attestation.</summary>
+    public RepairScope Scope { get; init; }
+
+    /// <summary>Whether the range is missing only unrecoverable blobs. They are retried, but do not delay an attestation.</summary>
     public bool IsLost { get; init; }
 
     public static RepairRange Of(ulong position) => new(position, position + 1, Blobs: 1);
 
-    /// <summary>Returns the smallest range that contains both ranges.</summary>
+    /// <summary>Returns the smallest range that contains two ranges of the same kind.</summary>
     public RepairRange Join(RepairRange other) =>
-        new(Math.Min(From, other.From), Math.Max(Until, other.Until), Blobs + other.Blobs, IsSparse: true)
-        {
-            IsLost = IsLost && other.IsLost,
-        };
+        this with { From = Math.Min(From, other.From), Until = Math.Max(Until, other.Until), Blobs = Blobs + other.Blobs, IsSparse = true };
 
     public static void Write(BcsWriter writer, RepairRange range)
     {
         writer.U64(range.From);
         writer.U64(range.Until);
         writer.U64((ulong)range.Blobs);
-        writer.U8((byte)((range.IsSparse ? SparseFlag : 0) | (range.IsLost ? LostFlag : 0)));
+        writer.U8((byte)((range.IsSparse ? SparseFlag : 0) | (range.IsLost ? LostFlag : 0) | (int)range.Scope));
     }
 
     public static RepairRange Read(ref BcsReader reader)
     {
         RepairRange range = new(reader.U64(), reader.U64(), (long)reader.U64());
         byte flags = reader.U8();
-        return range with { IsSparse = (flags & SparseFlag) != 0, IsLost = (flags & LostFlag) != 0 };
+        return range with
+        {
+            IsSparse = (flags & SparseFlag) != 0,
+            IsLost = (flags & LostFlag) != 0,
+            Scope = (RepairScope)(flags & ScopeFlags),
+        };
     }
 }
 
@@ -168,12 +184,18 @@ internal sealed record BlobOutcome(ulong Position)
     /// <summary>Whether there was nothing to do.</summary>
     public bool WasComplete { get; init; }
 
+    /// <summary>Whether the blob was skipped because another range covers its encoding.</summary>
+    public bool IsOutOfScope { get; init; }
+
+    /// <summary>The scope of the range in which a failed blob is retried.</summary>
+    public RepairScope RetryScope { get; init; }
+
     /// <summary>The shards that lacked slivers which no former owner supplied.</summary>
     public IReadOnlyList<ShardIndex> Lacking { get; init; } = [];
 
     /// <summary>The reason that the blob is still incomplete, or null if it is complete.</summary>
     public Exception? Failure { get; init; }
 
-    /// <summary>Whether the failure shows that no node has the blob.</summary>
+    /// <summary>Whether the failure shows that the network cannot recover the blob.</summary>
     public bool IsLost { get; init; }
 }

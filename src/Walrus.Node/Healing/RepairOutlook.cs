@@ -29,7 +29,7 @@ internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, Ledge
         string names = others is [] ? first.Name : $"{first.Name} and {RoundText.Count(others.Length, "other node")}";
         string lost = RoundText.Count(repair.Cursor.Left, "blob");
         string ledger = repair.Restored.Value == 0 ? "ledger" : "restored ledger";
-        string state = $"The {ledger} lists {lost} that most nodes lack, such as {repair.NextBlob}.";
+        string state = $"The {ledger} lists {lost} that too many nodes lack, such as {repair.NextBlob}.";
         return new OutlookEntry(OutlookKind.Repair, first.Name, $"The repair of {names}", state)
         {
             IsAtRisk = true,
@@ -94,6 +94,8 @@ internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, Ledge
             return null;
         double bytes = (double)node.Store.GetStatistics().LiveBytes * shards / (shards + plan.Owned.Count);
         string state = $"It keeps {RoundText.Count(shards, "shard")}, about {RoundText.Size(bytes)}, until the new owners have them.";
+        if (healers.For(node).Handover.Obstacle is { } obstacle)
+            state = $"{state} {obstacle}";
         return new OutlookEntry(OutlookKind.Handover, node.Name, $"The former shards of {node.Name}", state);
     }
 }

@@ -3,6 +3,7 @@ using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Ledger;
 using Walrus.Ledger.Queries;
 
 namespace Walrus.Node.Healing;
@@ -14,41 +15,74 @@ internal sealed partial class RepairPass(
     /// <summary>The maximum number of blobs between the cursor and the most recently started blob.</summary>
     public const int Window = 2 * RepairBudget.MaxBlobs;
 
+    // Each attempt on an unrecoverable blob downloads its remaining slivers, so the pass rests this many times as long as it worked.
+    private const int RestFactor = 10;
+
+    // The pause after a pass, for each complete blob that it checked. Millions of complete blobs may lie between blobs that keep failing.
+    private static readonly TimeSpan RestPerCompleteBlob = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan TimeSlice = TimeSpan.FromMinutes(5);
+
+    private readonly long _startedAt = time.GetTimestamp();
     private readonly Backoff _backoff = CreateBackoff(time);
     private volatile bool _isAbandoned;
     private int _failuresInARow;
     private long _complete;
+    private long _completeInSparseRange;
+    private long _restedAt = time.GetTimestamp();
+    private bool _isRetryFutile;
 
     /// <summary>The exception from the most recent blob that failed.</summary>
     public Exception? Failure { get; private set; }
 
-    /// <summary>The number of complete blobs that the pass had to check in order to retry other blobs.</summary>
-    public long CompleteInSparseRange { get; private set; }
+    /// <summary>Whether every blob that failed is unrecoverable.</summary>
+    public bool HasOnlyLosses { get; private set; } = true;
+
+    /// <summary>Whether the pass ended early to let more urgent ranges run.</summary>
+    public bool IsSuspended { get; private set; }
+
+    /// <summary>The minimum time before the failed blobs are retried.</summary>
+    public TimeSpan Rest => _completeInSparseRange * RestPerCompleteBlob + RestAfterLosses;
 
     public bool IsInterrupted => _isAbandoned || node.Stopped || rebuilder.Budget.IsStopped;
+
+    private TimeSpan RestAfterLosses => range is { IsLost: true, Scope: RepairScope.Compact }
+        ? new TimeSpan(Math.Min(RestFactor * time.GetElapsedTime(_restedAt).Ticks, TimeSlice.Ticks))
+        : TimeSpan.Zero;
 
     public static Backoff CreateBackoff(TimeProvider time) => new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(10), time);
 
     public void Abandon() => _isAbandoned = true;
 
-    /// <summary>Heals the blobs of the range, and returns whether an outcome was reported for every blob.</summary>
+    /// <summary>Heals the blobs of the range, and returns whether it reached the end of the range.</summary>
     public async Task<bool> RunAsync(Action<BlobOutcome> report)
     {
         Queue<Task<BlobOutcome>> started = new();
-        using IEnumerator<CertifiedBlob> blobs = replica.ListCertified(range.From, range.Until).GetEnumerator();
+        bool isCompactOnly = range.Scope == RepairScope.Compact;
+        using IEnumerator<CertifiedBlob> blobs = replica.ListCertified(range.From, range.Until, isCompactOnly).GetEnumerator();
         while (!IsInterrupted)
         {
             bool hasRoom = started.Count == 0 || (started.Count < Window && !started.Peek().IsCompleted);
-            if (hasRoom && blobs.MoveNext())
+            IsSuspended |= HasUrgentWorkWaiting();
+            if (hasRoom && !IsSuspended && blobs.MoveNext())
                 started.Enqueue(VisitAsync(blobs.Current));
             else if (started.TryDequeue(out Task<BlobOutcome>? oldest))
                 await ReportAsync(await oldest, report);
             else
-                return true;
+                return !IsSuspended;
         }
 
         await Task.WhenAll(started);
         return false;
+    }
+
+    /// <summary>Unrecoverable blobs must not delay other blobs, and a long pass must not delay the retry of compact blobs.</summary>
+    private bool HasUrgentWorkWaiting()
+    {
+        if (_isRetryFutile)
+            return repair.Cursor.CanProgress;
+        return range.Scope != RepairScope.Compact
+            && time.GetElapsedTime(_startedAt) > TimeSlice
+            && repair.Cursor.Later.Exists(static later => later.Scope == RepairScope.Compact);
     }
 
     private async Task ReportAsync(BlobOutcome outcome, Action<BlobOutcome> report)
@@ -58,7 +92,7 @@ internal sealed partial class RepairPass(
         report(outcome);
         if (outcome.WasComplete)
         {
-            CompleteInSparseRange += range.IsSparse ? 1 : 0;
+            _completeInSparseRange += range.IsSparse ? 1 : 0;
             if (++_complete % Window == 0)
                 await rebuilder.Budget.GiveWayAsync();
         }
@@ -70,13 +104,20 @@ internal sealed partial class RepairPass(
         else
         {
             Failure = outcome.Failure;
+            HasOnlyLosses &= outcome.IsLost;
             bool isNewLoss = outcome.IsLost && !range.IsLost;
             if (isNewLoss || ++_failuresInARow % Window != 0)
                 return;
 
+            _isRetryFutile = range.IsLost && outcome.IsLost;
+            if (_isRetryFutile && repair.Cursor.CanProgress)
+                return;
+
             // The other nodes or the disk are unavailable. The pass continues anyway, because these blobs may be permanently lost.
             Log.Failing(logger, node.Name, _failuresInARow, Failure);
-            await _backoff.PauseAsync(CancellationToken.None);
+            Task rest = Task.WhenAny(Task.Delay(RestAfterLosses, time), repair.NewWork);
+            await Task.WhenAll(rest, _backoff.PauseAsync(CancellationToken.None));
+            _restedAt = time.GetTimestamp();
         }
     }
 
@@ -86,11 +127,13 @@ internal sealed partial class RepairPass(
         BlobOutcome outcome = new(certified.Position);
         try
         {
-            if (node.Store.HoldsAll(blob, repair.Cursor.Shards))
+            if (range.Scope == RepairScope.Full && IsCompact(blob))
+                return outcome with { WasComplete = true, IsOutOfScope = true };
+            if (node.Store.HoldsAll(replica, blob, repair.Cursor.Shards))
                 return outcome with { WasComplete = true };
-            outcome = outcome with { Lacking = node.Store.WithoutPair(blob, repair.Cursor.Shards) };
+            outcome = outcome with { Lacking = node.Store.ListIncompleteShards(replica, blob, repair.Cursor.Shards) };
             IReadOnlyList<ShardIndex> rebuilt = await Task.Run(() => rebuilder.CompleteAsync(node, blob, CancellationToken.None));
-            if (node.Store.HoldsAll(blob, repair.Cursor.Shards) || !IsCertified(blob))
+            if (node.Store.HoldsAll(replica, blob, repair.Cursor.Shards) || !IsCertified(blob))
                 return outcome with { Lacking = rebuilt };
             return outcome with { Failure = new IOException($"Blob {blob} is still incomplete after its repair.") };
         }
@@ -98,11 +141,18 @@ internal sealed partial class RepairPass(
         {
             if (IsInterrupted)
                 return outcome with { Failure = failure };
-            return IsCertified(blob)
-                ? outcome with { Failure = failure, IsLost = rebuilder.ShowsLoss(failure, repair.Restored, node) }
-                : new BlobOutcome(certified.Position);
+            if (!IsCertified(blob))
+                return new BlobOutcome(certified.Position);
+            return outcome with
+            {
+                Failure = failure,
+                IsLost = rebuilder.IsUnrecoverableCompact(blob, failure) || rebuilder.ShowsLoss(failure, repair.Restored, node),
+                RetryScope = IsCompact(blob) ? RepairScope.Compact : RepairScope.All,
+            };
         }
     }
+
+    private bool IsCompact(BlobId blob) => replica.Read(machine => machine.IsCompact(blob));
 
     private bool IsCertified(BlobId blob) => replica.Read(machine => machine.IsCertified(blob));
 
@@ -118,13 +168,16 @@ internal static class CertifiedPages
     private const int PageSize = 256;
 
     /// <summary>Lists the blobs that were certified between two event positions. The replica is locked for one page at a time.</summary>
-    public static IEnumerable<CertifiedBlob> ListCertified(this LedgerReplica replica, ulong from, ulong until)
+    public static IEnumerable<CertifiedBlob> ListCertified(this LedgerReplica replica, ulong from, ulong until, bool isCompactOnly = false)
     {
-        while (from < until && replica.Read(machine => machine.CertifiedBlobs(from, PageSize)) is [.., var last] page)
+        while (from < until && replica.Read(ReadPage) is [.., var last] page)
         {
             foreach (CertifiedBlob blob in page.TakeWhile(blob => blob.Position < until))
                 yield return blob;
             from = last.Position + 1;
         }
+
+        IReadOnlyList<CertifiedBlob> ReadPage(LedgerMachine machine) =>
+            isCompactOnly ? machine.CompactBlobs(from, PageSize) : machine.CertifiedBlobs(from, PageSize);
     }
 }

@@ -17,7 +17,7 @@ internal sealed class RepairedSlivers : IDisposable
     {
         _metadata = metadata;
         Pairs = [.. shards.Select(shard => metadata.Parameters.PairOf(shard, metadata.BlobId))];
-        Memory = new SliverBatch(metadata.Parameters, metadata.UnencodedLength, Pairs, MemoryLease.None);
+        Memory = new SliverBatch(metadata.Parameters, metadata.UnencodedLength, Pairs, MemoryLease.None, metadata.EncodingType);
     }
 
     public SliverPairIndex[] Pairs { get; }
@@ -25,12 +25,17 @@ internal sealed class RepairedSlivers : IDisposable
     public SliverBatch Memory { get; }
 
     public static long BytesPerPair(VerifiedBlobMetadata metadata) =>
-        SliverBatch.BytesPerPair(metadata.Parameters, metadata.UnencodedLength);
+        SliverBatch.BytesPerPair(metadata.Parameters, metadata.UnencodedLength, metadata.EncodingType);
 
     /// <summary>Returns the number of pairs that fit in the given number of bytes, but at least one.</summary>
     public static int PairsIn(long bytes, VerifiedBlobMetadata metadata) => (int)Math.Max(1, bytes / BytesPerPair(metadata));
 
     public static int PairsPerBundle(VerifiedBlobMetadata metadata) => PairsIn(SliverBundle.MaxBytes, metadata);
+
+    public IEnumerable<SliverSlot> SlotsOf(IEnumerable<ShardIndex> shards) =>
+        from shard in shards
+        from axis in _metadata.Axes
+        select new SliverSlot(_metadata.Parameters.PairOf(shard, _metadata.BlobId), axis);
 
     public Sliver Read(SliverSlot slot) => Sliver.FromBytes(Memory.Body(slot), slot.Axis);
 
@@ -46,7 +51,7 @@ internal sealed class RepairedSlivers : IDisposable
     public async Task StoreAsync(ISliverStore store, IEnumerable<SliverSlot> slots, CancellationToken cancellationToken)
     {
         IEnumerable<SliverPayload> payloads = slots.Select(PayloadOf).OrderBy(static payload => payload.Shard);
-        foreach (SliverPayload[] bundle in payloads.Chunk(2 * PairsPerBundle(_metadata)))
+        foreach (SliverPayload[] bundle in payloads.Chunk(_metadata.Axes.Length * PairsPerBundle(_metadata)))
         {
             SliverPayload[] byAxis = [.. bundle.OrderBy(static payload => payload.Axis)];
             await store.PutSliversAsync(_metadata.BlobId, metadata: default, byAxis, cancellationToken);

@@ -14,22 +14,27 @@ internal sealed class UnreadableBlobs
 {
     private const int MaxExamples = 8;
 
-    private readonly ConcurrentDictionary<BlobId, LocalNode> _examples = new();
+    private readonly ConcurrentDictionary<BlobId, LocalNode> _full = new(), _compact = new();
 
-    /// <summary>The sampled blobs, each with a node that lacks it.</summary>
-    public KeyValuePair<BlobId, LocalNode>[] Examples => _examples.ToArray();
+    /// <summary>The sampled blobs, each with a node that lacks it. Each encoding has its own sample.</summary>
+    public KeyValuePair<BlobId, LocalNode>[] Examples => [.. _full.ToArray(), .. _compact.ToArray()];
 
     /// <summary>
     /// Adds a blob, unless nodes are withholding it deliberately because it is blocked or a storage challenge is running.
     /// </summary>
-    public void Add(LocalNode node, BlobUnavailableException failure)
+    public void Add(LocalNode node, BlobUnavailableException failure, bool isCompact)
     {
         if (failure.NodesRefusing(StorageNodeReason.ForbiddenBlob).Any() || HeldRead.Explains(failure))
             return;
-        if (_examples.Count < MaxExamples)
-            _examples.TryAdd(failure.BlobId, node);
+        ConcurrentDictionary<BlobId, LocalNode> sample = isCompact ? _compact : _full;
+        if (sample.Count < MaxExamples)
+            sample.TryAdd(failure.BlobId, node);
     }
 
     /// <summary>Removes a blob that has been read, or that has ended.</summary>
-    public void Remove(BlobId blob) => _examples.TryRemove(blob, out _);
+    public void Remove(BlobId blob)
+    {
+        _full.TryRemove(blob, out _);
+        _compact.TryRemove(blob, out _);
+    }
 }

@@ -1,7 +1,6 @@
 using Walrus.Client.Committees;
 using Walrus.Client.Reading;
 using Walrus.Client.Work;
-using Walrus.Client.Writing;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
@@ -69,7 +68,7 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
             {
                 using RepairedSlivers slivers = new(metadata, group);
                 await pool.RunAsync(() => Encode(blob, metadata, slivers, pool.AvailableThreads, cancellationToken), cancellationToken);
-                await slivers.StoreAsync(node.Store, slivers.Pairs.SelectMany(SliverSlot.Of), cancellationToken);
+                await slivers.StoreAsync(node.Store, slivers.SlotsOf(group), cancellationToken);
             }
         }
     }

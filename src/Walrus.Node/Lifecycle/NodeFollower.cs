@@ -70,6 +70,8 @@ internal sealed partial class NodeFollower(
         if (!maintenance.HasMore)
             await maintenance.ExpireAsync(CancellationToken.None);
         await FollowRetentionAsync();
+        if (_releaseAt is null && healer.Handover.TakeNewlyConfirmed())
+            await ReleaseOldShardsAsync();
         await _repair.FollowAsync();
         if (IsHere())
             await AnnounceCompletionAsync();
@@ -95,6 +97,7 @@ internal sealed partial class NodeFollower(
         ShardIndex[] held = await Task.Run(ListHeldShards);
         _isEntering = true;
         _epoch = replica.Read(machine => NodeEpoch.Of(machine, node.Name, held));
+        healer.Handover.Track(_epoch.Plan.Old, replica.Read(static machine => machine.NextEventPosition));
         if (_cursors.Stores.HasChanged)
             await maintenance.RecheckAsync();
         StoreContinuity continuity = RecognizeStore(out Guid store);

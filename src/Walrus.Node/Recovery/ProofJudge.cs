@@ -1,6 +1,7 @@
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core;
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
@@ -8,20 +9,30 @@ using Walrus.Core.Recovery;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Node.Healing;
 
 namespace Walrus.Node.Recovery;
 
-/// <summary>Verifies inconsistency proofs, and signs attestations that the blob is invalid (HTTP API 7.6, data plane 11.3).</summary>
-internal sealed class ProofJudge(LocalNode node, LedgerReplica replica, BoundedWork work)
+/// <summary>
+/// Verifies inconsistency proofs, and signs attestations that the blob is invalid (HTTP API 7.6, data plane 11.3). For a compact blob, it
+/// receives an <see cref="InconsistencyClaim"/> instead, and decodes the blob itself.
+/// </summary>
+internal sealed class ProofJudge(LocalNode node, LedgerReplica replica, CommitteeDirectory committees, NodeHealer healer, BoundedWork work)
 {
-    /// <exception cref="StorageNodeRefusalException">InvalidProof (also: bytes that do not decode).</exception>
+    // Each member may cause one decode at a time, so that false claims cannot use up the repair budget.
+    private readonly Dictionary<ObjectId, Task<CompactVerdict>> _checks = [];
+
+    /// <exception cref="StorageNodeRefusalException">InvalidProof (also: bytes that do not decode), Unavailable.</exception>
     /// <exception cref="NodeUnavailableException">The node was stopped during verification.</exception>
     public async ValueTask<SignedMessage> JudgeAsync(
         VerifiedBlobMetadata metadata, Axis axis, ReadOnlyMemory<byte> proof, CancellationToken cancellationToken)
     {
         try
         {
-            await work.RunAsync(() => InconsistencyProof.FromBytes(proof.Span, axis).Verify(metadata), cancellationToken);
+            if (metadata.IsCompact)
+                await VerifyClaimAsync(metadata.BlobId, BcsFormat.FromBytes<InconsistencyClaim>(proof.Span), cancellationToken);
+            else
+                await work.RunAsync(() => InconsistencyProof.FromBytes(proof.Span, axis).Verify(metadata), cancellationToken);
         }
         catch (ProtocolException invalid)
         {
@@ -32,5 +43,25 @@ internal sealed class ProofJudge(LocalNode node, LedgerReplica replica, BoundedW
         Epoch epoch = replica.Read(static machine => machine.Epoch);
         return await work.RunAsync(
             () => SignedMessage.Sign(node.KeyIn(replica, epoch), epoch, new InvalidBlobIdMessage(metadata.BlobId)), cancellationToken);
+    }
+
+    private async Task VerifyClaimAsync(BlobId blob, InconsistencyClaim claim, CancellationToken cancellationToken)
+    {
+        await work.RunAsync(() => claim.Verify(blob, committees.Current), cancellationToken);
+        CompactVerdict verdict = healer.Recovery.FindVerdict(blob) ?? await StartCheck(blob, claim.Member).WaitAsync(cancellationToken);
+        if (verdict == CompactVerdict.Consistent)
+            throw new StorageNodeRefusalException(StorageNodeReason.InvalidProof, $"blob {blob} is consistent");
+        if (verdict != CompactVerdict.Inconsistent)
+            throw new StorageNodeRefusalException(StorageNodeReason.Unavailable, $"too few columns are available to check blob {blob}");
+    }
+
+    private Task<CompactVerdict> StartCheck(BlobId blob, ObjectId member)
+    {
+        lock (_checks)
+        {
+            if (_checks.GetValueOrDefault(member) is { IsCompleted: false })
+                throw new StorageNodeRefusalException(StorageNodeReason.Unavailable, "an earlier claim of this member is being checked");
+            return _checks[member] = healer.Recovery.CheckAsRepairAsync(blob);
+        }
     }
 }

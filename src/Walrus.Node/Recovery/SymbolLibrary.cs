@@ -23,6 +23,7 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
     public async ValueTask<IMemoryOwner<byte>> ProveAsync(
         VerifiedBlobMetadata metadata, SymbolFilter filter, CancellationToken cancellationToken)
     {
+        RequireFull(metadata);
         IReadOnlyList<SymbolId> cells = filter switch
         {
             SymbolFilter.Cells given => RequireCells(given.Symbols, metadata),
@@ -59,6 +60,7 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
     public async ValueTask<IMemoryOwner<byte>> ListAsync(
         VerifiedBlobMetadata metadata, Axis axis, IReadOnlyList<SliverIndex> targets, CancellationToken cancellationToken)
     {
+        RequireFull(metadata);
         SortedSet<SliverIndex> wanted = [.. targets];
         if (wanted.Count == 0)
             throw Refuse(StorageNodeReason.NoTargetSliversSpecified, "the request names no target slivers");
@@ -84,6 +86,12 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
             throw Refuse(
                 StorageNodeReason.SliverNotFound, $"this node has no {axis.Orthogonal().WireName()} slivers of blob {metadata.BlobId}");
         return DecodingSymbolListing.ToBytes(listing);
+    }
+
+    private static void RequireFull(VerifiedBlobMetadata metadata)
+    {
+        if (metadata.IsCompact)
+            throw Refuse(StorageNodeReason.InvalidFilter, $"blob {metadata.BlobId} is compact, and only full blobs have recovery symbols");
     }
 
     private static IReadOnlyList<SymbolId> RequireCells(IReadOnlyList<SymbolId> cells, VerifiedBlobMetadata metadata)

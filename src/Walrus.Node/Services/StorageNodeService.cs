@@ -62,7 +62,7 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         _metadata = new MetadataCache(_held, Parameters);
         _symbols = new SymbolLibrary(
             _held, new SliverExpansions(_held, work, ExpansionBytes), shard => committees.Current.HolderOf(shard).Name == node.Name);
-        _judge = new ProofJudge(node, replica, work);
+        _judge = new ProofJudge(node, replica, committees, healer, work);
         _shards = new ShardSource(node, _held, replica, committees, work);
         _health = new NodeHealthReporter(node, replica, grains, time);
         _intake = new SliverIntake(

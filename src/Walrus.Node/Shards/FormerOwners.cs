@@ -5,7 +5,6 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
-using Walrus.Ledger;
 
 namespace Walrus.Grains.Nodes.Shards;
 
@@ -15,8 +14,8 @@ namespace Walrus.Grains.Nodes.Shards;
 /// </summary>
 internal sealed class FormerOwners(LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock)
 {
-    // These limits are needed because anybody can register nodes, and any node can claim to have every shard.
-    private const int MaxFormerMembers = 64, MaxOwnersOfShard = 3;
+    // This limit is needed because any node can claim to have every shard.
+    private const int MaxOwnersOfShard = 3;
 
     private static readonly TimeSpan SurveyLifetime = TimeSpan.FromMinutes(1), SurveyTimeout = TimeSpan.FromSeconds(3);
 
@@ -56,7 +55,7 @@ internal sealed class FormerOwners(LedgerReplica replica, CommitteeDirectory com
 
     private async Task<ILookup<ShardIndex, FormerOwner>> QueryAllAsync(CommitteeSnapshot committee)
     {
-        CommitteeMember[] nodes = [.. replica.Read(ListFormerMembers), .. committee.Members];
+        CommitteeMember[] nodes = [.. replica.Read(CommitteeDirectory.ListFormerMembers), .. committee.Members];
         using CancellationTokenSource timeout = new(SurveyTimeout, clock.Underlying);
         ShardIndex[][] claims = await Task.WhenAll(nodes.Select(node => QueryAsync(node, timeout.Token)));
         return nodes.Zip(claims)
@@ -64,17 +63,6 @@ internal sealed class FormerOwners(LedgerReplica replica, CommitteeDirectory com
             .OrderBy(static claim => claim.Owner.IsAvoided)
             .ToLookup(static claim => claim.Shard, static claim => claim.Owner);
     }
-
-    private static CommitteeMember[] ListFormerMembers(LedgerMachine machine) =>
-    [
-        .. machine.Nodes()
-            .Where(node => node.LastSyncDone.Value > 0 && machine.CurrentCommittee.Find(node.Id) is null)
-            .Where(static node => Uri.TryCreate(node.Url, UriKind.Absolute, out _))
-            .OrderByDescending(static node => node.LastSyncDone.Value)
-            .Take(MaxFormerMembers)
-            .Select(static node =>
-                new CommitteeMember(node.Id, node.Name, new Uri(node.Url), node.BlsKey.Bytes, []) { NetworkKey = node.NetworkKey }),
-    ];
 
     private async Task<ShardIndex[]> QueryAsync(CommitteeMember node, CancellationToken timeout)
     {

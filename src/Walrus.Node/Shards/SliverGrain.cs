@@ -5,6 +5,7 @@ using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Contracts.Slivers;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Placement;
@@ -86,8 +87,9 @@ internal sealed class SliverGrain(
     }
 
     // Calls can arrive out of order, so this checks the store and the ledger instead of trusting the caller.
-    private bool Lacks(BlobId blob) =>
-        IsAssigned && !_node.Store.HoldsPair(blob, _shard) && replica.Read(machine => machine.IsCertified(blob));
+    private bool Lacks(BlobId blob) => IsAssigned
+        && _node.Store.ListIncompleteShards(replica, blob, [_shard]).Length > 0
+        && replica.Read(machine => machine.IsCertified(blob));
 
     public async Task AnswerAsync(Epoch epoch, byte round)
     {
@@ -126,7 +128,7 @@ internal sealed class SliverGrain(
 
     /// <summary>
     /// Returns whether the node may delete this shard. A shard that was reassigned is kept until a later owner has attested, however long
-    /// that takes (control plane 5.3).
+    /// that takes (control plane 5.3). Its compact blobs must also be confirmed.
     /// </summary>
     private bool MayDelete(Epoch restored)
     {
@@ -136,6 +138,8 @@ internal sealed class SliverGrain(
         uint keptEpochs = (uint)replica.Read(static machine => machine.Parameter(GovernedParameter.OldShardEpochs));
         // Keep the shard for a while after a restore. Its new owner may have passed it on in an epoch that the restore lost.
         if (restored.Value > 0 && current.Epoch < restored.Plus(keptEpochs))
+            return false;
+        if (replica.Read(StoredEncodings.HasCompactBlobs) && !healers.For(_node).Handover.IsConfirmed(_shard))
             return false;
         return HasAttested(current) || (current.Previous is { } previous && HasAttested(previous));
     }

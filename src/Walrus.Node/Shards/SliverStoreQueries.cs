@@ -1,5 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Slivers;
+using Walrus.Grains.Ledger;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Grains.Nodes;
@@ -11,18 +12,20 @@ public static class SliverStoreQueries
     public static bool HoldsPair(this ISliverStore store, BlobId blob, ShardIndex shard) =>
         store.ContainsSliver(new SliverKey(blob, shard, Axis.Primary)) && store.ContainsSliver(new SliverKey(blob, shard, Axis.Secondary));
 
-    /// <summary>Returns the shards that lack a sliver of the blob, using a single lookup.</summary>
-    internal static ShardIndex[] WithoutPair(this ISliverStore store, BlobId blob, IReadOnlyCollection<ShardIndex> shards)
+    /// <summary>Returns the shards that lack a sliver of the blob. Each needs two of a full blob, or one of a compact blob.</summary>
+    internal static ShardIndex[] ListIncompleteShards(
+        this ISliverStore store, LedgerReplica replica, BlobId blob, IReadOnlyCollection<ShardIndex> shards)
     {
         Dictionary<ShardIndex, int> held = new(shards.Count);
         foreach (SliverKey key in store.ListSlivers(blob))
             held[key.Shard] = held.GetValueOrDefault(key.Shard) + 1;
-        return [.. shards.Where(shard => held.GetValueOrDefault(shard) < 2)];
+        int needed = held.ContainsValue(1) && replica.Read(machine => machine.IsCompact(blob)) ? 1 : 2;
+        return [.. shards.Where(shard => held.GetValueOrDefault(shard) < needed)];
     }
 
     /// <summary>Returns whether the store holds the blob's metadata and all its slivers for the given shards.</summary>
-    internal static bool HoldsAll(this ISliverStore store, BlobId blob, IReadOnlyCollection<ShardIndex> shards) =>
-        shards.Count == 0 || (store.ContainsMetadata(blob) && store.WithoutPair(blob, shards).Length == 0);
+    internal static bool HoldsAll(this ISliverStore store, LedgerReplica replica, BlobId blob, IReadOnlyCollection<ShardIndex> shards) =>
+        shards.Count == 0 || (store.ContainsMetadata(blob) && store.ListIncompleteShards(replica, blob, shards).Length == 0);
 
     /// <summary>Returns whether the store holds any sliver of the shard.</summary>
     internal static bool HoldsAnyOf(this ISliverStore store, ShardIndex shard) =>

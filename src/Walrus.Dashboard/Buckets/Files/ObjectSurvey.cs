@@ -44,7 +44,7 @@ internal sealed class ObjectSurvey(S3Session session, SliverSurvey slivers) : ID
     /// Returns the health of an object's weakest blob. The nodes' responses are reused until <paramref name="moment"/> changes.
     /// </summary>
     public async Task<ObjectSafety> QueryAsync(
-        string bucket, string key, string? version, int shardsToRead, string moment, CancellationToken cancellationToken)
+        string bucket, string key, string? version, string moment, CancellationToken cancellationToken)
     {
         await _slots.WaitAsync(cancellationToken);
         try
@@ -56,8 +56,9 @@ internal sealed class ObjectSurvey(S3Session session, SliverSurvey slivers) : ID
             List<(BlobId Blob, ImmutableArray<NodeSlivers> Nodes)> blobs = [];
             foreach (BlobId blob in placement.BlobIds.Take(MaxBlobs).Select(static id => BlobId.Parse(id)))
                 blobs.Add((blob, await QueryAsync(blob, moment).WaitAsync(cancellationToken)));
-            (BlobId weakest, ImmutableArray<NodeSlivers> nodes) = blobs.MinBy(static blob => ObjectSafety.CountPresent(blob.Nodes));
-            ObjectSafety safety = ObjectSafety.Of(weakest, nodes, shardsToRead);
+            (BlobId weakest, ImmutableArray<NodeSlivers> nodes) =
+                blobs.MinBy(blob => ObjectSafety.CountPresent(blob.Nodes) - slivers.ShardsToRead(blob.Blob));
+            ObjectSafety safety = ObjectSafety.Of(weakest, nodes, slivers.ShardsToRead(weakest));
             string note = placement switch
             {
                 { IsWaiting: true } => " A part still waits in the database.",

@@ -7,25 +7,30 @@ namespace Walrus.Grains.Health;
 /// <summary>Calculates how many more nodes or disks can fail in the worst case.</summary>
 internal static class FailureTolerance
 {
-    public static ToleranceBody OfNodes(NodeStatusBody[] nodes, int shards) => OfDisks(nodes, shards, []);
+    public static ToleranceBody OfNodes(NodeStatusBody[] nodes, int shards, bool hasCompactBlobs) =>
+        OfDisks(nodes, shards, [], hasCompactBlobs);
 
     /// <summary>
     /// Calculates how many more disks can fail before writes and reads fail. A disk failure is assumed to lose all shards of the nodes on
     /// that disk. A node whose disks are unknown counts as one disk.
     /// </summary>
-    public static ToleranceBody OfDisks(NodeStatusBody[] nodes, int shards, NodeDeviceBody[] devices)
+    public static ToleranceBody OfDisks(NodeStatusBody[] nodes, int shards, NodeDeviceBody[] devices, bool hasCompactBlobs = false)
     {
         List<HashSet<string>> groups = GroupByDisk(nodes, devices);
 
-        // Under load, many nodes briefly lack some blob. That alone does not mean that reads fail.
-        int reads = Math.Max(CountReaders(static node => node.Repairs == 0), Math.Min(0, CountReaders(static _ => true)));
-
         // A store needs one quorum that votes and one that accepts slivers. A recovering node does both.
         int writes = Math.Min(CountWithout(NodeHandicaps.StopsVotes), CountWithout(NodeHandicaps.StopsUploads));
-        return new ToleranceBody(writes, reads);
+        return new ToleranceBody(writes, CountReads(hasCompactBlobs), FullReads: hasCompactBlobs ? CountReads(isCompact: false) : null);
 
-        int CountReaders(Func<NodeStatusBody, bool> counts) =>
-            Count(nodes.Where(IsUpToDate).Where(counts), groups, new RedStuffParameters(shards).PrimarySymbols);
+        int CountReads(bool isCompact)
+        {
+            int needed = StoredEncodings.ShardsToRead(shards, isCompact);
+            NodeStatusBody[] readers = Array.FindAll(nodes, IsUpToDate);
+            int withoutRepairs = Count(readers.Where(static node => node.Repairs == 0), groups, needed);
+
+            // Under load, many nodes briefly lack some blob. That alone does not mean that reads fail.
+            return Math.Max(withoutRepairs, Math.Min(0, Count(readers, groups, needed)));
+        }
 
         int CountWithout(Func<string, bool> stops) => Count(
             nodes.Where(node => node.State != NodeStatusBody.Down && node.Problems?.Any(stops) != true),

@@ -74,15 +74,16 @@ internal sealed class NetworkSurvey(
         {
             Committee planned = machine.ForecastCommittee();
             NodeStatusBody[] nodes = [.. probed.Select(result => Describe(result, machine, planned, height))];
-            ToleranceBody tolerance =
-                catchingUpTo is null ? FailureTolerance.OfNodes(nodes, machine.Genesis.Shards) : new(Writes: -1, Reads: -1);
+            ToleranceBody tolerance = catchingUpTo is null
+                ? FailureTolerance.OfNodes(nodes, machine.Genesis.Shards, machine.HasCompactBlobs())
+                : new(Writes: -1, Reads: -1);
             LedgerStatusBody ledger = new(
                 machine.Head.Height, ((long)clock.GetUnixMilliseconds() - (long)machine.Head.Header.TimestampMs) / 1000,
                 replica.Trouble is not null, orderer, JournalKind, journalAnswers, proposer, catchingUpTo);
             return new NetworkStatusBody(
                 Judge(tolerance, ledger, nodes, processes), machine.Epoch.Value, machine.Genesis.Shards, tolerance, ledger,
                 new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes, processes,
-                ShardWarnings.Of(machine));
+                ShardWarnings.Of(machine), Encodings: machine.DescribeEncodings());
         });
         return AddOutlook(DiscountUnreadable(AddDiskTolerance(status)), probed);
     }
@@ -91,25 +92,33 @@ internal sealed class NetworkSurvey(
     /// Sets the read tolerance to -1 if any process reports an unreadable blob. The normal calculation would miss this, because it assumes
     /// that nodes under repair can still serve reads.
     /// </summary>
-    private static NetworkStatusBody DiscountUnreadable(NetworkStatusBody status)
+    private NetworkStatusBody DiscountUnreadable(NetworkStatusBody status)
     {
         IEnumerable<ActiveProblemBody> problems = status.Processes.SelectMany(static process => process.Problems);
         if (!problems.Any(static problem => problem.Name == BlobsUnreadable.Name))
             return status;
+        bool areCompact = replica.Read(machine => status.ListUnreadableBlobs().All(blob => machine.IsCompact(BlobId.Parse(blob))));
         return status with
         {
-            Tolerance = status.Tolerance with { Reads = -1 },
-            DiskTolerance = status.DiskTolerance is { } disks ? disks with { Reads = -1 } : null,
+            Tolerance = Discount(status.Tolerance),
+            DiskTolerance = status.DiskTolerance is { } disks ? Discount(disks) : null,
         };
+
+        ToleranceBody Discount(ToleranceBody tolerance) =>
+            tolerance with { Reads = -1, FullReads = areCompact || tolerance.FullReads is null ? tolerance.FullReads : -1 };
     }
 
     private static NetworkStatusBody AddDiskTolerance(NetworkStatusBody status)
     {
         NodeDeviceBody[] devices = [.. status.Processes.SelectMany(static process => process.Devices ?? [])];
         bool isKnown = devices.Length > 0 && status.Ledger.CatchingUpTo is null;
+        bool hasCompactBlobs = status.Encodings?.Compact.Blobs > 0;
+        (string, int)[] weights = [.. status.Nodes.Select(static node => (node.Name, node.Shards))];
+        string? risk = hasCompactBlobs ? FailureTolerance.FindCompactRisk(weights, devices) : null;
         return status with
         {
-            DiskTolerance = isKnown ? FailureTolerance.OfDisks(status.Nodes, status.Shards, devices) : null,
+            DiskTolerance = isKnown ? FailureTolerance.OfDisks(status.Nodes, status.Shards, devices, hasCompactBlobs) : null,
+            Warnings = risk is null ? status.Warnings : [.. status.Warnings ?? [], risk],
             Processes = [.. status.Processes.Select(static process => process with { Devices = null })],
         };
     }
@@ -162,7 +171,12 @@ internal sealed class NetworkSurvey(
     {
         Task<ProbeResult[]> asking = probe.QueryAsync(PossibleSources, CancellationToken.None);
         ProbeResult[] withDuties = await probe.QueryAsync(NodesWithDuties, CancellationToken.None);
-        IEnumerable<ProbeResult> sources = (await asking).Where(static result => result.Health?.ShardSummary.ReadOnly > 0);
+        ProbeResult[] former = await asking;
+
+        // A member attests without the compact blobs that it cannot recover, and any former member may have their columns.
+        if (replica.Read(machine => machine.HasCompactBlobs() && withDuties.Any(result => IsIncompleteMember(machine, result))))
+            former = [.. former, .. await probe.QueryAsync(RecentFormerMembers, CancellationToken.None)];
+        IEnumerable<ProbeResult> sources = former.Where(static result => result.Health?.ShardSummary.ReadOnly > 0);
         return [.. withDuties.UnionBy(sources, static result => result.Node.Id)];
     }
 
@@ -180,6 +194,12 @@ internal sealed class NetworkSurvey(
             .Take(MaxFormerMembers)
             .Select(static node => node.Id);
     }
+
+    private static IEnumerable<ObjectId> RecentFormerMembers(LedgerMachine machine) =>
+        CommitteeDirectory.ListFormerMembers(machine).Take(MaxFormerMembers).Select(static node => node.NodeId);
+
+    private static bool IsIncompleteMember(LedgerMachine machine, ProbeResult result) =>
+        machine.CurrentCommittee.Find(result.Node.Id) is { } member && result.Health?.CountIncomplete(member.Weight) != 0;
 
     private static bool IsFetching(LedgerMachine machine, CommitteeMember member) =>
         machine.FindNode(member.Node)!.LastSyncDone < machine.Epoch

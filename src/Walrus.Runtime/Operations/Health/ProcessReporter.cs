@@ -16,10 +16,13 @@ internal sealed record ProcessIdentity(string Name, string[] Roles, IReadOnlyDic
 /// <summary>Describes the disks of this process's nodes, without waiting for any of them.</summary>
 internal sealed record DiskReport(Func<NodeDeviceBody[]> ListDevices, Func<DiskBody[]?> ListDisks);
 
+/// <summary>Lists examples of the blobs that this process's nodes cannot recover.</summary>
+internal sealed record LossReport(Func<BlobId[]> ListBlobs);
+
 /// <summary>Describes this process.</summary>
 internal sealed class ProcessReporter(
     ProcessIdentity identity, HealthRegistry registry, LedgerReplica replica, NetworkClock clock,
-    JobRegistry? jobs = null, OutlookRegistry? outlook = null, DiskReport? disks = null)
+    JobRegistry? jobs = null, OutlookRegistry? outlook = null, DiskReport? disks = null, LossReport? losses = null)
 {
     public ProcessStatusBody Report()
     {
@@ -29,11 +32,13 @@ internal sealed class ProcessReporter(
         OutlookBody[]? entries = outlook?.Describe();
         DiskBody[]? listed = disks?.ListDisks();
         NodeDeviceBody[]? devices = disks?.ListDevices();
+        bool hasLosses = problems.Any(static problem => problem.Name == NetworkSurvey.BlobsUnreadable.Name);
+        string[]? unreadable = hasLosses ? losses?.ListBlobs().Select(static blob => blob.ToString()).ToArray() : null;
         return replica.Read(machine => new ProcessStatusBody(
             identity.Name, Answers: true, identity.Roles, replica.IsLed, machine.Head.Height,
             [.. identity.Accounts.Select(account =>
                 new FundsBody(account.Key, account.Value, machine.FindAccount(account.Value)?.Balance ?? 0))],
-            problems, running, entries, listed, devices));
+            problems, running, entries, listed, devices, unreadable));
     }
 
     private JobBody Describe(JobStatus job)

@@ -1,5 +1,6 @@
 using Walrus.Client.Json;
 using Walrus.Core.Parameters;
+using Walrus.Grains.Health;
 
 namespace Walrus.Grains.Outlook;
 
@@ -27,14 +28,16 @@ internal static class ClusterOutlook
 
     public static OutlookBody DescribeRedundancy(int held, int shards, ToleranceBody tolerance)
     {
-        int toRead = new RedStuffParameters(shards).PrimarySymbols;
+        bool hasCompactBlobs = tolerance.FullReads is not null;
+        int toRead = StoredEncodings.ShardsToRead(shards, hasCompactBlobs);
+        bool hasNoMargin = hasCompactBlobs && held < shards && tolerance.Reads <= 0;
         string level = held < toRead ? OutlookBody.Critical
-            : held < ShardWeights.MinCorrect(shards) || tolerance.Writes < 0 ? OutlookBody.Warning
+            : held < ShardWeights.MinCorrect(shards) || tolerance.Writes < 0 || hasNoMargin ? OutlookBody.Warning
             : OutlookBody.Ok;
         return new OutlookBody(
             OutlookBody.Redundancy, "shards", "Redundancy", level, $"{held} of {shards} shards hold their data. {tolerance.Describe()}",
             LosesData: true,
-            Consequence: $"A blob needs {toRead} shards to be read or rebuilt.",
+            Consequence: $"A {(hasCompactBlobs ? "compact blob" : "blob")} needs {toRead} shards to be read or rebuilt.",
             Remedy: "Start the nodes that are down, and let repairs finish before you stop another.");
     }
 

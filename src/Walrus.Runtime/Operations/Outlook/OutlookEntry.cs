@@ -48,6 +48,9 @@ internal sealed record OutlookEntry(OutlookKind Kind, string Name, string Title,
     /// <summary>The account whose balance is <see cref="Left"/>. Only its payments for storage and fees then enter the history.</summary>
     public Address? Account { get; init; }
 
+    /// <summary>Whether <see cref="Left"/> is space for slivers, whose use depends on the encoding.</summary>
+    public bool HoldsSlivers { get; init; }
+
     /// <summary>Whether it is too early for a forecast.</summary>
     public bool LacksHistory { get; init; }
 

@@ -1,3 +1,4 @@
+using Walrus.Client.Json;
 using Walrus.Client.Text;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
@@ -9,7 +10,7 @@ namespace Walrus.Grains.Outlook;
 /// <summary>Reads every source, adds forecasts from the history, and publishes the result.</summary>
 internal sealed class OutlookJob(
     IEnumerable<IOutlookSource> sources, OutlookHistory history, OutlookRegistry registry, SpendingMeter spending, LedgerReplica replica,
-    NetworkClock clock) : IJob
+    FallbackForecast fallback, NetworkClock clock) : IJob
 {
     private static readonly Problem Failing = new("outlook_failing") { Grace = TimeSpan.FromMinutes(1) };
     private static readonly TimeSpan SourceTimeout = TimeSpan.FromSeconds(30);
@@ -80,13 +81,16 @@ internal sealed class OutlookJob(
         IReadOnlyList<Reading> readings = history.Add(series, new Reading(time.GetUtcNow(), amount));
         bool isBalance = entry.Kind is OutlookKind.Account or OutlookKind.Gas;
         double? rate = isBalance ? Forecast.DailySpending(readings) : Forecast.DailyUse(readings);
-        if (rate is not { } perDay)
+        if (rate is not { } measured)
             return entry with { LacksHistory = true };
 
+        EncodingsBody stored = replica.Read(StoredEncodings.DescribeEncodings);
+        double perDay = entry.HoldsSlivers ? fallback.Correct(series, measured, stored.Full.Bytes, stored.Compact.Bytes) : measured;
         DateTimeOffset? forecast = Forecast.RunsOut(left, perDay, clock.GetUtcNow());
         if (forecast is null || entry.RunsOut <= forecast)
             return entry;
-        return entry with { RunsOut = forecast, State = entry.State + DescribeRate(entry.Kind, perDay) };
+        string note = perDay > measured ? " New data is counted as full blobs while a node is down." : "";
+        return entry with { RunsOut = forecast, State = entry.State + DescribeRate(entry.Kind, perDay) + note };
     }
 
     private static string DescribeRate(OutlookKind kind, double perDay) => kind switch

@@ -13,6 +13,9 @@ namespace Walrus.Grains.Ledger;
 /// </summary>
 public sealed class CommitteeDirectory(LedgerReplica replica)
 {
+    // This limit is needed because anybody can register nodes.
+    private const int MaxFormerMembers = 64;
+
     private static readonly Uri Nowhere = new("http://node.invalid");
 
     // Read and written under the replica's lock.
@@ -39,6 +42,20 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
     /// <summary>Returns the shards that the current committee assigns to the node with this name.</summary>
     public ImmutableArray<ShardIndex> ShardsOf(string node) => Find(node)?.Shards ?? [];
 
+    /// <summary>Lists the nodes that have left the committee and may still hold slivers, the most recent first.</summary>
+    internal static ImmutableArray<Walrus.Client.Committees.CommitteeMember> ListFormerMembers(LedgerMachine machine) =>
+    [
+        .. machine.Nodes()
+            .Where(node => node.LastSyncDone.Value > 0 && machine.CurrentCommittee.Find(node.Id) is null)
+            .Where(static node => AddressOf(node) != Nowhere)
+            .OrderByDescending(static node => node.LastSyncDone.Value)
+            .Take(MaxFormerMembers)
+            .Select(DescribeFormer),
+    ];
+
+    private static Walrus.Client.Committees.CommitteeMember DescribeFormer(StorageNode node) =>
+        new(node.Id, node.Name, AddressOf(node), node.BlsKey.Bytes, []) { NetworkKey = node.NetworkKey };
+
     private CommitteeSnapshot Follow(LedgerMachine machine)
     {
         if (_current is not null && _height == machine.Head.Height)
@@ -62,7 +79,11 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
 
     private static CommitteeSnapshot Snapshot(
         LedgerMachine machine, RedStuffParameters parameters, Committee committee, CommitteeSnapshot? previous) =>
-        new(committee.Epoch, parameters, committee.Members.Select(member => Describe(machine, member))) { Previous = previous };
+        new(committee.Epoch, parameters, committee.Members.Select(member => Describe(machine, member)))
+        {
+            Previous = previous,
+            FormerMembers = ListFormerMembers(machine),
+        };
 
     // The ledger accepts any host name. A node with an invalid URL is treated as unreachable.
     private static Uri AddressOf(StorageNode node) => Uri.TryCreate(node.Url, UriKind.Absolute, out Uri? url) ? url : Nowhere;

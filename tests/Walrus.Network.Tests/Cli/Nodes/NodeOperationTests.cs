@@ -2,6 +2,7 @@ using System.Text.Json;
 using Walrus.Cli.Nodes;
 using Walrus.Cli.Tests.Support;
 using Walrus.Ledger.Networks;
+using Walrus.Node.Tests;
 using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Nodes;
@@ -14,6 +15,14 @@ public sealed class NodeOperationTests : IAsyncDisposable
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     public ValueTask DisposeAsync() => _live.DisposeAsync();
+
+    [Fact]
+    public async Task Retiring_a_node_warns_if_compact_blobs_would_lose_their_protection()
+    {
+        await CompactBlob.StoreAsync((await _live.GetAsync()).Gateway, 100);
+        CliRun kept = await _live.RunAsync("n", ["node", "retire", "node-1", "--keys", _live.WriteKeys()]);
+        Assert.Contains("lose all compact blobs", kept.Error, StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task The_operator_of_all_nodes_can_change_a_price_a_parameter_and_a_feature()

@@ -22,6 +22,18 @@ public sealed class NetworkHealthTests
         Assert.Equal(100 - 10 * away, health.Answering);
     }
 
+    [Theory]
+    [InlineData(2, "Your data is safe", "Reads and writes work.")]
+    [InlineData(3, "Redundancy is low", "Reads and writes work.")]
+    [InlineData(4, "Compact blobs are unavailable until more nodes are up", "Only reads of full blobs work.")]
+    [InlineData(7, "Data is unavailable until more nodes are up", "Reads and writes fail.")]
+    public void The_summary_describes_the_weakest_stored_encoding(int away, string headline, string sentence)
+    {
+        NetworkMoment moment = Ledger.Take([.. Enumerable.Range(0, away)]);
+        NetworkHealth health = NetworkHealth.Of(moment with { Ledger = moment.Ledger with { HasCompactBlobs = true } });
+        Assert.Equal((headline, $"{away} of 10 nodes are down. {sentence}"), (health.Headline, health.Sentence));
+    }
+
     [Fact]
     public void A_node_that_responds_but_does_not_vote_counts_as_failed()
     {

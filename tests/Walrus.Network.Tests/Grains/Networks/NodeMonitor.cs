@@ -39,8 +39,7 @@ internal static class NodeMonitor
     /// <summary>Describes the state of a blob on a node, and the size of the node's repair backlog.</summary>
     public static string Describe(WalrusTestNode node, BlobId blob)
     {
-        LocalNode local = node.Services.GetRequiredService<LocalNodes>().Get($"node-{node.Index}");
-        int backlog = node.Services.GetRequiredService<NodeHealers>().For(local).Backlog;
+        int backlog = HealerOf(node).Backlog;
         return node.Services.GetRequiredService<LedgerReplica>().Read(machine =>
             $"Node {node.Index} at event {machine.NextEventPosition}: certified {machine.IsCertified(blob)}, "
             + $"{node.Store.ListSlivers(blob).Count} slivers, {backlog} to heal.");
@@ -49,8 +48,7 @@ internal static class NodeMonitor
     /// <summary>Waits until the node has the blob's metadata and the slivers for all its shards.</summary>
     public static Task EventuallyHoldsAsync(WalrusNetwork network, int index, BlobId blob) => Until(
         $"node {index} holds what it owes of blob {blob}",
-        () => network.Nodes[index].Store.ContainsMetadata(blob)
-            && Member(network, index).Shards.All(shard => network.Nodes[index].Store.HoldsPair(blob, shard)));
+        () => network.Nodes[index].Store.HoldsAll(network.Ledger, blob, Member(network, index).Shards));
 
     /// <summary>Waits until every committee member has its slivers of the blob.</summary>
     public static async Task EventuallyAllHoldAsync(WalrusNetwork network, BlobId blob)
@@ -77,7 +75,7 @@ internal static class NodeMonitor
             blob, BcsFormat.FromBytes<BlobMetadataWithId>(metadata.Memory.Span).Metadata, Committee(network).Parameters);
         foreach (ShardIndex shard in Member(network, index).Shards)
         {
-            foreach (Axis axis in new[] { Axis.Primary, Axis.Secondary })
+            foreach (Axis axis in verified.Axes)
             {
                 using PooledBytes sliver = await GetAsync(network, new SliverKey(blob, shard, axis));
                 SliverVerifier.Verify(Sliver.FromBytes(sliver.Memory, axis), verified);
@@ -95,6 +93,9 @@ internal static class NodeMonitor
         .Select(shard => Committee(network).Previous!.HolderOf(shard).Name)
         .Select(name => network.Nodes.Single(node => node.Name == name).Index)
         .Distinct();
+
+    public static NodeHealer HealerOf(WalrusTestNode node) =>
+        node.Services.GetRequiredService<NodeHealers>().For(node.Services.GetRequiredService<LocalNodes>().Get(node.Name));
 
     public static CommitteeSnapshot Committee(WalrusNetwork network) =>
         network.Services(0).GetRequiredService<CommitteeDirectory>().Current;

@@ -2,10 +2,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Bcs;
+using Walrus.Core.Compact;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
+using Walrus.Core.Parameters;
 using Walrus.Core.Recovery;
 using Walrus.Core.Slivers;
 using Walrus.Grains.Ledger;
@@ -16,7 +18,7 @@ using Walrus.Testing;
 namespace Walrus.Node.Tests.Healing;
 
 /// <summary>
-/// Stores and certifies a blob in which one primary sliver is inconsistent with the secondary slivers. Each sliver is valid on its own.
+/// Stores and certifies a blob in which one primary sliver is inconsistent with the other slivers. Each sliver is valid on its own.
 /// </summary>
 internal sealed class DishonestWriter
 {
@@ -26,20 +28,18 @@ internal sealed class DishonestWriter
     private readonly Sliver _foreign;
     private readonly VerifiedBlobMetadata _metadata;
 
-    public DishonestWriter(WalrusNetwork network, byte[] bytes, int row)
+    public DishonestWriter(WalrusNetwork network, byte[] bytes, int row, EncodingType encoding = EncodingType.RS2)
     {
         _network = network;
         _committee = network.Services(0).GetRequiredService<CommitteeDirectory>().Current;
-        _slivers = new MemorySliverSink(_committee.Parameters, bytes.Length);
-        VerifiedBlobMetadata honest = new BlobEncoder(_committee.Parameters).Encode(new MemoryBlobSource(bytes), _slivers);
+        _slivers = new MemorySliverSink(_committee.Parameters, bytes.Length, encoding, pairs: null);
+        BlobEncoder encoder = new(_committee.Parameters) { EncodingType = encoding };
+        BlobMetadata honest = encoder.Encode(new MemoryBlobSource(bytes), _slivers).Metadata;
         Sliver original = _slivers[new SliverPairIndex(row), Axis.Primary];
         byte[] data = original.Data.ToArray();
         data[^1] ^= 1;
         _foreign = new Sliver(Axis.Primary, original.Index, original.SymbolSize, data);
-        Bytes32 root = new SliverExpansion(_foreign, _committee.Parameters).Root;
-        BlobMetadata altered = new(
-            honest.Metadata.EncodingType, honest.Metadata.UnencodedLength,
-            honest.Metadata.Pairs.SetItem(row, honest.Metadata.Pairs[row] with { PrimaryRoot = root }));
+        BlobMetadata altered = ReplaceRoot(honest, row);
         _metadata = VerifiedBlobMetadata.Verify(altered.ComputeBlobId(), altered, _committee.Parameters);
     }
 
@@ -53,18 +53,26 @@ internal sealed class DishonestWriter
         IServiceProvider services = _network.Services(0);
         AccountSubmitter account =
             services.GetRequiredService<AccountSubmitters>().For(services.GetRequiredService<ProcessAccount>().Account);
-        ulong size = (ulong)_metadata.Parameters.EncodedLength(_metadata.UnencodedLength);
+        ulong size = (ulong)_metadata.Parameters.EncodedLength(_metadata.UnencodedLength, _metadata.EncodingType);
         TransactionEffects registered = await account.SubmitAsync(new TransactionBuilder()
             .Add(new ReserveSpace(size, 3), out ObjectArgument space)
             .Add(new RegisterBlob(
                 space, Blob, _metadata.Metadata.ComputeRoot(), (ulong)_metadata.UnencodedLength,
-                (byte)EncodingType.RS2, Deletable: false)));
+                (byte)_metadata.EncodingType, Deletable: false)));
         ConfirmationAggregator collected = new(
             _committee.Certifying, new ProtocolMessage(_committee.Epoch, new StorageConfirmation(Blob, BlobPersistence.Permanent)));
         for (ushort index = 0; index < _committee.Members.Length; index++)
             collected.Add(index, await UploadAsync(_committee.Members[index], services.GetRequiredService<StorageNodeClients>()));
         Certificate certificate = collected.TryCertify()!.ForLedger(_committee.Members.Length);
         await account.SubmitAsync(new TransactionBuilder().Add(new CertifyBlob(registered.Created[^1], certificate)));
+    }
+
+    private BlobMetadata ReplaceRoot(BlobMetadata honest, int row)
+    {
+        if (honest.EncodingType == EncodingType.Compact)
+            return new(honest.UnencodedLength, honest.ColumnRoots.SetItem(row, CompactColumns.TreeOf(_foreign).Root), honest.RowHashes);
+        Bytes32 root = new SliverExpansion(_foreign, _committee.Parameters).Root;
+        return new(honest.EncodingType, honest.UnencodedLength, honest.Pairs.SetItem(row, honest.Pairs[row] with { PrimaryRoot = root }));
     }
 
     private async Task<SignedMessage> UploadAsync(CommitteeMember member, StorageNodeClients clients)
@@ -76,7 +84,8 @@ internal sealed class DishonestWriter
         {
             Sliver primary = pair.Value == _foreign.Index.Value ? _foreign : _slivers[pair, Axis.Primary];
             await node.PutSliverAsync(Blob, pair, Axis.Primary, primary.ToBytes(), test);
-            await node.PutSliverAsync(Blob, pair, Axis.Secondary, _slivers[pair, Axis.Secondary].ToBytes(), test);
+            if (!_metadata.IsCompact)
+                await node.PutSliverAsync(Blob, pair, Axis.Secondary, _slivers[pair, Axis.Secondary].ToBytes(), test);
         }
 
         return await node.GetConfirmationAsync(Blob, BlobPersistence.Permanent, TimeSpan.Zero, test);

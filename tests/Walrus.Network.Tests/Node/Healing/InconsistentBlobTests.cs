@@ -4,10 +4,13 @@ using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
 using Walrus.Core.Recovery;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Tests.Networks;
+using Walrus.Node.Healing;
+using Walrus.Node.Recovery;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
@@ -23,12 +26,13 @@ public sealed class InconsistentBlobTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(40_000)]
-    [InlineData(20)]
-    public async Task A_node_that_detects_an_inconsistent_blob_during_recovery_invalidates_it(int length)
+    [InlineData(40_000, EncodingType.RS2)]
+    [InlineData(20, EncodingType.RS2)]
+    [InlineData(40_000, EncodingType.Compact)]
+    public async Task A_node_that_detects_an_inconsistent_blob_during_recovery_invalidates_it(int length, EncodingType encoding)
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 2, Seed = 51 });
-        DishonestWriter writer = new(network, Content.Of(length, length), Row);
+        DishonestWriter writer = new(network, Content.Of(length, length), Row, encoding);
         await writer.StoreAsync();
         BlobId blob = writer.Blob;
         Assert.True(network.Ledger.Read(machine => machine.IsCertified(blob)));
@@ -68,6 +72,38 @@ public sealed class InconsistentBlobTests
             () => node.PostInconsistencyProofAsync(
                 new BlobId(new byte[32]), new InconsistencyProof(Axis.Primary, new SliverIndex(1), []), Test));
         Assert.Equal((400, StorageNodeReason.MetadataNotFound), (refused.HttpStatus, refused.Reason));
+    }
+
+    [Fact]
+    public async Task A_node_checks_a_compact_blob_only_for_a_member_and_does_not_sign_unless_it_is_inconsistent()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10 });
+        CompactBlob blob = await CompactBlob.StoreAsync(network.Gateway, 5_000), other = await CompactBlob.StoreAsync(network.Gateway, 9);
+        CompactRecovery recovery = network.Services(0).GetRequiredService<CompactRecovery>();
+        StorageNodeClient judge = NodeMonitor.Client(network, 0);
+        ObjectId signer = network.Nodes[1].Id;
+
+        Assert.Contains("not a member", await ClaimAsync(blob.Id, member: default, blob.Id), StringComparison.Ordinal);
+        Assert.Contains("not signed by", await ClaimAsync(blob.Id, network.Nodes[2].Id, blob.Id), StringComparison.Ordinal);
+        Assert.Contains("does not declare", await ClaimAsync(blob.Id, signer, other.Id), StringComparison.Ordinal);
+        Assert.Equal(0, recovery.Decodes);
+
+        Assert.Contains("is consistent", await ClaimAsync(blob.Id, signer, blob.Id), StringComparison.Ordinal);
+        Assert.Contains("is consistent", await ClaimAsync(blob.Id, signer, blob.Id), StringComparison.Ordinal);
+        Assert.Equal(1, recovery.Decodes);
+
+        await network.Nodes[2].StopAsync();
+        await network.Nodes[3].StopAsync();
+        Assert.Contains("too few columns", await ClaimAsync(other.Id, signer, other.Id), StringComparison.Ordinal);
+
+        async Task<string> ClaimAsync(BlobId target, ObjectId member, BlobId named)
+        {
+            LocalNode node = network.Services(0).GetRequiredService<LocalNodes>().Get("node-1");
+            var statement = SignedMessage.Sign(node.ProtocolKey, NodeMonitor.Committee(network).Epoch, new InvalidBlobIdMessage(named));
+            byte[] claim = BcsFormat.ToBytes(new InconsistencyClaim(member, statement));
+            Task request = judge.PostInconsistencyEvidenceAsync(target, Axis.Primary, claim, Test);
+            return (await Assert.ThrowsAsync<StorageNodeRefusedException>(() => request)).Message;
+        }
     }
 
     private static async Task AssertNeverAcceptedAgainAsync(WalrusNetwork network, CommitteeSnapshot committee, DishonestWriter writer)

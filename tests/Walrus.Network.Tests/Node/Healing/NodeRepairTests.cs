@@ -120,7 +120,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
 
         await Until("the node has attested", () => Record.LastSyncDone.Value == 2);
         await NodeMonitor.AssertServesAsync(_network, Node.Index, blobs[2]);
-        string expected = $"The restored ledger lists 1 blob that most nodes lack, such as {blobs[1]}.";
+        string expected = $"The restored ledger lists 1 blob that too many nodes lack, such as {blobs[1]}.";
         await Until("the outlook names it", async () => (await ReadOutlookAsync()).Any(entry => entry.State == expected));
     }
 

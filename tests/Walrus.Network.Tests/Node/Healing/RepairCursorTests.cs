@@ -28,4 +28,19 @@ public sealed class RepairCursorTests
 
         Assert.Equal(owedUntil, RepairCursor.FromBytes(cursor.ToBytes())!.Settle().OwedUntil);
     }
+
+    [Fact]
+    public void Unrecoverable_compact_blobs_are_never_merged_with_blobs_that_can_be_repaired()
+    {
+        RepairCursor cursor = new();
+        for (ulong position = 0; position < 100; position += 2)
+        {
+            cursor = cursor.Postpone(RepairRange.Of(position));
+            cursor = cursor.Postpone(RepairRange.Of(position + 1) with { IsLost = true, Scope = RepairScope.Compact });
+        }
+
+        RepairCursor saved = RepairCursor.FromBytes(cursor.ToBytes())!;
+        Assert.Equal((RepairCursor.MaxLaterRanges, 100), (saved.Later.Count, saved.Left));
+        Assert.Equal(50, saved.Later.Where(range => range is { IsLost: true, Scope: RepairScope.Compact }).Sum(range => range.Blobs));
+    }
 }

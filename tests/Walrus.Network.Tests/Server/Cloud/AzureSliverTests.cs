@@ -14,6 +14,7 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
+using Walrus.Node.Tests;
 using Walrus.Storage.Slivers;
 using Walrus.Storage.Slivers.Bundles;
 using Walrus.Support.Servers;
@@ -65,6 +66,16 @@ public sealed class AzureSliverTests : IAsyncDisposable
         int needed = Array.FindIndex(StoresOf(server), store => store.ContainsSliver(firstRow));
         await server.Services.GetRequiredService<NodeControls>().StopAsync(needed, CancellationToken.None);
         AssertAtMost(24, "first read with a node down", await ReadAsync(server, second, other));
+    }
+
+    [Fact]
+    public async Task A_compact_blob_is_scrubbed_healed_and_read_with_a_node_down()
+    {
+        await using HostedServer server = await StartAsync(_data.Path, "--nodes", "4", "--epoch", OldNetwork.Epoch);
+        CompactBlob blob = await CompactBlob.StoreAsync(server.Gateway, 1_000_000);
+        await blob.AssertScrubHealsAsync(server.Services);
+        await server.Services.GetRequiredService<NodeControls>().StopAsync(1, CancellationToken.None);
+        await blob.AssertReadsAsync(server.Gateway);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Walrus.Client.Json;
+using Walrus.Node.Tests;
 
 namespace Walrus.Server.Tests.Disks;
 
@@ -43,6 +44,28 @@ public sealed class ReplacedDiskTests : IAsyncLifetime
         Replace(_disks[3]);
         await _server.RestartAsync(_disks);
         await _server.AssertAllBlobsReadAsync();
+    }
+
+    [Fact]
+    public async Task Compact_blobs_allow_fewer_disks_to_be_replaced_and_are_healed_and_scrubbed()
+    {
+        await _server.RestartAsync(_disks);
+        CompactBlob blob = await CompactBlob.StoreAsync(_server.Gateway, 200_000);
+        Assert.Equal(new ToleranceBody(Writes: 1, Reads: 1, FullReads: 2), (await _server.WaitUntilHealthyAsync()).DiskTolerance);
+        await _server.StopAsync();
+
+        SimulatedDisk[] blank = Array.ConvertAll(_disks[..2], Replace);
+        Assert.Contains("a compact blob needs", await _server.RefusalAsync(_disks), StringComparison.Ordinal);
+        blank[0].Unplug();
+        _disks[0].PlugIn();
+        await _server.RestartAsync(_disks);
+        await _server.WaitUntilHealthyAsync();
+        await blob.AssertScrubHealsAsync(_server.Services);
+
+        await _server.RestartAsync(_disks[..3]);
+        await _server.Gateway.WaitForAsync("the disk is empty", status => status.Disk(_disks[3].Folder).State == DiskBody.Empty);
+        Assert.Contains("compact blobs would not survive its loss", await _server.Gateway.PrintStatusAsync(), StringComparison.Ordinal);
+        await blob.AssertReadsAsync(_server.Gateway);
     }
 
     [Fact]

@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Grains.Nodes.Shards;
+
+/// <summary>
+/// Tracks which compact blobs of a node's former shards their new owners have confirmed. An attestation is not enough, because a node
+/// attests without the compact blobs that it cannot recover. This class is thread-safe.
+/// </summary>
+internal sealed class ColumnHandover
+{
+    private readonly ConcurrentDictionary<ShardIndex, FormerShard> _shards = new();
+    private bool _hasNewlyConfirmed;
+
+    public FormerShard[] Unconfirmed => [.. _shards.Values.Where(static shard => !shard.IsConfirmed)];
+
+    /// <summary>A sentence that says what the handover is waiting for, or null.</summary>
+    public string? Obstacle { get; set; }
+
+    /// <summary>Sets the former shards for a new epoch. A shard that has returned to the node loses its progress.</summary>
+    public void Track(IReadOnlySet<ShardIndex> shards, ulong nextEventPosition)
+    {
+        foreach (ShardIndex gone in _shards.Keys.Where(shard => !shards.Contains(shard)))
+            _shards.TryRemove(gone, out _);
+        foreach (ShardIndex shard in shards)
+            _shards.TryAdd(shard, new FormerShard(shard, nextEventPosition));
+    }
+
+    public bool IsConfirmed(ShardIndex shard) => _shards.GetValueOrDefault(shard) is { IsConfirmed: true };
+
+    public void Confirm(FormerShard[] shards)
+    {
+        Array.ForEach(shards, static shard => shard.IsConfirmed = true);
+        Volatile.Write(ref _hasNewlyConfirmed, true);
+    }
+
+    /// <summary>Returns whether any shard was confirmed since the last call.</summary>
+    public bool TakeNewlyConfirmed() => Interlocked.Exchange(ref _hasNewlyConfirmed, false);
+}
+
+/// <summary>The progress of the handover of one shard.</summary>
+internal sealed class FormerShard(ShardIndex index, ulong end)
+{
+    public ShardIndex Index => index;
+
+    /// <summary>Blobs that were certified from this event position on were uploaded to a later owner.</summary>
+    public ulong End => end;
+
+    /// <summary>The event position before which all compact blobs are confirmed.</summary>
+    public ulong Position { get; set; }
+
+    public bool IsConfirmed { get; set; }
+}

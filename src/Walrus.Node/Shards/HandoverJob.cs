@@ -1,0 +1,117 @@
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Committees;
+using Walrus.Client.StorageNodes;
+using Walrus.Client.Work;
+using Walrus.Core;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Grains.Challenges;
+using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger;
+using Walrus.Ledger.Queries;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Grains.Nodes.Shards;
+
+/// <summary>
+/// Advances each node's <see cref="ColumnHandover"/>. Once every member has attested, it asks the owners of the node's former shards to
+/// confirm each compact blob, at a rate of at most one page per owner and second.
+/// </summary>
+internal sealed class HandoverJob(
+    LocalNodes nodes, NodeHealers healers, LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients,
+    BoundedWork work, ReadPause pause, IGrainFactory grains, ILogger<HandoverJob> logger) : IJob
+{
+    private const int PageSize = 64;
+
+    public JobOptions Options { get; } = new("node_handover");
+
+    public TimeSpan Period => TimeSpan.FromSeconds(1);
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        if (pause.IsOn || replica.IsBehind)
+            return StepResult.Done;
+        bool hasCompactBlobs = replica.Read(StoredEncodings.HasCompactBlobs);
+        foreach (LocalNode node in nodes.All.Where(static node => !node.Stopped))
+        {
+            ColumnHandover handover = healers.For(node).Handover;
+            bool hasWork = hasCompactBlobs && handover.Unconfirmed.Length > 0;
+            handover.Obstacle = hasWork ? await AdvanceAsync(node, handover, cancellationToken) : null;
+        }
+
+        return StepResult.Done;
+    }
+
+    /// <summary>Returns the statement that confirms a blob, or null if the blob has ended.</summary>
+    private static StorageConfirmation? FindConfirmation(LedgerMachine machine, BlobId blob)
+    {
+        if (machine.FindBlob(blob) is not { } info || !info.IsCertified(machine.Epoch))
+            return null;
+        ObjectId? deletable = info.Objects.Values.FirstOrDefault(item => item.Deletable && item.End > machine.Epoch)?.Id;
+        return new StorageConfirmation(blob, new BlobPersistence(deletable));
+    }
+
+    /// <summary>Processes one page for each owner, and returns what the handover is waiting for, or null.</summary>
+    private async Task<string?> AdvanceAsync(LocalNode node, ColumnHandover handover, CancellationToken cancellationToken)
+    {
+        CommitteeSnapshot committee = committees.Current;
+        CommitteeMember? late = replica.Read(machine =>
+            committee.Members.FirstOrDefault(member => machine.FindNode(member.NodeId)?.LastSyncDone != committee.Epoch));
+        if (late is not null)
+            return $"Compact blobs are kept until every node has its shards, and {late.Name} does not.";
+
+        string? obstacle = null;
+        foreach (var owned in handover.Unconfirmed.GroupBy(shard => committee.HolderOf(shard.Index)))
+        {
+            if (owned.Key.Name != node.Name && await ConfirmPageAsync(node, [.. owned], committee, cancellationToken) is { } blob)
+                obstacle = $"{owned.Key.Name} has not confirmed the compact blob {blob}.";
+        }
+
+        return obstacle;
+    }
+
+    /// <summary>Processes the next page for shards with the same owner, and returns the blob that it does not confirm, or null.</summary>
+    private async Task<BlobId?> ConfirmPageAsync(
+        LocalNode node, FormerShard[] shards, CommitteeSnapshot committee, CancellationToken cancellationToken)
+    {
+        CommitteeMember owner = committee.HolderOf(shards[0].Index);
+        ulong from = shards.Min(static shard => shard.Position);
+        IReadOnlyList<CertifiedBlob> page = replica.Read(machine => machine.CompactBlobs(from, PageSize));
+        foreach (CertifiedBlob blob in page)
+        {
+            bool isHeld = shards.Any(shard => node.Store.ContainsSliver(new SliverKey(blob.BlobId, shard.Index, Axis.Primary)));
+            if (isHeld && !await IsConfirmedAsync(blob.BlobId, owner, committee, cancellationToken))
+                return blob.BlobId;
+            Array.ForEach(shards, shard => shard.Position = Math.Max(shard.Position, blob.Position + 1));
+        }
+
+        if (page.Count < PageSize || shards.All(static shard => shard.Position >= shard.End))
+        {
+            healers.For(node).Handover.Confirm(shards);
+            NodeDriver.TryWakeAsync(grains, node, logger).Ignore();
+        }
+
+        return null;
+    }
+
+    private async Task<bool> IsConfirmedAsync(
+        BlobId blob, CommitteeMember owner, CommitteeSnapshot committee, CancellationToken cancellationToken)
+    {
+        if (replica.Read(machine => FindConfirmation(machine, blob)) is not { } expected)
+            return true;
+        try
+        {
+            StorageNodeClient client = clients.For(owner);
+            SignedMessage signed = await client.GetConfirmationAsync(blob, expected.Persistence, TimeSpan.Zero, cancellationToken);
+            CertifyingMember signer = committee.Certifying.Members[committee.Members.IndexOf(owner)];
+            await work.RunAsync(() => signed.Verify(signer.Key), cancellationToken);
+            return signed.SerializedMessage.Span.SequenceEqual(new ProtocolMessage(committee.Epoch, expected).ToBytes());
+        }
+        catch (Exception failure) when (failure is StorageNodeException or ProtocolException)
+        {
+            return false;
+        }
+    }
+}

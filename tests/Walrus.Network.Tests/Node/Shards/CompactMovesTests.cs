@@ -1,0 +1,54 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Committees;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Nodes.Shards;
+using Walrus.Grains.Tests.Networks;
+using Walrus.Node.Healing;
+using Walrus.Storage.Slivers;
+using Walrus.Testing;
+using NodeVotes = Walrus.Ledger.Committees.NodeVotes;
+
+namespace Walrus.Node.Tests.Shards;
+
+public sealed class CompactMovesTests
+{
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Columns_move_by_transfer_and_former_owners_keep_them_until_all_attest_and_the_new_owner_confirms()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Newcomers = 1, Shards = 31 });
+        CompactBlob blob = await CompactBlob.StoreAsync(network.Gateway, 100_000);
+        WalrusTestNode newcomer = network.Nodes[^1];
+        await newcomer.RegisterAsync(new NodeVotes(100, 2000, 0, 1UL << 36));
+        await network.Holder.StakeAsync(newcomer, 200_000_000_000_000_000);
+        await network.Clock.AdvanceEpochsAsync(1, Test);
+        await NodeMonitor.EventuallyAllAttestAsync(network);
+        await NodeMonitor.AssertServesAsync(network, newcomer.Index, blob.Id);
+        Assert.Equal(0, network.Services(0).GetRequiredService<CompactRecovery>().Decodes);
+
+        CommitteeSnapshot committee = NodeMonitor.Committee(network);
+        SliverKey column = new(blob.Id, NodeMonitor.Member(network, newcomer.Index).Shards[0], Axis.Primary);
+        WalrusTestNode former = network.Nodes.Single(node => node.Name == committee.Previous!.HolderOf(column.Shard).Name);
+        WalrusTestNode absent = network.Nodes.First(node => node != former);
+        ColumnHandover handover = NodeMonitor.HealerOf(former).Handover;
+        await absent.StopAsync();
+        await network.Clock.AdvanceEpochsAsync(1, Test);
+        await Until("the handover waits for the absent node", () => handover.Obstacle?.Contains($"{absent.Name} does not") == true);
+
+        await newcomer.Store.DeleteSliverAsync(column, Test);
+        await absent.StartAsync();
+        await Until("the handover waits for the blob", () => handover.Obstacle?.Contains($"{blob.Id}") == true);
+        Assert.True(former.Store.ContainsSliver(column));
+
+        // The current owners are left with one column too few, so readers and healers need a former owner.
+        var others = network.Nodes.SkipLast(1).SelectMany(node => NodeMonitor.Member(network, node.Index).Shards, ValueTuple.Create);
+        foreach ((WalrusTestNode node, ShardIndex shard) in others.Take(committee.Parameters.MaxFaulty))
+            Assert.True(await node.Store.DeleteSliverAsync(column with { Shard = shard }, Test));
+        await blob.AssertReadsAsync(network.Gateway);
+
+        NodeMonitor.HealerOf(newcomer).Add(blob.Id);
+        await NodeMonitor.EventuallyAllHoldAsync(network, blob.Id);
+        await Until("the former owner has deleted the column", () => !former.Store.ContainsSliver(column));
+    }
+}

@@ -1,0 +1,49 @@
+using Walrus.Client.Json;
+using Walrus.Grains.Health;
+using Walrus.Grains.Outlook;
+using Walrus.Hosting.Health;
+
+namespace Walrus.Server.Tests;
+
+public sealed class CompactRiskTests
+{
+    [Theory]
+    [InlineData(1, 1, 1, null)]
+    [InlineData(3, 3, 3, "n0 holds 101 of 301")]
+    [InlineData(4, 1, 1, null)]
+    [InlineData(4, 2, 1, "The disk of n0, n2 holds 151 of 301")]
+    [InlineData(10, 3, 1, "The disk of n0, n3, n6, n9 holds 121 of 301")]
+    [InlineData(10, 4, 1, null)]
+    [InlineData(4, 4, 2, "The host of n0, n2 holds 151 of 301")]
+    [InlineData(4, 4, 4, null)]
+    public void A_layout_is_a_risk_if_only_full_blobs_survive_one_failure(int nodes, int disks, int hosts, string? unit)
+    {
+        IEnumerable<int> all = Enumerable.Range(0, nodes);
+        string? risk = FailureTolerance.FindCompactRisk(
+            [.. all.Select(node => ($"n{node}", 300 / nodes + (node == 0 ? 1 : 0)))],
+            [.. all.Select(node => new NodeDeviceBody($"n{node}", $"{node % disks}", $"{node % hosts}"))]);
+        Assert.Equal(unit is null ? null : $"{unit} shards, so compact blobs would not survive its loss.", risk);
+    }
+
+    [Fact]
+    public void Health_warns_against_a_rollout_once_no_further_node_may_stop()
+    {
+        Assert.Null(Explain(down: 2));
+        Assert.Contains("Stopping another node", Explain(down: 3), StringComparison.Ordinal);
+        Assert.Contains("Some may be unreadable", Explain(down: 4), StringComparison.Ordinal);
+
+        static string? Explain(int down) => CompactProblems.Explain(
+            [.. Enumerable.Range(0, 10).Select(node => new CompactProblems.MemberState($"n{node}", 10, node < down ? 0 : 10, true))]);
+    }
+
+    [Fact]
+    public void The_forecast_counts_full_blobs_while_a_node_is_down_but_does_not_count_them_twice()
+    {
+        FallbackForecast forecast = new();
+        Assert.Equal(100, forecast.Correct("disk", measured: 100, fullBytes: 0, compactBytes: 5));
+        forecast.IsFallingBack = true;
+        Assert.Equal(150, forecast.Correct("disk", measured: 100, fullBytes: 5, compactBytes: 5));
+        Assert.Equal(300, forecast.Correct("disk", measured: 100, fullBytes: 0, compactBytes: 5));
+        Assert.Equal(310, forecast.Correct("disk", measured: 310, fullBytes: 0, compactBytes: 5));
+    }
+}
