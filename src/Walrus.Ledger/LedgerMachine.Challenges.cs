@@ -84,6 +84,11 @@ public sealed partial class LedgerMachine
         return [.. challenged];
     }
 
+    /// <summary>Returns a round's <see cref="ChallengedBlobs"/> by encoding, or null if the round has not been opened.</summary>
+    internal SampledBlobs? SampleOf(int round) => Challenge.FindRound(round)?.Opening is { } opening
+        ? SampledBlobs.Split(ChallengedBlobs(round)!, blob => opening.GoneCompact.Contains(blob) || IsCompact(blob))
+        : null;
+
     /// <summary>
     /// Returns the number of a member's shards that would earn no reward if the epoch ended now. Returns 0 until a challenge round has
     /// finished.

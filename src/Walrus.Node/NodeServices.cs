@@ -33,7 +33,7 @@ internal static class NodeServices
         services.AddSingleton<FormerOwners>();
         services.AddSingleton<BundleTransfer>();
 
-        services.AddSingleton<ChallengeMembers>();
+        services.AddSingleton(CreateChallengeMembers);
         services.AddSingleton<Grains.Outlook.IOutlookSource, Challenges.ChallengeOutlook>();
         services.AddSingleton<NodeMaintenanceRegistry>().AddJob<ExpiryJob>().AddJob<AuditJob>().AddJob<HandoverJob>();
         services.AddHostedService<NodeDriver>();
@@ -43,6 +43,13 @@ internal static class NodeServices
     {
         ReadPause challenge = services.GetRequiredService<ReadPause>();
         return new RepairBudget(isPaused: () => challenge.IsOn, services.GetRequiredService<NetworkClock>().Underlying);
+    }
+
+    private static ChallengeMembers CreateChallengeMembers(IServiceProvider services)
+    {
+        ChallengeMembers members = ActivatorUtilities.CreateInstance<ChallengeMembers>(services);
+        members.Recovery = services.GetRequiredService<CompactRecovery>();
+        return members;
     }
 
     private static BlobRebuilder CreateRebuilder(IServiceProvider services)

@@ -82,6 +82,8 @@ public sealed class ChallengeAudit
         if (weight == 0)
             return reason;
         reason += $"; disputed by nodes with {weight} shards, where up to {_committee.Parameters.MaxFaulty} may be wrong";
+        if (_rounds[round].FindCompactFault(shard) is { } fault)
+            reason += $"; {fault}";
         PairVerdict[] verdicts = [.. _rounds[round].Judge(shard)];
         int right = verdicts.Count(static verdict => verdict == PairVerdict.Dispute);
         return verdicts.Length == 0 ? reason : $"{reason}; {right} of {verdicts.Length} disputes shown are right";

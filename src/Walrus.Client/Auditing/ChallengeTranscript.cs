@@ -106,7 +106,12 @@ public sealed record TranscriptSettlement(bool Applied, ImmutableArray<ShardInde
 /// <param name="Disputes">Pairs of shards that disagreed.</param>
 public sealed record TranscriptRound(
     byte Round, ImmutableArray<TranscriptBlob> Blobs, ImmutableArray<TranscriptAnswers> Answers,
-    ImmutableArray<TranscriptDispute> Disputes);
+    ImmutableArray<TranscriptDispute> Disputes)
+{
+    /// <summary>The evidence about compact blobs, or null if the round sampled none.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal CompactTranscript? Compact { get; set; }
+}
 
 /// <summary>A challenged blob.</summary>
 /// <param name="Id">The blob.</param>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Numerics;
 using Walrus.Core;
 using Walrus.Core.Bcs;
@@ -25,6 +26,7 @@ internal sealed class RoundAudit
     private readonly TranscriptCommittee _committee;
     private readonly TranscriptRound _round;
     private readonly ChallengeQuestion _question;
+    private readonly CompactAudit? _compact;
     private readonly Dictionary<ShardIndex, ShardAnswers> _answers = [];
 
     /// <summary>Verifies the round that <paramref name="opening"/> opened.</summary>
@@ -39,13 +41,14 @@ internal sealed class RoundAudit
             ?? throw Wrong("has no event");
         if (said.Seed != seed.Bytes)
             throw Wrong($"has the seed {seed.Bytes}, not {said.Seed}");
-        RequireBlobs(seed, said);
+        RequireBlobs(_round.Blobs, seed, said);
+        _compact = _round.Compact is { } compact ? ReadCompact(compact, seed, said) : null;
         _question = new ChallengeQuestion(
             committee.Parameters, seed.Bytes, _round.Blobs.Select(blob => (blob.Id, committee.Parameters.SymbolSize(blob.Size))));
-        foreach (TranscriptAnswers shown in _round.Answers)
+        IEnumerable<ShardAnswers> pairwise = _round.Answers.Select(static shown => new ShardAnswers(shown.Shard, shown.Answers));
+        foreach (ShardAnswers shown in pairwise.Concat(_compact?.Answers ?? []))
         {
-            if (shown.Answers.Length != committee.Parameters.Shards
-                || !_answers.TryAdd(shown.Shard, new ShardAnswers(shown.Shard, shown.Answers)))
+            if (shown.Answers.Length != committee.Parameters.Shards || !_answers.TryAdd(shown.Shard, shown))
                 throw Wrong($"shows answers of shard {shown.Shard} twice, or not with every shard");
         }
     }
@@ -64,6 +67,22 @@ internal sealed class RoundAudit
     /// <summary>Returns the verdict on each recorded dispute against a shard.</summary>
     /// <exception cref="ChallengeAuditException">The evidence does not match its dispute.</exception>
     public IEnumerable<PairVerdict> Judge(ShardIndex disputed) => _round.Disputes.Where(dispute => dispute.Shard == disputed).Select(Judge);
+
+    /// <summary>Describes what is wrong with a shard's symbols of compact blobs, or returns null if nothing wrong is shown.</summary>
+    public string? FindCompactFault(ShardIndex shard) => _answers.GetValueOrDefault(shard) is { } shown ? _compact?.FindFault(shown) : null;
+
+    private CompactAudit ReadCompact(CompactTranscript compact, ChallengeSeed seed, TranscriptOpening said)
+    {
+        RequireBlobs(compact.Blobs, seed, said);
+        try
+        {
+            return new CompactAudit(compact, _committee.Parameters, seed.Bytes);
+        }
+        catch (ProtocolException invalid)
+        {
+            throw Wrong($"has invalid evidence about compact blobs: {invalid.Message.TrimEnd('.')}");
+        }
+    }
 
     private PairVerdict Judge(TranscriptDispute dispute)
     {
@@ -144,7 +163,7 @@ internal sealed class RoundAudit
     }
 
     /// <summary>Checks that every listed blob is in a window. Checking that no blob is omitted would need the whole ledger.</summary>
-    private void RequireBlobs(ChallengeSeed seed, TranscriptOpening said)
+    private void RequireBlobs(ImmutableArray<TranscriptBlob> blobs, ChallengeSeed seed, TranscriptOpening said)
     {
         BigInteger length = ChallengeWindow.LengthFor(said.Eligible);
         Bytes32[] starts =
@@ -152,10 +171,10 @@ internal sealed class RoundAudit
             .. Enumerable.Range(0, (int)Math.Min(said.Windows, MaxWindows))
                 .Select(i => seed.WindowStart(new Epoch(_transcript.Epoch), default, (uint)i)).Order(),
         ];
-        for (int i = 0; i < _round.Blobs.Length; i++)
+        for (int i = 0; i < blobs.Length; i++)
         {
-            TranscriptBlob blob = _round.Blobs[i];
-            if (blob.Size < 0 || blob.Size > _committee.Parameters.MaxBlobSize || (i > 0 && _round.Blobs[i - 1].Id >= blob.Id))
+            TranscriptBlob blob = blobs[i];
+            if (blob.Size < 0 || blob.Size > _committee.Parameters.MaxBlobSize || (i > 0 && blobs[i - 1].Id >= blob.Id))
                 throw Wrong($"lists blob {blob.Id} out of order, or with an invalid size");
             int next = Array.BinarySearch(starts, blob.Id.Bytes);
             // All windows have the same length, so only the last window that starts before the blob needs to be checked.

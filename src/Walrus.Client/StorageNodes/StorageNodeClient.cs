@@ -244,13 +244,17 @@ public sealed class StorageNodeClient
     /// </exception>
     public async Task<ShardAnswers> GetChallengeAnswersAsync(Epoch epoch, ShardIndex shard, CancellationToken cancellation)
     {
-        int length = _parameters.Shards * Bytes32.Length;
-        using PooledBytes answers =
-            await GetExactlyAsync($"v1/challenges/{epoch}/answers/{shard}", length, cancellation).ConfigureAwait(false);
-        return new ShardAnswers(
-            shard,
-            [.. Enumerable.Range(0, _parameters.Shards)
-                .Select(i => new Bytes32(answers.Memory.Span.Slice(i * Bytes32.Length, Bytes32.Length)))]);
+        string path = $"v1/challenges/{epoch}/answers/{shard}";
+        int limit = _parameters.Shards * Bytes32.Length + CompactAnswer.MaxLength;
+        using PooledBytes answers = await _channel.GetBytesAsync(path, limit, _options.TransferTimeout, cancellation).ConfigureAwait(false);
+        try
+        {
+            return ShardAnswers.FromBytes(shard, _parameters.Shards, answers.Memory.Span);
+        }
+        catch (BcsException malformed)
+        {
+            throw new InvalidNodeAnswerException(Url, $"The challenge answers are malformed: {malformed.Message}");
+        }
     }
 
     /// <summary>Gets the unverified values from which one of the node's shards computed its answer for another shard.</summary>

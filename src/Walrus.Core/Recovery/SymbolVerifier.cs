@@ -34,6 +34,8 @@ public static class SymbolVerifier
             return SymbolFault.IndexOutOfRange;
         if (symbol.Symbol.Data.Length != metadata.SymbolSize)
             return SymbolFault.WrongLength;
+        if (metadata.IsCompact)
+            return SymbolFault.InvalidProof;
         Bytes32 root = metadata.RootOf(symbol.SourceIndex, symbol.SourceAxis);
         return symbol.Proof.Verify(root, symbol.Symbol.Data.Span, symbol.TargetIndex.Value, shards) ? null : SymbolFault.InvalidProof;
     }

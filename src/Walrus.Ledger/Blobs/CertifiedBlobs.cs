@@ -24,7 +24,7 @@ internal sealed record CertifiedBlobs(long Count, long Eligible)
         CertifiedBlobs blobs = state.Certified.Value;
         state.Certified.Value = new CertifiedBlobs(blobs.Count + change, blobs.Eligible - (left ? 1 : 0));
         if (left && !challenge.Rounds.IsEmpty)
-            state.Challenge.Value = challenge.Without(after.BlobId);
+            state.Challenge.Value = challenge.Without(after);
     }
 
     /// <summary>Computes the counts by scanning all blobs in a state.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Blobs;
 using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Challenges;
@@ -19,11 +20,16 @@ public sealed record ChallengeOpening(Epoch Epoch, ulong AtMs, ChallengeSeed See
     /// <summary>The challenged blobs that have been deleted or found invalid since the round was opened.</summary>
     public ImmutableSortedSet<BlobId> Gone { get; private init; } = [];
 
+    /// <summary>The compact blobs in <see cref="Gone"/>. Their records, which name the encoding, may no longer exist.</summary>
+    internal ImmutableSortedSet<BlobId> GoneCompact { get; init; } = [];
+
     /// <summary>The round's windows, which are computed on first use.</summary>
     internal ChallengeWindows Laid => _laid ??= new ChallengeWindows(Seed, Epoch, Eligible, Windows);
 
     /// <summary>Records that a challenged blob is no longer eligible.</summary>
-    internal ChallengeOpening Without(BlobId blob) => Laid.Contains(blob.Bytes) ? this with { Gone = Gone.Add(blob) } : this;
+    internal ChallengeOpening Without(BlobInfo blob) => Laid.Contains(blob.BlobId.Bytes)
+        ? this with { Gone = Gone.Add(blob.BlobId), GoneCompact = blob.IsCompact ? GoneCompact.Add(blob.BlobId) : GoneCompact }
+        : this;
 
     internal void Write(BcsWriter writer)
     {

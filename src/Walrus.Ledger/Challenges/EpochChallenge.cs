@@ -100,7 +100,7 @@ public sealed partial record EpochChallenge
     };
 
     /// <summary>Marks a blob as gone in each round that challenges it. Called when an eligible blob is deleted or found invalid.</summary>
-    internal EpochChallenge Without(BlobId blob) => this with
+    internal EpochChallenge Without(BlobInfo blob) => this with
     {
         Rounds = [.. Rounds.Select(round => round.Opening is { } opening ? round with { Opening = opening.Without(blob) } : round)],
     };

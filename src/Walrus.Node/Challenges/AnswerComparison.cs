@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Challenges;
@@ -16,6 +17,7 @@ public sealed class AnswerComparison(
     EpochAnswers answers, PairInquiry inquiry, NetworkClock clock)
 {
     private const int MembersAtOnce = 4;
+    private const ulong MaxPatienceMs = 30_000;
     private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(5);
 
     // The first set holds the shards that agree or are already disputed. The second holds this node's shards with damaged slivers.
@@ -23,22 +25,36 @@ public sealed class AnswerComparison(
     private readonly HashSet<ShardIndex> _distrusted = [];
     private readonly Lock _lock = new();
     private Epoch _epoch;
+    private int _rounds;
+
+    /// <summary>Without a way to recover compact blobs, the member disputes no shard for lacking one.</summary>
+    internal RecoveryChecks Recovery { get; init; } = new(static _ => Task.FromResult(false), NullLogger.Instance);
 
     /// <summary>Checks the shards that have no verdict yet in this epoch.</summary>
     /// <returns>The shards to dispute, and the delay before retrying unresponsive nodes (null if there are none).</returns>
     internal async Task<(IReadOnlyList<ShardIndex> Wrong, TimeSpan? Again)> CompareAsync(ChallengeDuty duty)
     {
-        if (_epoch != duty.Epoch)
-        {
-            _settled.Clear();
-            _distrusted.Clear();
-            _epoch = duty.Epoch;
-        }
-
         EpochChallenge challenge = replica.Read(static machine => machine.Challenge);
+        ForgetOutdated(duty.Epoch, challenge.Rounds.Length);
         _settled.UnionWith(challenge.Disputes.GetValueOrDefault(duty.Member.Node, []));
         if (node.Conduct == ChallengeConduct.DisputesAll)
             return ([.. challenge.Commitments.Keys.Except(_settled).Except(duty.Member.Shards)], null);
+
+        using CancellationTokenSource patience = new(PatienceFor(duty), clock.Underlying);
+        try
+        {
+            SymbolInquiry symbols = new(node.Store, Recovery, WaitForNextRoundAsync(patience.Token));
+            return await CompareAsync(duty, challenge, symbols);
+        }
+        finally
+        {
+            await patience.CancelAsync();
+        }
+    }
+
+    private async Task<(IReadOnlyList<ShardIndex> Wrong, TimeSpan? Again)> CompareAsync(
+        ChallengeDuty duty, EpochChallenge challenge, SymbolInquiry symbols)
+    {
         CommitteeSnapshot committee = committees.Current;
         List<ShardIndex> wrong = [];
         bool isWaiting = false;
@@ -49,19 +65,49 @@ public sealed class AnswerComparison(
                 return;
             foreach (ShardIndex shard in member.Shards.Where(shard => challenge.Commitments.ContainsKey(shard) && !IsSettled(shard)))
             {
-                PairVerdict? verdict = await JudgeAsync(committee, member, shard, challenge.Commitments[shard], own);
-                bool isSilent = verdict is null && clock.GetUnixMilliseconds() < duty.Schedule.SilenceMs;
+                ShardAnswers? theirs = await FindAnswersAsync(committee.Epoch, member, shard, challenge.Commitments[shard]);
+                ShardVerdict verdict = theirs is null ? ShardVerdict.Silent : await JudgeAsync(member, theirs, own, symbols);
+                bool isOverdue = verdict == ShardVerdict.Silent && clock.GetUnixMilliseconds() >= duty.Schedule.SilenceMs;
                 lock (_lock)
                 {
-                    isWaiting |= isSilent;
-                    if (!isSilent && verdict is null or PairVerdict.Dispute)
+                    if (verdict == ShardVerdict.Wrong || isOverdue)
                         wrong.Add(shard);
-                    else if (!isSilent)
+                    else if (verdict == ShardVerdict.Accepted)
                         _settled.Add(shard);
+                    else
+                        isWaiting = true;
                 }
             }
         });
         return (wrong, isWaiting ? AskAgain : null);
+    }
+
+    private void ForgetOutdated(Epoch epoch, int rounds)
+    {
+        if (_epoch != epoch)
+        {
+            _settled.Clear();
+            _distrusted.Clear();
+        }
+
+        // A round holds reads, so a check that overlapped one may have failed to fetch a blob that is intact.
+        if (_epoch != epoch || _rounds != rounds)
+            Recovery.Reset();
+        (_epoch, _rounds) = (epoch, rounds);
+    }
+
+    /// <summary>Returns how long a pass may wait for recovery checks, and still submit its other disputes in time.</summary>
+    private TimeSpan PatienceFor(ChallengeDuty duty)
+    {
+        ulong remainingMs = duty.Schedule.EndMs - Math.Min(duty.Schedule.EndMs, clock.GetUnixMilliseconds());
+        return TimeSpan.FromMilliseconds(Math.Min(remainingMs / 2, MaxPatienceMs));
+    }
+
+    /// <summary>Completes when the token is cancelled, or when another round begins and needs this member's nonce.</summary>
+    private async Task WaitForNextRoundAsync(CancellationToken cancellationToken)
+    {
+        for (Task moved = replica.NextMove(); replica.Read(static machine => machine.RunningRound is null); moved = replica.NextMove())
+            await moved.WaitAsync(cancellationToken);
     }
 
     private bool IsSettled(ShardIndex shard)
@@ -70,22 +116,20 @@ public sealed class AnswerComparison(
             return _settled.Contains(shard);
     }
 
-    /// <summary>Returns the verdict on a shard, or null if its node does not provide its answers.</summary>
-    private async Task<PairVerdict?> JudgeAsync(
-        CommitteeSnapshot committee, CommitteeMember holder, ShardIndex shard, Bytes32 commitment, RoundAnswers own)
+    private async Task<ShardVerdict> JudgeAsync(CommitteeMember holder, ShardAnswers theirs, RoundAnswers own, SymbolInquiry symbols)
     {
-        if (await FindAnswersAsync(committee.Epoch, holder, shard, commitment) is not { } theirs)
-            return null;
-        foreach (ShardAnswers mine in own.Own.Shards.Where(mine => mine[shard] != theirs[mine.Shard] && !IsDistrusted(mine.Shard)))
+        foreach (ShardAnswers mine in own.Own.Shards.Where(mine => mine[theirs.Shard] != theirs[mine.Shard] && !IsDistrusted(mine.Shard)))
         {
             PairVerdict? verdict = await inquiry.JudgeAsync(own, mine, theirs, holder);
-            if (verdict is null or PairVerdict.Dispute)
-                return verdict;
+            if (verdict is null)
+                return ShardVerdict.Silent;
+            if (verdict == PairVerdict.Dispute)
+                return ShardVerdict.Wrong;
             if (verdict == PairVerdict.OwnSliverWrong)
                 Distrust(mine.Shard);
         }
 
-        return PairVerdict.Agreement;
+        return await symbols.JudgeAsync(own.Question.Compact, theirs);
     }
 
     private bool IsDistrusted(ShardIndex own)

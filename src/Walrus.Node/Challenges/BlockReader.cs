@@ -11,7 +11,8 @@ namespace Walrus.Node.Challenges;
 /// </summary>
 internal sealed class BlockReader(ISliverStore store, RedStuffParameters parameters, ReadPace? pace)
 {
-    private const int BytesAtOnce = 16 << 20;
+    public const int BytesAtOnce = 16 << 20;
+
     private const int MinLongSymbolBytes = 16 << 10;
     private const int SparseReadsAtOnce = 4;
 
@@ -25,18 +26,27 @@ internal sealed class BlockReader(ISliverStore store, RedStuffParameters paramet
     public bool ReadsWholeSlivers { get; init; }
 
     /// <summary>Reads the blocks of the given blobs. Missing or damaged slivers are left unread.</summary>
-    public Task ReadAsync(IEnumerable<BlobBlocks> blobs, CancellationToken cancellationToken)
+    public Task ReadAsync(IEnumerable<BlobBlocks> blobs, CancellationToken cancellationToken) =>
+        ForEachDiskAsync(store, blobs, static blob => blob.Blob.Id, ReadBlobAsync, cancellationToken);
+
+    /// <summary>Reads blobs on all disks in parallel, and one at a time on each disk.</summary>
+    public static Task ForEachDiskAsync<T>(
+        ISliverStore store, IEnumerable<T> blobs, Func<T, BlobId> idOf, Func<T, CancellationToken, Task> read,
+        CancellationToken cancellationToken)
     {
         IReadOnlyList<ISliverStore> disks = store.ListParts();
         ParallelOptions options = new() { MaxDegreeOfParallelism = Math.Max(disks.Count, 1), CancellationToken = cancellationToken };
-        return Parallel.ForEachAsync(blobs.GroupBy(blob => FindDisk(disks, blob.Blob.Id)), options, async (onDisk, stopping) =>
+        return Parallel.ForEachAsync(blobs.GroupBy(blob => FindDisk(disks, idOf(blob))), options, async (onDisk, stopping) =>
         {
-            foreach (BlobBlocks blob in onDisk)
-            {
-                bool isSparse = !ReadsWholeSlivers && blob.Blob.SymbolSize >= MinLongSymbolBytes;
-                await (isSparse ? ReadSparselyAsync(blob, stopping) : ReadRunsAsync(blob, stopping));
-            }
+            foreach (T blob in onDisk)
+                await read(blob, stopping);
         });
+    }
+
+    private Task ReadBlobAsync(BlobBlocks blob, CancellationToken cancellationToken)
+    {
+        bool isSparse = !ReadsWholeSlivers && blob.Blob.SymbolSize >= MinLongSymbolBytes;
+        return isSparse ? ReadSparselyAsync(blob, cancellationToken) : ReadRunsAsync(blob, cancellationToken);
     }
 
     private static ISliverStore? FindDisk(IReadOnlyList<ISliverStore> disks, BlobId blob) =>

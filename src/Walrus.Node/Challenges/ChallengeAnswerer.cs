@@ -4,6 +4,7 @@ using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
+using Walrus.Ledger.Challenges;
 using Walrus.Node.Challenges;
 using Walrus.Storage;
 using Walrus.Storage.Slivers;
@@ -27,7 +28,13 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
     /// <param name="challenged">The challenged blobs in ascending order (C in the specification).</param>
     /// <param name="findLength">Returns a blob's length from the ledger. It is used if the store has no sliver of the blob.</param>
     public ChallengeQuestion Ask(Bytes32 seed, IEnumerable<BlobId> challenged, Func<BlobId, long> findLength) =>
-        new(parameters, seed, challenged.Select(blob => (blob, FindSymbolSize(blob) ?? parameters.SymbolSize(findLength(blob)))));
+        Ask(seed, new SampledBlobs([.. challenged], Compact: []), findLength);
+
+    internal ChallengeQuestion Ask(Bytes32 seed, SampledBlobs sample, Func<BlobId, long> findLength) =>
+        new(parameters, seed, sample.Full.Select(blob => (blob, FindSymbolSize(blob) ?? parameters.SymbolSize(findLength(blob)))))
+        {
+            Compact = CompactQuestion.For(parameters, seed, sample.Compact),
+        };
 
     /// <summary>Computes the answers of the given shards. A shard that lacks a sliver is omitted.</summary>
     /// <param name="isExcused">
@@ -38,12 +45,15 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
         ChallengeQuestion question, IReadOnlyList<ShardIndex> shards, Func<BlobId, bool> isExcused, CancellationToken cancellation) =>
         AnswerAsync(question, shards, isExcused, readsWholeSlivers: false, cancellation);
 
-    internal Task<NodeAnswers> AnswerAsync(
+    internal async Task<NodeAnswers> AnswerAsync(
         ChallengeQuestion question, IReadOnlyList<ShardIndex> shards, Func<BlobId, bool> isExcused,
         bool readsWholeSlivers, CancellationToken cancellationToken)
     {
         BlockReader reader = new(store, parameters, pace is null ? null : new ReadPace(pace)) { ReadsWholeSlivers = readsWholeSlivers };
-        return new NodeAnswering(question, shards, isExcused, reader, work).RunAsync(sink: null, cancellationToken);
+        NodeAnswers pairwise = await new NodeAnswering(question, shards, isExcused, reader, work).RunAsync(sink: null, cancellationToken);
+        return question.Compact is { } compact
+            ? await new CompactAnswering(compact, shards, store, work).AddToAsync(pairwise, cancellationToken)
+            : pairwise;
     }
 
     /// <summary>
@@ -78,4 +88,16 @@ public sealed record NodeAnswers(ImmutableArray<ShardAnswers> Shards, ImmutableA
 {
     /// <summary>The shards that cannot answer, in ascending order.</summary>
     public IEnumerable<ShardIndex> ShardsLeftOut => Lacking.Select(static sliver => sliver.Shard).Distinct();
+
+    /// <summary>The picked columns of compact blobs that the node lacks. Their shards still answer, and report them as absent.</summary>
+    internal ImmutableArray<SliverKey> Absent { get; init; } = [];
+
+    /// <summary>The slivers of either encoding that the node must recover.</summary>
+    internal IEnumerable<SliverKey> Missing => Lacking.Concat(Absent);
+
+    internal NodeAnswers Of(ShardIndex shard) =>
+        new([.. Shards.Where(answers => answers.Shard == shard)], [.. Lacking.Where(sliver => sliver.Shard == shard)])
+        {
+            Absent = [.. Absent.Where(sliver => sliver.Shard == shard)],
+        };
 }

@@ -14,15 +14,12 @@ namespace Walrus.Node.Challenges;
 public sealed class ChallengeDesk(
     LocalNode node, LedgerReplica replica, CommitteeDirectory committees, EpochAnswers answers, ReadPause pause)
 {
-    /// <summary>Returns a shard's answers, one for each shard of the network.</summary>
+    /// <summary>Returns a shard's answers, one for each shard of the network, and its symbols of compact blobs.</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable, InvalidEpoch, ShardNotAssigned, SliverNotFound.</exception>
     public async ValueTask<ReadOnlyMemory<byte>> ShowAnswersAsync(Epoch epoch, ShardIndex shard, CancellationToken cancellation)
     {
         (_, ShardAnswers shown) = await FindAsync(epoch, shard, cancellation);
-        byte[] bytes = new byte[shown.Answers.Length * Bytes32.Length];
-        for (int i = 0; i < shown.Answers.Length; i++)
-            shown.Answers[i].CopyTo(bytes.AsSpan(i * Bytes32.Length));
-        return bytes;
+        return shown.ToBytes();
     }
 
     /// <summary>Returns the values from which the answer for a pair of shards was computed.</summary>

@@ -13,6 +13,7 @@ using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 using Walrus.Node.Challenges;
+using Walrus.Node.Healing;
 
 namespace Walrus.Grains.Challenges;
 
@@ -203,6 +204,8 @@ public sealed partial class ChallengeMember(
             return false;
         if (found.Own.Lacking.Length > 0)
             Log.Lacking(logger, node.Name, found.Own.Lacking.Length, found.Own.ShardsLeftOut.Count(), duty.Epoch);
+        if (found.Own.Absent.Length > 0)
+            Log.Absent(logger, node.Name, found.Own.Absent.Length, duty.Epoch);
         await SubmitAsync(new CommitAnswers(
             duty.Member.Node, duty.Epoch, round,
             [.. found.Own.Shards.OrderBy(static shard => shard.Shard)
@@ -257,6 +260,11 @@ public sealed partial class ChallengeMember(
         [LoggerMessage(
             5, LogLevel.Warning, "Node {Node} could not find its next step in the storage challenge, and tries again at the next block.")]
         public static partial void Interrupted(ILogger logger, string node, Exception failure);
+
+        [LoggerMessage(
+            7, LogLevel.Warning,
+            "Node {Node} lacks {Columns} of the challenged columns of compact blobs in epoch {Epoch}, and tries to recover them.")]
+        public static partial void Absent(ILogger logger, string node, int columns, Epoch epoch);
     }
 }
 
@@ -267,6 +275,9 @@ public sealed class ChallengeMembers(
 {
     private readonly ConcurrentDictionary<string, ChallengeMember> _members = new(StringComparer.Ordinal);
 
+    /// <summary>Checks the compact blobs that other shards lack. It is a property, because the public constructor cannot change.</summary>
+    internal CompactRecovery? Recovery { get; set; }
+
     /// <summary>Gets or creates the challenge member for a node.</summary>
     public ChallengeMember For(LocalNode node) => _members.GetOrAdd(node.Name, _ => Create(node));
 
@@ -274,8 +285,15 @@ public sealed class ChallengeMembers(
     {
         NodeHealer healer = healers.For(node);
         EpochAnswers answers = new(node, replica, committees, healer, grains, work);
-        AnswerComparison comparison =
-            new(node, replica, committees, clients, answers, new PairInquiry(node, replica, clients, healer), clock);
+        PairInquiry inquiry = new(node, replica, clients, healer);
+        AnswerComparison comparison = new(node, replica, committees, clients, answers, inquiry, clock)
+        {
+            Recovery = new RecoveryChecks(IsRecoverableAsync, logger),
+        };
         return new ChallengeMember(node, replica, submitters, answers, comparison, clock, logger);
     }
+
+    private async Task<bool> IsRecoverableAsync(BlobId blob) => Recovery is not null
+        && replica.Read(machine => machine.IsCertified(blob))
+        && await Recovery.CheckAsync(blob, CancellationToken.None) == CompactVerdict.Consistent;
 }

@@ -12,6 +12,7 @@ using Walrus.Grains.Slivers;
 using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Networks;
+using Walrus.Node.Challenges;
 
 namespace Walrus.Grains.Challenges;
 
@@ -59,14 +60,16 @@ public sealed class EpochAnswers(
         ChallengeSeed seed = new(new Bytes32(RandomNumberGenerator.GetBytes(Bytes32.Length)));
         (IReadOnlyList<BlobId> blobs, ulong? allowedMs) = replica.Read(machine => machine.PlanRehearsal(seed));
         ImmutableArray<ShardIndex> shards = committees.ShardsOf(node.Name);
-        NodeAnswers found = await AnswerAsync(Ask(seed.Bytes, blobs), shards, cancellation);
+        SampledBlobs sample = replica.Read(machine => SampledBlobs.Split(blobs, machine.IsCompact));
+        NodeAnswers found = await AnswerAsync(Ask(seed.Bytes, sample), shards, cancellation);
         TimeSpan needed = Time.GetElapsedTime(started);
         if (allowedMs is { } allowed)
             LastTiming = new ChallengeTiming(blobs.Count, needed, TimeSpan.FromMilliseconds(allowed));
 
-        BlobId[] lacking = [.. found.Lacking.Select(static sliver => sliver.Blob).Distinct().Take(MaxReportedBlobs)];
+        BlobId[] lacking = [.. found.Missing.Select(static sliver => sliver.Blob).Distinct().Take(MaxReportedBlobs)];
         Array.ForEach(lacking, healer.Add);
-        return new RehearsalReport(blobs.Count, shards.Length, [.. found.ShardsLeftOut], lacking)
+        IEnumerable<ShardIndex> failing = found.Missing.Select(static sliver => sliver.Shard).Distinct().Order();
+        return new RehearsalReport(blobs.Count, shards.Length, [.. failing], lacking)
         {
             NeededMs = (long)needed.TotalMilliseconds,
             AllowedMs = (long?)allowedMs,
@@ -99,8 +102,8 @@ public sealed class EpochAnswers(
     private async Task<RoundQuestion?> ReadAsync(Epoch epoch, byte round, ImmutableArray<ShardIndex> shards)
     {
         long started = Time.GetTimestamp();
-        (ChallengeOpening? opening, IReadOnlyList<BlobId>? blobs) = replica.Read(machine =>
-            IsOvertaken(machine) ? default : (machine.Challenge.FindRound(round)?.Opening, machine.ChallengedBlobs(round)));
+        (ChallengeOpening? opening, SampledBlobs? blobs) = replica.Read(machine =>
+            IsOvertaken(machine) ? default : (machine.Challenge.FindRound(round)?.Opening, machine.SampleOf(round)));
         if (opening is null || blobs is null)
             return null;
 
@@ -115,7 +118,7 @@ public sealed class EpochAnswers(
             IsCutShort = opening.Windows < ChallengeSchedule.FewestWindows,
         };
         if (answering.IsCompleted)
-            return _questions[(epoch, round)] = new RoundQuestion(question, await answering);
+            return _questions[(epoch, round)] = new RoundQuestion(question, ForgedAnswers.Apply(node.Conduct, await answering));
 
         // Abandon this superseded round, so that the node does not miss the next round too.
         await overtaken.CancelAsync();
@@ -138,7 +141,7 @@ public sealed class EpochAnswers(
     private async Task<RoundAnswers?> CollectAsync(Epoch epoch, byte round)
     {
         ImmutableArray<ShardIndex> shards = committees.ShardsOf(node.Name);
-        if ((FindQuestion(epoch, round) ?? await ReadAsync(epoch, round, shards))?.Question is not { } question)
+        if ((FindQuestion(epoch, round) ?? await ReadAsync(epoch, round, shards)) is not var (question, found))
             return null;
         await Parallel.ForEachAsync(shards, async (shard, _) =>
             await grains.GetGrain<IOwnShard>(SliverGrainKey.Of(node.Name, shard)).AnswerAsync(epoch, round));
@@ -149,15 +152,19 @@ public sealed class EpochAnswers(
             return null;
         NodeAnswers own = new(
             [.. responses.Select(static response => response.Answers).OfType<ShardAnswers>()],
-            [.. responses.SelectMany(static response => response.Lacking)]);
+            [.. responses.SelectMany(static response => response.Lacking)])
+        {
+            Absent = found.Absent,
+        };
         // Each shard recovers its own slivers, but the node is responsible for the metadata.
-        foreach (ChallengedBlob blob in question.Blobs.Where(blob => !node.Store.ContainsMetadata(blob.Id)))
-            healer.Add(blob.Id);
+        IEnumerable<BlobId> sampled = question.Blobs.Select(static blob => blob.Id).Concat(question.Compact?.Blobs ?? []);
+        foreach (BlobId blob in sampled.Where(blob => !node.Store.ContainsMetadata(blob)))
+            healer.Add(blob);
         string files = Path.Combine(Path.GetTempPath(), $"walrus-challenge-{Environment.ProcessId}-{node.Name}");
         return new RoundAnswers(question, own, new ChallengeValues(_answerer, question, IsExcused, files));
     }
 
-    private ChallengeQuestion Ask(Bytes32 seed, IEnumerable<BlobId> blobs) =>
+    private ChallengeQuestion Ask(Bytes32 seed, SampledBlobs blobs) =>
         _answerer.Ask(seed, blobs, blob => replica.Read(machine => machine.LengthOf(blob)));
 
     /// <summary>Returns whether the blob is marked as invalid. Such a blob cannot be recovered, so no node has to hold it.</summary>
@@ -165,12 +172,7 @@ public sealed class EpochAnswers(
 }
 
 /// <summary>The question of one round and the node's answers to it. Each shard's grain takes its own answers from here.</summary>
-internal sealed record RoundQuestion(ChallengeQuestion Question, NodeAnswers Found)
-{
-    public Task<NodeAnswers> AnswerAsync(ShardIndex shard) => Task.FromResult(new NodeAnswers(
-        [.. Found.Shards.Where(answers => answers.Shard == shard)],
-        [.. Found.Lacking.Where(sliver => sliver.Shard == shard)]));
-}
+internal sealed record RoundQuestion(ChallengeQuestion Question, NodeAnswers Found);
 
 /// <summary>The time that a node needed for a sample, and the time that the ledger allows.</summary>
 internal sealed record ChallengeTiming(int Blobs, TimeSpan Needed, TimeSpan Allowed)

@@ -1,7 +1,6 @@
 using Orleans.Concurrency;
 using Orleans.Placement;
 using Walrus.Client.Committees;
-using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Contracts.Slivers;
@@ -95,15 +94,9 @@ internal sealed class SliverGrain(
     {
         if (_row.FindResponse(epoch, round) is not null || challenges.For(_node).Answers.FindQuestion(epoch, round) is not { } question)
             return;
-        NodeAnswers found = await Task.Run(() => question.AnswerAsync(_shard));
-        ShardResponse response = new(epoch, round, found.Shards.SingleOrDefault(), found.Lacking);
-        if (_node.Conduct == ChallengeConduct.AnswersWrongly && response.Answers is { } right)
-            response = response with
-            {
-                Answers = right with { Answers = [.. right.Answers.Select(static answer => Blake2b256.Hash(answer.ToArray()))] },
-            };
-        _row.AddResponse(response);
-        foreach (BlobId blob in found.Lacking.Select(static sliver => sliver.Blob).Distinct())
+        NodeAnswers found = question.Found.Of(_shard);
+        _row.AddResponse(new ShardResponse(epoch, round, found.Shards.SingleOrDefault(), found.Lacking));
+        foreach (BlobId blob in found.Missing.Select(static sliver => sliver.Blob).Distinct())
             await MarkMissingAsync(blob);
     }
 

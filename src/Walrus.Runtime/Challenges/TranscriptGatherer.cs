@@ -56,10 +56,15 @@ public sealed class TranscriptGatherer(
     /// <summary>Returns the question of each round that has been opened in the current epoch.</summary>
     private static ImmutableArray<OpenedQuestion> OpenedQuestions(LedgerMachine machine) =>
     [
-        .. machine.Challenge.Rounds.Where(static round => round.Opening is not null).Select(round => new OpenedQuestion(
-            round.Number, round.Opening!.Seed,
-            [.. machine.ChallengedBlobs(round.Number)!.Select(blob => new TranscriptBlob(blob, machine.LengthOf(blob)))])),
+        .. from round in machine.Challenge.Rounds
+           let sample = machine.SampleOf(round.Number)
+           where sample is not null
+           select new OpenedQuestion(
+               round.Number, round.Opening!.Seed, WithSizes(machine, sample.Full), WithSizes(machine, sample.Compact)),
     ];
+
+    private static ImmutableArray<TranscriptBlob> WithSizes(LedgerMachine machine, ImmutableArray<BlobId> blobs) =>
+        [.. blobs.Select(blob => new TranscriptBlob(blob, machine.LengthOf(blob)))];
 
     private async Task<List<LedgerEvent>> ReadEventsAsync(ulong from, CancellationToken cancellationToken)
     {
@@ -127,11 +132,15 @@ public sealed class TranscriptGatherer(
             }
         }
 
-        return new TranscriptRound(
-            opened.Round, opened.Blobs,
-            [.. answers.Values.OrderBy(static shown => shown.Shard)
-                .Select(static shown => new TranscriptAnswers(shown.Shard, shown.Answers))],
-            [.. disputes]);
+        ShardAnswers[] ordered = [.. answers.Values.OrderBy(static shown => shown.Shard)];
+        IEnumerable<TranscriptAnswers> pairwise = ordered
+            .Where(static shown => shown.Compact is null)
+            .Select(static shown => new TranscriptAnswers(shown.Shard, shown.Answers));
+        TranscriptRound transcript = new(opened.Round, opened.Blobs, [.. pairwise], [.. disputes]);
+        if (opened.CompactBlobs.IsEmpty)
+            return transcript;
+        CompactEvidence compact = new(opened.Seed.Bytes, opened.CompactBlobs, committee, clients);
+        return transcript with { Compact = await compact.GatherAsync(ordered, [.. commands.OfType<DisputedAnswers>()], cancellationToken) };
     }
 
     /// <summary>Returns the answers that a shard committed to, or null if its node does not provide them.</summary>
@@ -151,5 +160,6 @@ public sealed class TranscriptGatherer(
     }
 
     /// <summary>The question of an opened round.</summary>
-    private sealed record OpenedQuestion(byte Round, ChallengeSeed Seed, ImmutableArray<TranscriptBlob> Blobs);
+    private sealed record OpenedQuestion(
+        byte Round, ChallengeSeed Seed, ImmutableArray<TranscriptBlob> Blobs, ImmutableArray<TranscriptBlob> CompactBlobs);
 }

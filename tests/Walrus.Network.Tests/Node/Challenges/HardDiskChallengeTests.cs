@@ -99,6 +99,27 @@ public sealed class HardDiskChallengeTests : IAsyncLifetime
         Assert.InRange(last.Windows * usage.Elapsed.TotalMilliseconds, 1, 0.8 * last.AllowedMs);
     }
 
+    [Theory]
+    [InlineData(200, Tiny, 31)]
+    [InlineData(200, 1_000_000, 76)]
+    [InlineData(16, S3, 76)]
+    [InlineData(1, Largest, 11)]
+    public async Task An_honest_node_reads_its_compact_symbols_in_half_of_its_deadline(int blobs, ulong size, int weight)
+    {
+        SortedSet<BlobId> sample = [];
+        while (sample.Count < blobs)
+            sample.Add(await StoreAsync(size, weight, BundleBytes, EncodingType.Compact));
+        ChallengeQuestion question = _node.Answerer.Ask(default, new SampledBlobs(Full: [], [.. sample]), _ => (long)size);
+        _disk.Reset();
+
+        NodeAnswers answers = await _node.Answerer.AnswerAsync(question, ShardsOf(weight), _ => false, Test);
+
+        Assert.Empty(answers.Missing);
+        ulong allowedMs = Plan(0, weight, nodesPerDisk: 1, _ => size, blobs).AllowedMs;
+        Timing.Report($"{blobs} compact blobs of {size} bytes", _disk.Usage.Elapsed, TimeSpan.FromMilliseconds(allowedMs));
+        Assert.InRange(_disk.Usage.Elapsed.TotalMilliseconds, 1, allowedMs / 2);
+    }
+
     private static ShardIndex[] ShardsOf(int weight) => [.. Enumerable.Range(0, weight).Select(static shard => new ShardIndex(shard))];
 
     /// <summary>Returns the probability that every one of the given rounds samples a lost blob.</summary>
@@ -108,11 +129,11 @@ public sealed class HardDiskChallengeTests : IAsyncLifetime
         return $"{Math.Min(99, (int)percent)} %";
     }
 
-    private static RoundPlan Plan(int round, int weight, int nodesPerDisk, Func<int, ulong> sizeOf)
+    private static RoundPlan Plan(int round, int weight, int nodesPerDisk, Func<int, ulong> sizeOf, int windows = Windows)
     {
         ChallengeSettings settings = new(Shards, TestLedger.DayMs) { BytesPerSecond = (ulong)(HardDisk.BytesPerSecond / nodesPerDisk) };
         ChallengeBudget budget = new(new ChallengeSchedule(settings, EpochStartMs: 0), weight);
-        return budget.Fit(round, Enumerable.Range(0, Windows).Select(window => new[] { sizeOf(window) }));
+        return budget.Fit(round, Enumerable.Range(0, windows).Select(window => new[] { sizeOf(window) }));
     }
 
     private async Task<DiskUsage> ReadAsync(BlobId blob, ShardIndex[] shards)
@@ -125,15 +146,19 @@ public sealed class HardDiskChallengeTests : IAsyncLifetime
     }
 
     /// <summary>Stores zero-filled slivers the way a busy node receives them, in bundles interleaved with other uploads.</summary>
-    private async Task<BlobId> StoreAsync(ulong size, int weight, int bundleBytes)
+    private async Task<BlobId> StoreAsync(ulong size, int weight, int bundleBytes, EncodingType type = EncodingType.RS2)
     {
         RedStuffParameters encoding = _node.Parameters;
         BlobId blob = Make.Blob(++_blobs, size);
         byte[] zeros = new byte[LengthOf(Axis.Primary)], other = new byte[100_000];
+        int symbolSize = encoding.SymbolSize((long)size, type);
+        // A column is parsed when it is read, so it needs a valid header and trailer.
+        if (type == EncodingType.Compact)
+            zeros = new Sliver(Axis.Primary, default, symbolSize, zeros.AsMemory(0, Sliver.DataLength(zeros.Length))).ToBytes();
         List<SliverPayload> bundle = [];
         foreach (ShardIndex shard in ShardsOf(weight).OrderBy(shard => encoding.PairOf(shard, blob).Value))
         {
-            foreach (Axis axis in (Axis[])[Axis.Primary, Axis.Secondary])
+            foreach (Axis axis in type.Axes())
             {
                 if (bundle.Count > 0 && bundle.Sum(static sliver => sliver.Bcs.Length) + LengthOf(axis) > bundleBytes)
                     await SendAsync();
@@ -145,7 +170,7 @@ public sealed class HardDiskChallengeTests : IAsyncLifetime
         await _node.Store.FlushAsync(Test);
         return blob;
 
-        int LengthOf(Axis axis) => Sliver.BcsLength(encoding.SliverLength(axis, (long)size));
+        int LengthOf(Axis axis) => Sliver.BcsLength(encoding.SliverLength(axis, (long)size, type));
 
         async Task SendAsync()
         {
