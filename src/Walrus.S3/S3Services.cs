@@ -6,6 +6,7 @@ using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
+using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Protocol;
 using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Endpoints;
@@ -22,13 +23,16 @@ internal static class S3Services
         services.TryAddSingleton(new SpoolSpace(setup.SpoolFolder, setup.Gateway.EncodeMemory / 8, setup.Gateway.Limits.SpoolBytes));
         services.AddSingleton(setup).AddSingleton<S3Metrics>().AddSingleton<AccessKeys>();
 
-        services.AddSingleton<CatalogDatabase>().AddSingleton<ISqlEngine>(
+        services.AddSingleton<UpgradeGate>().AddSingleton<CatalogDatabase>().AddSingleton<ISqlEngine>(
             _ => setup.PostgresConnection is { } connection ? new PostgresEngine(connection) : new SqliteEngine(setup.Folder));
 
         services.AddSingleton<BlobAccount>().AddSingleton<SpareSpace>().AddSingleton<BlobNetwork>().AddSingleton<StoreBudget>();
         services.AddSingleton<QuiltBatcher>().AddSingleton<ContentStore>().AddSingleton<ContentReader>().AddSingleton<Relay>();
-        services.AddSingleton<LockTerms>().AddSingleton<PermanentBlobs>();
+        services.AddSingleton<LockTerms>().AddSingleton<PermanentBlobs>().AddSingleton<BlobSizes>().AddSingleton<CompactStores>();
+        services.AddSingleton<Traffic>();
 
+        services.AddSingleton<ExtentMover>().AddSingleton<BucketConverter>().AddSingleton<SharingCheck>().AddSingleton<BlobMerger>();
+        services.AddSingleton<IBlobMerger>(static provider => provider.GetRequiredService<BlobMerger>());
         services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();
         services.AddSingleton<ProgressTable>().AddSingleton<AccountEvents>().AddSingleton<BlobComparison>().AddSingleton<BackupHolds>();
         services.AddSingleton<ISpaceReclaimer, SpaceReclaimer>().AddSingleton<Verifier>().AddSingleton<S3Health>();
@@ -45,6 +49,6 @@ internal static class S3Services
         services.AddSingleton<DeleteEndpoints>().AddSingleton<FormEndpoint>().AddSingleton<CrossOrigin>();
         services.AddSingleton<BucketSettingEndpoints>().AddSingleton<ObjectSettingEndpoints>().AddSingleton<LockEndpoints>();
         services.AddSingleton<ManagementEndpoints>().AddSingleton<RequestBudget>().AddSingleton<RequestAccess>();
-        services.AddSingleton<WebsiteEndpoint>().AddSingleton<S3Routes>().AddSingleton<S3Api>();
+        services.AddSingleton<StatusEndpoint>().AddSingleton<WebsiteEndpoint>().AddSingleton<S3Routes>().AddSingleton<S3Api>();
     }
 }

@@ -30,6 +30,9 @@ public sealed record S3Settings
     /// <summary>The access key with all permissions. If null, it is derived from <c>buckets.key</c>.</summary>
     public S3Credentials? RootKey { get; init; }
 
+    /// <summary>The encoding of new buckets.</summary>
+    internal BucketEncoding Encoding { get; init; }
+
     /// <summary>The buckets to create at startup if they do not exist. Their declared settings are applied at every startup.</summary>
     internal IReadOnlyList<DeclaredBucket> Buckets { get; init; } = [];
 }

@@ -8,7 +8,7 @@ using Walrus.Client.Text;
 namespace Walrus.Cli.S3;
 
 /// <summary>
-/// The options of <c>walrus s3 bucket set</c>, which set the quota and offer shortcuts for the most common S3 bucket settings.
+/// The options of <c>walrus s3 bucket set</c>, which set the encoding and the quota, and offer shortcuts for common S3 bucket settings.
 /// </summary>
 internal sealed class BucketSetOptions
 {
@@ -36,25 +36,43 @@ internal sealed class BucketSetOptions
         HelpName = "URL",
     };
 
-    public BucketSetOptions()
+    private readonly Option<string> _encoding = CreateEncodingOption(
+        "Convert the bucket in the background. Earlier backups will no longer cover it. Needs the root key.");
+
+    private readonly CommandConsole _console;
+
+    public BucketSetOptions(CommandConsole console)
     {
+        _console = console;
         _quota.Accept(static text => ParseQuota(text) is not null, "a size such as 10GiB, or none");
         _versioning.Accept(static text => text is "on" or "suspended", "on or suspended");
         _origins.Accept(static text => text == None || Split(text).All(IsOrigin), "an origin such as https://app.example, or none");
-        Command = new Command("set", "Changes a bucket's quota, versioning or CORS rules.") { _name, _quota, _versioning, _origins };
+        Command = new Command("set", "Changes a bucket's encoding, quota, versioning or CORS rules.")
+            { _name, _encoding, _quota, _versioning, _origins };
         Command.Validators.Add(result =>
         {
-            if ((result.GetResult(_quota) ?? result.GetResult(_versioning) ?? result.GetResult(_origins)) is null)
-                result.AddError("Name a setting to change: --quota, --versioning or --cors-origin.");
+            if (Array.TrueForAll([_encoding, _quota, _versioning, _origins], option => result.GetResult(option) is null))
+                result.AddError("Name a setting to change: --encoding, --quota, --versioning or --cors-origin.");
         });
     }
 
     public Command Command { get; }
 
+    public static Option<string> CreateEncodingOption(string description) =>
+        new Option<string>("--encoding") { Description = description, HelpName = "compact|full" }
+            .Accept(static text => text is "compact" or "full", "compact or full");
+
     public async Task<IReport> ApplyAsync(S3Client s3, ParseResult parsed, CancellationToken cancellationToken)
     {
         string bucket = parsed.GetRequiredValue(_name);
         FieldReport report = new FieldReport().Add("name", bucket);
+        if (parsed.GetValue(_encoding) is { } encoding)
+        {
+            await s3.SetEncodingAsync(bucket, encoding, cancellationToken);
+            await _console.Error.WriteLineAsync($"warning: {S3Extensions.EncodingWarning} `walrus s3 status` shows the progress.");
+            report.Add("encoding", encoding);
+        }
+
         if (parsed.GetValue(_quota) is { } quota)
         {
             await s3.SetQuotaAsync(bucket, ParseQuota(quota)!.Value, cancellationToken);

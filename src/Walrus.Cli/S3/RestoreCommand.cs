@@ -32,20 +32,25 @@ internal sealed class RestoreCommand(CommandConsole console)
     private readonly Option<string> _discard = Flag.Create(
         "--discard-snapshot", "Discard the snapshot, and all objects that are only in it. Without --locked, it must have expired.");
 
+    private readonly Option<string> _skip = Flag.Create(
+        "--skip-unreadable", "Use the newest snapshot that the nodes can deliver, and lose later objects. Only for a restored ledger.");
+
     public Command Create()
     {
         Command command = new("restore", "Rebuilds a lost or outdated database from the newest snapshot.")
-            { _locked, _oldKey, _before, _discard };
+            { _locked, _oldKey, _before, _discard, _skip };
         command.Validators.Add(result =>
         {
             if (result.GetResult(_locked) is null
                 && Array.Find([_oldKey, _before], other => result.GetResult(other) is not null) is { } given)
                 result.AddError($"{given.Name} needs --locked.");
+            if (result.GetResult(_skip) is not null && (result.GetResult(_locked) ?? result.GetResult(_discard)) is not null)
+                result.AddError("--skip-unreadable cannot be combined with --locked or --discard-snapshot.");
         });
         return command.Calls(console, (s3, parsed, cancellationToken) =>
             parsed.Has(_locked) ? RestoreLockedAsync(s3, parsed, cancellationToken)
             : parsed.Has(_discard) ? DiscardAsync(s3, cancellationToken)
-            : RestoreAsync(s3, cancellationToken));
+            : RestoreAsync(s3, parsed.Has(_skip), cancellationToken));
     }
 
     private static DateTimeOffset? ParseTime(string? text) =>
@@ -64,10 +69,11 @@ internal sealed class RestoreCommand(CommandConsole console)
     private static async Task<IReport> DiscardAsync(S3Client s3, CancellationToken cancellationToken) =>
         S3Command.Describe(await s3.DiscardSnapshotAsync(cancellationToken));
 
-    private async Task<IReport> RestoreAsync(S3Client s3, CancellationToken cancellationToken)
+    private async Task<IReport> RestoreAsync(S3Client s3, bool skipsUnreadable, CancellationToken cancellationToken)
     {
         S3SnapshotBody snapshot = await WatchAsync(
-            s3.RestoreAsync(cancellationToken), () => s3.GetRestoreProgressAsync(ofLocked: false, cancellationToken),
+            skipsUnreadable ? s3.RestoreReadableAsync(cancellationToken) : s3.RestoreAsync(cancellationToken),
+            () => s3.GetRestoreProgressAsync(ofLocked: false, cancellationToken),
             static rows => rows > 0 ? $"Restored {rows:N0} rows" : "Reading the snapshot");
         if (snapshot.LostBlobs is { } lost)
         {

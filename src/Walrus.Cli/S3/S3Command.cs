@@ -20,8 +20,8 @@ internal static class S3Command
         Env(console),
         new Command("key", "Manages access keys. Needs the root key.") { CreateKey(console), ListKeys(console), DeleteKey(console) },
         new Command("bucket", "Creates, changes and lists buckets.") { CreateBucket(console), SetBucket(console), ListBuckets(console) },
-        new Command("status", "Shows the cost of the buckets, how long the balance lasts, the last snapshot, and the holds of backups.")
-            .Calls(console, static async (s3, _, cancellationToken) => Describe(await s3.GetStatusAsync(cancellationToken))),
+        new Command("status", "Shows what is stored, how much more fits, conversions, costs, the last snapshot and holds.")
+            .Calls(console, static async (s3, _, stop) => StatusReports.Summarize(await s3.GetStatusAsync(stop))),
         new Command("snapshot", "Saves all names and keys on the network now.")
             .Calls(console, static async (s3, _, cancellationToken) => Describe(await s3.TakeSnapshotAsync(cancellationToken))),
         new Command("hold", "Manages the holds of `walrus backup --hold`. Needs the root key.") { ReleaseHold(console) },
@@ -90,32 +90,26 @@ internal static class S3Command
     {
         Argument<string> name = new("NAME") { Description = "3 to 63 lower-case letters, digits, dots and hyphens." };
         Option<string> isPublic = Flag.Create("--public", "Anyone may list and read it, and it is not encrypted.");
-        return new Command("create", "Creates a bucket, unless you have it already.") { name, isPublic }
+        Option<string> encoding = BucketSetOptions.CreateEncodingOption(
+            "Compact takes a third of the space, and survives fewer lost nodes; the server's --s3-encoding if not given.");
+        return new Command("create", "Creates a bucket, unless you have it already.") { name, isPublic, encoding }
             .Calls(console, async (s3, parsed, cancellationToken) =>
             {
-                await s3.CreateBucketAsync(parsed.GetRequiredValue(name), parsed.Has(isPublic), cancellationToken);
+                string bucket = parsed.GetRequiredValue(name);
+                await s3.CreateBucketAsync(bucket, parsed.Has(isPublic), cancellationToken, parsed.GetValue(encoding));
                 return new FieldReport().Add("name", parsed.GetValue(name)).Add("access", parsed.Has(isPublic) ? "public" : "private");
             });
     }
 
     private static Command SetBucket(CommandConsole console)
     {
-        BucketSetOptions options = new();
+        BucketSetOptions options = new(console);
         return options.Command.Calls(console, options.ApplyAsync);
     }
 
     private static Command ListBuckets(CommandConsole console) =>
-        new Command("list", "Lists the buckets that the key can access, with their cost.")
-            .Calls(console, static async (s3, _, cancellationToken) =>
-            {
-                S3BucketBody[] buckets = (await s3.GetStatusAsync(cancellationToken)).Buckets;
-                TextTable table = new("NAME", "OWNER", "ACCESS", "BLOBS", "WAITING FILES", "COST PER EPOCH");
-                foreach (S3BucketBody bucket in buckets)
-                    table.Add(
-                        bucket.Name, bucket.Owner, bucket.IsPublic ? "public" : "private", $"{bucket.Blobs}",
-                        $"{bucket.WaitingFiles}", HumanText.Wal(bucket.CostPerEpoch));
-                return new Report(table.WriteTo, json => JsonSerializer.Serialize(json, buckets, S3Json.Default.S3BucketBodyArray));
-            });
+        new Command("list", "Lists the buckets that the key can access, with their size and cost.")
+            .Calls(console, static async (s3, _, stop) => StatusReports.ListBuckets((await s3.GetStatusAsync(stop)).Buckets));
 
     private static Command ReleaseHold(CommandConsole console)
     {
@@ -143,26 +137,6 @@ internal static class S3Command
             console.Write(report, parsed.Has(SharedOptions.Json));
             throw failure;
         });
-    }
-
-    private static Report Describe(S3StatusBody status)
-    {
-        FieldReport text = new FieldReport()
-            .Add("key", $"{status.Key.AccessKey} of {status.Key.User}: {status.Key.Rights()}")
-            .Add("buckets", status.Buckets.LongLength)
-            .Add("waiting files", status.Buckets.Sum(static bucket => bucket.WaitingFiles))
-            .Add("account", status.Account)
-            .Add("balance", HumanText.Wal(status.Balance))
-            .Add("cost per epoch", HumanText.Wal(status.CostPerEpoch))
-            .Add("epochs covered", status.EpochsCovered is { } epochs ? $"{epochs}" : null)
-            .Add("last snapshot", status.LastSnapshot is { } taken ? HumanText.Time(taken) : "none yet");
-        foreach (S3HoldBody hold in status.Holds ?? [])
-        {
-            string space = $"{RoundText.Size(hold.Bytes)} held, {RoundText.Size(hold.RetainedBytes)} freed at its end";
-            text.Add($"hold {hold.Id}", $"{hold.Name}, until {HumanText.Time(hold.Ends)}: {space}");
-        }
-
-        return new Report(text.WriteText, json => JsonSerializer.Serialize(json, status, S3Json.Default.S3StatusBody));
     }
 
     public static Report Describe(S3SnapshotBody snapshot) => new(
@@ -208,6 +182,7 @@ internal static class S3Command
         "SnapshotIsNewer" => "Run `walrus s3 restore` first. If the snapshot is useless or may be forged, add --discard-snapshot.",
         "SnapshotIsUsable" => "Run `walrus s3 restore` without --discard-snapshot.",
         "NoSuchLockRecord" => "Name the buckets.key that locked the versions with --old-key.",
+        "UpgradeIncomplete" => "`walrus status` lists the processes.",
         "NoSuchHold" => "`walrus s3 status` shows the holds.",
         "NoSuchEntity" => "`walrus s3 key list` shows the keys.",
         "DatabaseIsCurrent" or "NoSuchSnapshot" or "QuotaExceeded" => "`walrus s3 status` shows the account and the last snapshot.",

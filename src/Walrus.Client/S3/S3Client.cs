@@ -93,6 +93,9 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
 
     public Task<S3SnapshotBody> RestoreAsync(CancellationToken cancellationToken) => RunLongAsync("/_walrus/restore", cancellationToken);
 
+    public Task<S3SnapshotBody> RestoreReadableAsync(CancellationToken cancellationToken) =>
+        RunLongAsync("/_walrus/restore-readable", cancellationToken);
+
     public Task<S3SnapshotBody> DiscardSnapshotAsync(CancellationToken cancellationToken) =>
         RunLongAsync("/_walrus/discard-snapshot", cancellationToken);
 
@@ -131,12 +134,21 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         return ReadJson(body, S3Json.Default.S3ExtentBodyArray, static _ => true);
     }
 
+    /// <summary>Reads the stored bytes of one extent of any size. Servers before release 1.3 lack this call.</summary>
+    public async Task<byte[]> ReadExtentAsync(long id, long length, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Get, $"/_walrus/extents/{id}");
+        return await ExchangeAsync(request, PageTimeout, (answer, _, stop) => ReadAllAsync(answer, (int)length, stop), cancellationToken);
+    }
+
     /// <summary>Reads the stored bytes of a file, even if no extent refers to it any longer.</summary>
     public async Task<byte[]> ReadBlobAsync(S3BlobPlace place, CancellationToken cancellationToken)
     {
         Dictionary<string, string> query = new() { ["size"] = $"{place.Size}" };
         if (place.FirstColumn is not null)
             (query["first-column"], query["end-column"]) = ($"{place.FirstColumn}", $"{place.EndColumn}");
+        if (place.Offset is not null)
+            query["offset"] = $"{place.Offset}";
         using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Get, $"/_walrus/blobs/{place.Blob}", query);
         return await ExchangeAsync(
             request, PageTimeout, (answer, _, stop) => ReadAllAsync(answer, (int)place.Size, stop), cancellationToken);
@@ -166,11 +178,23 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         }
     }
 
-    public async Task CreateBucketAsync(string bucket, bool isPublic, CancellationToken cancellationToken)
+    /// <summary>Creates a bucket. Without an encoding, it gets the server's default.</summary>
+    public async Task CreateBucketAsync(string bucket, bool isPublic, CancellationToken cancellationToken, string? encoding = null)
     {
-        using HttpRequestMessage request =
-            _signer.CreateRequest(HttpMethod.Put, PathOf(bucket), headers: new() { ["x-amz-acl"] = isPublic ? "public-read" : "private" });
+        Dictionary<string, string> headers = new() { ["x-amz-acl"] = isPublic ? "public-read" : "private" };
+        if (encoding is not null)
+            headers[S3Extensions.EncodingHeader] = encoding;
+        if (encoding is not (null or "full"))
+            await RequireEncodingsAsync(cancellationToken);
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Put, PathOf(bucket), headers: headers);
         RequireEmpty(await SendAsync(request, RequestTimeout, cancellationToken));
+    }
+
+    /// <summary>Starts the conversion of a bucket. Show <see cref="S3Extensions.EncodingWarning"/> to the user.</summary>
+    public async Task SetEncodingAsync(string bucket, string encoding, CancellationToken cancellationToken)
+    {
+        await RequireEncodingsAsync(cancellationToken);
+        RequireEmpty(await SendAsync(HttpMethod.Put, $"/_walrus/encodings{PathOf(bucket)}", [("encoding", encoding)], cancellationToken));
     }
 
     /// <summary>Replaces a setting such as <c>cors</c> with a document, or deletes the setting if the document is null.</summary>
@@ -282,6 +306,13 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         id.Length > 0 && id.All(static letter => letter is > ' ' and <= '~' and not ('/' or ','))
             ? id
             : throw new S3ClientException("InvalidArgument", "An access key is one word of ASCII characters, without slashes or commas.");
+
+    /// <summary>Throws if the server is too old for encodings, because it would ignore the header.</summary>
+    private async Task RequireEncodingsAsync(CancellationToken cancellationToken)
+    {
+        if ((await GetStatusAsync(cancellationToken)).DefaultEncoding is null)
+            throw new S3ClientException("UpgradeIncomplete", "A bucket's encoding needs release 1.3 in every process of the cluster.");
+    }
 
     private async Task<S3SnapshotBody> RunLongAsync(string path, CancellationToken cancellationToken) => ReadJson(
         await PostLongAsync(path, body: null, cancellationToken), S3Json.Default.S3SnapshotBody,

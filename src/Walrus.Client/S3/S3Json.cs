@@ -11,6 +11,13 @@ internal static class S3Extensions
 
     /// <summary>The header in a <c>GET ?acl</c> response that indicates that no ACL was set, so the default is shown.</summary>
     public const string DefaultAclHeader = "x-walrus-default-acl";
+
+    /// <summary>The header that chooses the encoding of a new bucket: <c>compact</c> or <c>full</c>.</summary>
+    public const string EncodingHeader = "x-walrus-encoding";
+
+    /// <summary>The warning that accompanies a change of a bucket's encoding.</summary>
+    public const string EncodingWarning = "The bucket's objects will move to new blobs. Earlier backups will no longer cover them, and "
+        + "links to their blob ids will stop working. Take a new backup now.";
 }
 
 /// <summary>
@@ -26,7 +33,36 @@ internal sealed record S3KeyBody(
 /// </summary>
 internal sealed record S3StatusBody(
     S3KeyBody Key, string Account, ulong Balance, ulong CostPerEpoch, ulong? EpochsCovered,
-    DateTimeOffset? LastSnapshot, S3BucketBody[] Buckets, S3HoldBody[]? Holds = null);
+    DateTimeOffset? LastSnapshot, S3BucketBody[] Buckets, S3HoldBody[]? Holds = null)
+{
+    /// <summary>The encoding of new buckets. Servers before release 1.3 send none of these properties.</summary>
+    public string? DefaultEncoding { get; init; }
+
+    /// <summary>The reason why compact buckets currently get full blobs.</summary>
+    public string? Fallback { get; init; }
+
+    /// <summary>The capacity that the network has not sold.</summary>
+    public long? FreeBytes { get; init; }
+
+    /// <summary>The capacity that deleted blobs have left to S3.</summary>
+    public long? ReusableBytes { get; init; }
+
+    /// <summary>The capacity of the blobs that are about to be deleted.</summary>
+    public long? FreeingBytes { get; init; }
+
+    public S3RoomBody? Room { get; init; }
+}
+
+/// <summary>An estimate of the bytes that can still be stored, in either full or compact buckets.</summary>
+internal sealed record S3RoomBody(long FullBytes, long CompactBytes);
+
+/// <summary>The bytes of a bucket that are on the network.</summary>
+/// <param name="FullBytes">The unencoded bytes in full blobs.</param>
+/// <param name="CompactBytes">The unencoded bytes in compact blobs.</param>
+/// <param name="ConvertingBytes">The unencoded bytes that have yet to be converted to the bucket's encoding.</param>
+/// <param name="ChargedBytes">The encoded size of the live blobs, each rounded up to whole MiB.</param>
+/// <param name="FreeingBytes">The same for the blobs that are about to be deleted.</param>
+internal sealed record S3SpaceBody(long FullBytes, long CompactBytes, long ConvertingBytes, long ChargedBytes, long FreeingBytes);
 
 /// <summary>A hold, which retains the quilts that a backup needs. Sizes are in encoded bytes, like the network's capacity.</summary>
 /// <param name="Id">The number of the hold.</param>
@@ -48,7 +84,20 @@ internal sealed record S3HoldBody(
 /// </summary>
 internal sealed record S3BucketBody(
     string Name, string Owner, bool IsPublic, DateTimeOffset Created, long Blobs, ulong CostPerEpoch, long WaitingFiles,
-    long? QuotaBytes = null, long? UsedBytes = null);
+    long? QuotaBytes = null, long? UsedBytes = null)
+{
+    /// <summary>Either <c>compact</c> or <c>full</c>. Servers before release 1.3 send none of these properties.</summary>
+    public string? Encoding { get; init; }
+
+    public S3SizeBody? Size { get; init; }
+
+    public long? OpenUploads { get; init; }
+
+    public long? UploadBytes { get; init; }
+
+    /// <summary>The bucket's blobs, or null until every process of the cluster has been upgraded.</summary>
+    public S3SpaceBody? Space { get; init; }
+}
 
 /// <summary>The response to <c>GET /bucket?walrus</c>. <c>OldVersions</c> includes delete markers.</summary>
 internal sealed record S3SizeBody(long Objects, long Bytes, long OldVersions, long OldBytes);
@@ -108,8 +157,8 @@ internal sealed record S3ExtentBody(long Id, byte[]? Bytes)
     public const int MaxCount = 500, MaxBytes = 32 << 20;
 }
 
-/// <summary>The location of a file for <c>GET /_walrus/blobs/ID</c>: a whole blob, or a range of columns in a quilt.</summary>
-internal sealed record S3BlobPlace(BlobId Blob, long Size, long? FirstColumn, long? EndColumn);
+/// <summary>The location of a file for <c>GET /_walrus/blobs/ID</c>: a whole blob, columns of a quilt, or an offset in a pack.</summary>
+internal sealed record S3BlobPlace(BlobId Blob, long Size, long? FirstColumn, long? EndColumn, long? Offset = null);
 
 /// <summary>A key, or one of its open uploads, whose bytes are lost or at risk.</summary>
 internal sealed record S3FindingBody(

@@ -163,7 +163,8 @@ internal sealed class RunningS3 : IDisposable
             yield return batch;
     }
 
-    private static bool IsLarge(PackedExtent extent) => extent is { PlainPlace: not null, Length: > S3ExtentBody.MaxBytes / 2 };
+    // Every file in a quilt of release 1.2 is smaller, so an older server is asked only for large public files.
+    private static bool IsLarge(PackedExtent extent) => extent.Length > S3ExtentBody.MaxBytes * 3 / 4;
 
     /// <summary>
     /// Reads a batch of packed files. If a public file's extent is gone, the file is read from its old location, because it may have been
@@ -174,9 +175,29 @@ internal sealed class RunningS3 : IDisposable
         long[] ids = [.. batch.Where(static extent => !IsLarge(extent)).Select(static extent => extent.Id)];
         S3ExtentBody[] found = ids is [] ? [] : await RetryAsync(() => _client.ReadExtentsAsync(ids, cancellationToken), cancellationToken);
         var files = found.ToDictionary(static extent => extent.Id, static extent => extent.Bytes);
+        if (batch is [var only] && IsLarge(only) && await FindLargeAsync(only, cancellationToken) is { } large)
+            files[large.Id] = large.Bytes;
         foreach (PackedExtent plain in batch.Where(extent => extent.PlainPlace is not null && !files.ContainsKey(extent.Id)))
             files[plain.Id] = await TryReadPlaceAsync(plain.PlainPlace!, cancellationToken);
         return files;
+    }
+
+    /// <summary>Reads a large extent wherever it is now. Returns null if it is gone, or if it can be read only by its location.</summary>
+    private async Task<S3ExtentBody?> FindLargeAsync(PackedExtent extent, CancellationToken cancellationToken)
+    {
+        try
+        {
+            byte[] bytes = await RetryAsync(() => _client.ReadExtentAsync(extent.Id, extent.Length, cancellationToken), cancellationToken);
+            return new S3ExtentBody(extent.Id, bytes);
+        }
+        catch (S3ClientException gone) when (gone.Code == "NoSuchKey" || (gone.Code == "MethodNotAllowed" && !extent.IsEncrypted))
+        {
+            return null;
+        }
+        catch (S3ClientException lost) when (lost.Code is "ServiceUnavailable" or "AccessDenied")
+        {
+            return new S3ExtentBody(extent.Id, Bytes: null);
+        }
     }
 
     /// <summary>

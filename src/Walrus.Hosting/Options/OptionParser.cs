@@ -14,6 +14,7 @@ using Walrus.Hosting.Nodes;
 using Walrus.Node;
 using Walrus.Node.Pending;
 using Walrus.S3;
+using Walrus.S3.Model;
 
 namespace Walrus.Hosting.Options;
 
@@ -129,6 +130,7 @@ internal sealed class OptionParser(IConfiguration configuration)
         Domains = Get(OptionTable.S3Domain),
         Region = Get(OptionTable.S3Region),
         Buckets = Get(OptionTable.S3Buckets) ?? [],
+        Encoding = Get(OptionTable.S3Encoding) ?? BucketEncoding.Full,
         InlineBytes = Get(OptionTable.S3Inline),
         Day = Get(OptionTable.S3Day),
         RootKey = (Get(OptionTable.S3AccessKey), Get(OptionTable.S3SecretKey)) switch

@@ -250,6 +250,9 @@ internal static class OptionTable
     public static readonly TypedOption<long> S3Inline = Add(
         "s3-inline", Size(min: 0, S3Settings.MaxInlineBytes), S3Defaults.InlineBytes,
         "files up to this size stay in the database until they are packed into quilts; 0: none");
+    public static readonly TypedOption<BucketEncoding?> S3Encoding = Optional(
+        "s3-encoding", OneOf(BucketEncoding.Compact, BucketEncoding.Full), "full",
+        "encoding of new buckets; compact takes a third of the space, and survives fewer lost nodes");
     public static readonly TypedOption<IReadOnlyList<DeclaredBucket>?> S3Buckets = Optional(
         "s3-buckets", new ValueFormat<IReadOnlyList<DeclaredBucket>?>(DeclaredBucket.Expected, DeclaredBucket.TryParseList), "none",
         "buckets that are created at the start if they are missing, each with optional settings");

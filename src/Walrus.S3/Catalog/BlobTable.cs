@@ -36,6 +36,9 @@ internal static class BlobTable
     /// </summary>
     public const string IsNeeded = $"state = {Kept} AND size > 0 AND (live > 0 OR released = 0)";
 
+    /// <summary>The value of <c>purge_at</c> for a blob that must be rewritten even if all its files are live.</summary>
+    public const string AtOnce = "0";
+
     public const string CreateSparseIndex = $"CREATE INDEX blob_sparse ON blob (touched) WHERE {IsSparse}";
 
     public const string CreateSweepIndexes = $"""
@@ -51,16 +54,28 @@ internal static class BlobTable
 
     private const string Kept = "0", Deleting = "1", Gone = "2";
 
-    private const string Insert = $"""
-        INSERT INTO blob (id, bucket, object_id, blob_id, units, end_epoch, size, live, touched, state, locked_epoch)
-        VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, {Kept}, $10) ON CONFLICT (object_id) DO
+    private const string Columns = "id, bucket, object_id, blob_id, units, end_epoch, size, live, touched, state, locked_epoch";
+    private const string Values = $"$1, $2, $3, $4, $5, $6, $7, $8, $9, {Kept}, $10";
+    private const string Insert = $"INSERT INTO blob ({Columns}) VALUES ({Values}) ON CONFLICT (object_id) DO";
+
+    private const string AddLiveBytes = $"""
+        bucket = $2, size = $7, live = blob.live + $8, touched = $9,
+            locked_epoch = CASE WHEN blob.locked_epoch > $10 THEN blob.locked_epoch ELSE $10 END
+        WHERE blob.state = {Kept} RETURNING id
+        """;
+
+    private const string ClaimWithEncoding = $"""
+        INSERT INTO blob ({Columns}, compact, mergeable, merges) VALUES ({Values}, $11, $12, $13)
+        ON CONFLICT (object_id) DO UPDATE SET compact = $11, mergeable = $12, merges = $13, {AddLiveBytes}
         """;
 
     // Each of these repeats the condition of a partial index.
     // Lock records contain the location of each file in a permanent quilt, so such a quilt is never rewritten.
     private const string IsMostlyDead = $"{IsSparse} AND 2 * live < size AND live > 0 AND state = {Kept} AND locked_epoch IS NULL";
-    private const string IsPurging =
-        $"purge_at IS NOT NULL AND live > 0 AND (live < size OR state = {Gone}) AND state <> {Deleting} AND locked_epoch IS NULL";
+    private const string IsPurging = $"""
+        purge_at IS NOT NULL AND live > 0 AND (live < size OR state = {Gone} OR purge_at = {AtOnce})
+        AND state <> {Deleting} AND locked_epoch IS NULL
+        """;
     private const string HasDeletedFiles =
         $"size - live > 0 AND live > 0 AND state = {Kept} AND purge_at IS NULL AND locked_epoch IS NULL";
     private const string IsLost = $"state = {Gone} AND live > 0";
@@ -73,13 +88,11 @@ internal static class BlobTable
     /// <summary>Adds live bytes to a blob, and restarts its grace period. Returns its row's id.</summary>
     public static async Task<long> ClaimBlobAsync(this SqlSession db, long bucket, Placement placement, long bytes)
     {
-        long id = await db.NumberAsync(
-            $"""
-            {Insert} UPDATE SET bucket = $2, size = $7, live = blob.live + $8, touched = $9,
-                locked_epoch = CASE WHEN blob.locked_epoch > $10 THEN blob.locked_epoch ELSE $10 END
-            WHERE blob.state = {Kept} RETURNING id
-            """,
-            await db.ToRowAsync(bucket, placement, bytes));
+        // Before the schema is upgraded, every blob has these defaults, and their columns do not exist.
+        object?[] row = await db.ToRowAsync(bucket, placement, bytes);
+        long id = placement is { Encoding: BucketEncoding.Full, IsMergeable: false, Merges: 0 }
+            ? await db.NumberAsync($"{Insert} UPDATE SET {AddLiveBytes}", row)
+            : await db.NumberAsync(ClaimWithEncoding, [.. row, (int)placement.Encoding, placement.IsMergeable, placement.Merges]);
         return id > 0 ? id : throw S3Exception.SlowDown("The upload stalled for so long that its first bytes were cleaned up.");
     }
 

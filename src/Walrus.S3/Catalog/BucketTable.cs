@@ -60,6 +60,10 @@ internal static class BucketTable
     {
         bool closes = bucket.IsOpen && !(bucket with { Settings = settings }).IsOpen;
         settings = settings with { Revision = bucket.Settings.Revision + 1, HasExposedObjects = settings.HasExposedObjects || closes };
+
+        // A lock moves compact bytes, so the bucket must own the extents that it shares with buckets that have no locks.
+        if (settings is { Encoding: BucketEncoding.Compact, HasLock: true } && !bucket.Settings.HasLock)
+            settings = settings with { EncodingChange = await db.NewIdAsync() };
         db.Execute(
             """
             INSERT INTO bucket_setting (id, bucket, document, is_walked) VALUES ($1, $2, $3, $4)
@@ -73,6 +77,10 @@ internal static class BucketTable
                 "UPDATE bucket_setting SET used = $2 WHERE bucket = $1", bucket.Id,
                 settings.Quota is null ? null : await db.SumBytesAsync(bucket));
     }
+
+    /// <summary>Sets the encoding of a bucket that this transaction has read. Maintenance then converts its blobs.</summary>
+    public static async Task SetEncodingAsync(this SqlSession db, Bucket bucket, BucketEncoding encoding) =>
+        await db.SaveSettingsAsync(bucket, bucket.Settings with { Encoding = encoding, EncodingChange = await db.NewIdAsync() });
 
     /// <summary>Adds to the total that the bucket's quota limits.</summary>
     public static void CountBytes(this SqlSession db, Bucket bucket, long bytes)
@@ -103,7 +111,14 @@ internal static class BucketTable
         foreach (long upload in await db.QueryAsync("SELECT id FROM upload WHERE bucket = $1", static row => row.GetInt64(0), bucket.Id))
             await db.DeleteUploadAsync(upload);
         ProgressTable.Forget(db, bucket.Id);
-        db.Execute("DELETE FROM bucket_setting WHERE bucket = $1", bucket.Id);
+
+        // Bytes that copies in other buckets still share keep following this bucket's encoding.
+        db.Execute(
+            $"""
+            DELETE FROM bucket_setting WHERE bucket = $1 AND NOT ({BucketEncodings.HasEncoding} AND EXISTS (
+                SELECT 1 FROM blob_usage WHERE bucket = $1 UNION ALL SELECT 1 FROM extent WHERE blob IS NULL AND bucket = $1))
+            """,
+            bucket.Id);
         db.Execute("DELETE FROM bucket WHERE id = $1", bucket.Id);
     }
 
@@ -111,10 +126,9 @@ internal static class BucketTable
 
     private static async Task<long> SumBytesAsync(this SqlSession db, Bucket bucket)
     {
-        const string Parts = "SELECT content FROM part WHERE upload IN (SELECT id FROM upload WHERE bucket = $1)";
         return await db.NumberAsync("SELECT sum(size) FROM object WHERE bucket = $1", bucket.Id)
             + await db.NumberAsync("SELECT sum(size) FROM object_version WHERE bucket = $1", bucket.Id)
-            + (await db.QueryAsync(Parts, static row => Part.Decode((byte[])row[0])[0].Size, bucket.Id)).Sum();
+            + (await db.MeasureUploadsAsync(bucket)).Bytes;
     }
 }
 

@@ -11,7 +11,8 @@ namespace Walrus.S3.Catalog;
 /// Runs transactions on the catalog, which is opened on first use. Writes are serialized, so each evaluates its conditions against the
 /// latest state. Queued writes share one commit, and none completes before that commit is durable.
 /// </summary>
-internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFounding founding, NetworkClock clock, HealthRegistry health)
+internal sealed class CatalogDatabase(
+    ISqlEngine engine, UpgradeGate gate, S3Setup setup, LedgerFounding founding, NetworkClock clock, HealthRegistry health)
 {
     private const int MaxWritesPerCommit = 60;
 
@@ -25,6 +26,7 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
     private readonly List<PendingWrite> _pending = [];
     private Task? _opening;
     private bool _isWriting;
+    private volatile bool _isUpgraded;
     private long _failures, _lastSnapshot;
 
     private sealed record PendingWrite(Func<SqlSession, Task> RunAsync, CancellationToken Client)
@@ -38,6 +40,31 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
 
     /// <summary>The number of failures so far. After a failure, the database may have been replaced by a backup or an empty one.</summary>
     public long Failures => Volatile.Read(ref _failures);
+
+    /// <summary>Whether this process has seen that the catalog has the latest schema, which all features of this release need.</summary>
+    public bool IsUpgraded => _isUpgraded;
+
+    /// <summary>Upgrades the schema unless an older process may still use it. Returns <see cref="IsUpgraded"/>.</summary>
+    public async ValueTask<bool> TryUpgradeAsync(CancellationToken cancellationToken)
+    {
+        if (_isUpgraded)
+            return true;
+        if (await QueryAsync(CatalogSchema.ReadVersionAsync) < CatalogSchema.Version)
+        {
+            if (!gate.IsOpen)
+                return false;
+            await WriteAsync(db => CatalogSchema.UpgradeAsync(db, engine), cancellationToken);
+        }
+
+        return _isUpgraded = true;
+    }
+
+    /// <summary>Throws an error that names the feature, such as "A compact bucket", unless the schema can be upgraded.</summary>
+    public async ValueTask RequireUpgradeAsync(string feature, CancellationToken cancellationToken)
+    {
+        if (!await TryUpgradeAsync(cancellationToken))
+            throw UpgradeGate.Refuse(feature);
+    }
 
     /// <summary>Runs a function that sends one query.</summary>
     public Task<T> QueryAsync<T>(Func<SqlSession, Task<T>> query) => ReadAsync(SessionKind.OneQuery, query);
@@ -209,7 +236,8 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
     /// </summary>
     private void RequireSameDatabase(CatalogIdentity found)
     {
-        if (found.Owner != _owner || found.Version != CatalogSchema.Version || found.LastSnapshot < _lastSnapshot)
+        bool isKnownVersion = found.Version == CatalogSchema.Version || (found.Version == CatalogSchema.CompatibleVersion && !_isUpgraded);
+        if (found.Owner != _owner || !isKnownVersion || found.LastSnapshot < _lastSnapshot)
             throw new ReplacedDatabaseException();
         _lastSnapshot = found.LastSnapshot;
     }
@@ -226,8 +254,12 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
         {
             await using SqlSession db = await engine.BeginAsync(SessionKind.Write);
             await CatalogSchema.MigrateAsync(db, engine, _owner);
+            if (gate.IsOpen)
+                await CatalogSchema.UpgradeAsync(db, engine);
+            long version = await db.ReadVersionAsync();
             await db.CommitAsync();
             _lastSnapshot = 0;
+            _isUpgraded = version == CatalogSchema.Version;
         }
         catch (S3Exception wrong)
         {

@@ -27,7 +27,7 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
     /// <param name="progress">Receives the number of rows loaded so far.</param>
     public async Task<long> ReplaceAsync(Stream otherHolds, Action<long> progress)
     {
-        await WriteAsync(db => CatalogSchema.MigrateAsync(db, engine, saved.Owner));
+        await WriteAsync(MigrateAsync);
 
         // If the load is interrupted, the next restore finds the holds here.
         await ChangeAsync(db => db.MergeHoldsAsync(otherHolds));
@@ -63,7 +63,7 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
     /// </summary>
     public async Task<long> UndoMovesAsync()
     {
-        await WriteAsync(db => CatalogSchema.MigrateAsync(db, engine, saved.Owner));
+        await WriteAsync(MigrateAsync);
         await ChangeAsync(async db =>
         {
             await using Stream rows = saved.OpenRows();
@@ -82,6 +82,15 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
             await FinishAsync(db);
         });
         return unpacked;
+    }
+
+    /// <summary>Migrates only as far as the backup needs, because servers of the backup's release may start afterwards.</summary>
+    private async Task MigrateAsync(SqlSession db)
+    {
+        await CatalogSchema.MigrateAsync(db, engine, saved.Owner);
+        await using Stream rows = saved.OpenRows();
+        if (SnapshotFormat.ReadVersion(rows) > CatalogSchema.CompatibleVersion)
+            await CatalogSchema.UpgradeAsync(db, engine);
     }
 
     private async Task FinishAsync(SqlSession db)

@@ -13,12 +13,15 @@ internal static class CatalogSchema
         ("bucket_setting", "id"), ("object_version", "id"), ("version_lock", "id"), .. HoldTable.SavedTables,
     ];
 
+    /// <summary>The version of releases 1.1 and 1.2. A catalog keeps it until <see cref="UpgradeGate"/> opens.</summary>
+    public const int CompatibleVersion = 4;
+
     // The number of saved tables that the first migration created. The third added two more, and the fourth added one.
     private const int FirstSavedTables = 7;
 
     // Append a step for each change, and never edit a released one. A new column needs a default, so that older snapshots still load.
     private static readonly Func<ISqlEngine, string>[] Migrations =
-        [CreateTables, static _ => AddReclaiming, AddSettingsAndVersions, AddPermanentLocks];
+        [CreateTables, static _ => AddReclaiming, AddSettingsAndVersions, AddPermanentLocks, AddEncodings];
 
     private const string AddReclaiming = """
         ALTER TABLE state ADD COLUMN snapshot_token text;
@@ -63,21 +66,24 @@ internal static class CatalogSchema
             db.Execute("SET LOCAL walrus.knows_settings = 'on'");
     }
 
-    /// <summary>Migrates the schema, and throws if the database has another owner. The session must hold the write lock.</summary>
+    public static Task<long> ReadVersionAsync(this SqlSession db) => db.NumberAsync("SELECT max(version) FROM migration");
+
+    /// <summary>
+    /// Migrates the schema to <see cref="CompatibleVersion"/>, and throws if the database has another owner. The session must hold the
+    /// write lock.
+    /// </summary>
     public static async Task MigrateAsync(SqlSession db, ISqlEngine engine, string owner)
     {
         AnnounceRelease(db, engine);
         await db.RunScriptAsync($"{engine.CreateSchema} CREATE TABLE IF NOT EXISTS migration (version bigint PRIMARY KEY)");
-        long found = await db.NumberAsync("SELECT max(version) FROM migration");
+        long found = await db.ReadVersionAsync();
         if (found > Version)
         {
             throw S3Exception.ServiceUnavailable(
                 $"The S3 database has version {found}, but this server knows only {Version}. Run the newer release.");
         }
 
-        for (long version = found; version < Version; version++)
-            await db.RunScriptAsync($"{Migrations[version](engine)}; INSERT INTO migration VALUES ({version + 1})");
-
+        await RunMigrationsAsync(db, engine, found, CompatibleVersion);
         db.Execute("UPDATE state SET owner = $1 WHERE owner IS NULL", owner);
         if (await db.FindAsync("SELECT owner FROM state", static row => row.GetString(0)) is var actual && actual != owner)
         {
@@ -87,6 +93,24 @@ internal static class CatalogSchema
         }
 
         await AddUnversionedAsync(db, engine);
+    }
+
+    /// <summary>Migrates an open catalog to the latest version. Earlier releases can no longer write to it afterwards.</summary>
+    public static async Task UpgradeAsync(SqlSession db, ISqlEngine engine)
+    {
+        long found = await db.ReadVersionAsync();
+        if (found >= Version)
+            return;
+
+        db.AllowLongStatements();
+        await RunMigrationsAsync(db, engine, found, Version);
+        await db.RecountIfStaleAsync(engine);
+    }
+
+    private static async Task RunMigrationsAsync(SqlSession db, ISqlEngine engine, long found, long wanted)
+    {
+        for (long version = found; version < wanted; version++)
+            await db.RunScriptAsync($"{Migrations[version](engine)}; INSERT INTO migration VALUES ({version + 1})");
     }
 
     /// <summary>
@@ -112,6 +136,17 @@ internal static class CatalogSchema
 
         await db.RecountIfStaleAsync(engine);
     }
+
+    // From this version on, an extent with a first_column but no end_column is in a pack, at that byte offset. Downloads therefore use
+    // the same query before and after the upgrade, which another process may make at any moment.
+    private static string AddEncodings(ISqlEngine engine) => $"""
+        ALTER TABLE blob ADD COLUMN compact bigint NOT NULL DEFAULT 0;
+        ALTER TABLE blob ADD COLUMN mergeable bigint NOT NULL DEFAULT 0;
+        ALTER TABLE blob ADD COLUMN merges bigint NOT NULL DEFAULT 0;
+        {MovableBlobs.CreateIndexes};
+        {SpaceTable.Create(engine)};
+        {SpaceTable.Recount}
+        """;
 
     private static string AddPermanentLocks(ISqlEngine engine) => $"""
         ALTER TABLE blob ADD COLUMN locked_epoch bigint;

@@ -112,7 +112,7 @@ internal static class ExtentCopies
             long blob = await db.ClaimBlobAsync(now.Bucket, then.Placement, now.Length);
             db.Execute(
                 "UPDATE extent SET blob = $2, first_column = $3, end_column = $4 WHERE id = $1",
-                now.Id, blob, then.Columns?.Start, then.Columns?.End);
+                now.Id, blob, then.Placement.Location.Start, then.Columns?.End);
             db.ReleaseBlob(now.Blob, now.Length);
         }
     }

@@ -1,6 +1,5 @@
 using System.Data;
 using System.Data.Common;
-using Walrus.Core.Quilts;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
@@ -25,19 +24,20 @@ internal static class ExtentTable
     /// <summary>Adds the extent references of a new part, and returns its segments.</summary>
     public static async Task<List<Segment>> AddContentAsync(this SqlSession db, long bucket, NewContent content)
     {
+        await BucketEncodings.RequireSameAsync(db, content.SourceBucket ?? bucket, bucket);
         await db.RetainAsync(content.Shared);
         List<Segment> segments = [.. content.Shared];
         foreach ((Extent extent, long plainLength, Placement? placement) in content.Stored)
         {
             long id = await db.NewIdAsync();
             long? blob = placement is null ? null : await db.ClaimBlobAsync(bucket, placement, extent.Length);
-            QuiltColumns? columns = placement?.Location.Columns;
+            BlobLocation? place = placement?.Location;
             db.Execute(
                 """
                 INSERT INTO extent (id, bucket, refs, length, created, sealed_key, blob, first_column, end_column, data)
                 VALUES ($1, $2, 1, $3, $4, $5, $6, $7, $8, $9)
                 """,
-                id, bucket, extent.Length, db.Now, extent.SealedKey, blob, columns?.Start, columns?.End, extent.Data);
+                id, bucket, extent.Length, db.Now, extent.SealedKey, blob, place?.Start, place?.Columns?.End, extent.Data);
             segments.Add(new Segment(id, Offset: 0, plainLength));
         }
 
@@ -45,20 +45,23 @@ internal static class ExtentTable
     }
 
     /// <summary>
-    /// Points an extent to a new copy of its bytes, unless it was deleted or locked in the meantime. An extent in a permanent blob moves
-    /// only to another permanent blob, and only if it is still where the caller saw it.
+    /// Points an extent to a new copy of its bytes, unless it has been deleted, moved or given to another bucket since the caller saw it.
+    /// A lock also takes an extent that has just moved to another deletable blob, and only a lock takes one out of a permanent blob.
     /// </summary>
     public static async Task MoveExtentAsync(this SqlSession db, long bucket, Extent extent, Placement placement)
     {
-        const string Movable = $"SELECT e.blob FROM extent e {JoinBlob} WHERE e.id = $1 AND (l.locked_epoch IS NULL OR l.object_id = $2)";
-        object seen = placement.LockedEpoch is not null && extent.Location is { } place ? place.Object : Array.Empty<byte>();
-        if (await db.QueryAsync(Movable, static row => row[0] as long?, extent.Id, seen) is not [var old])
+        const string Find = $"SELECT e.blob FROM extent e {JoinBlob} WHERE e.id = $1";
+        string movable = placement.LockedEpoch is null
+            ? $"{Find} AND l.locked_epoch IS NULL AND (e.blob IS NULL OR l.object_id = $2) AND e.bucket = $3"
+            : $"{Find} AND (l.locked_epoch IS NULL OR l.object_id = $2)";
+        object seen = extent.Location is { } before ? before.Object : Array.Empty<byte>();
+        if (await db.QueryAsync(movable, static row => row[0] as long?, extent.Id, seen, bucket) is not [var old])
             return;
 
-        QuiltColumns? columns = placement.Location.Columns;
+        BlobLocation place = placement.Location;
         db.Execute(
             "UPDATE extent SET data = NULL, blob = $2, first_column = $3, end_column = $4 WHERE id = $1",
-            extent.Id, await db.ClaimBlobAsync(bucket, placement, extent.Length), columns?.Start, columns?.End);
+            extent.Id, await db.ClaimBlobAsync(bucket, placement, extent.Length), place.Start, place.Columns?.End);
         if (old is { } blob)
             db.ReleaseBlob(blob, extent.Length);
     }
@@ -89,8 +92,14 @@ internal static class ExtentTable
         """,
         ReadSummary, bucket, createdBy, limit);
 
-    public static Task<List<ExtentSummary>> ListExtentsInAsync(this SqlSession db, IEnumerable<long> blobs) =>
-        db.QueryAsync($"SELECT id, length, created FROM extent WHERE blob IS NOT NULL AND blob {db.InList}", ReadSummary, blobs.ToArray());
+    /// <summary>Lists the extents in these blobs, grouped by the bucket that owns them.</summary>
+    public static async Task<ILookup<long, Extent>> ListExtentsInAsync(this SqlSession db, long[] blobs)
+    {
+        List<(long Bucket, Extent Extent)> rows = await db.QueryAsync(
+            $"SELECT {Columns}, e.bucket FROM extent e {JoinBlob} WHERE e.blob IS NOT NULL AND e.blob {db.InList}",
+            static row => (row.GetInt64(row.FieldCount - 1), Reader.Read(row)), blobs);
+        return rows.ToLookup(static row => row.Bucket, static row => row.Extent);
+    }
 
     /// <summary>Increments the reference counts of the extents that a copy shares.</summary>
     public static async Task RetainAsync(this SqlSession db, IEnumerable<Segment> segments)

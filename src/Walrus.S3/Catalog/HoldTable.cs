@@ -47,14 +47,6 @@ internal static class HoldTable
         WHERE {BlobTable.IsDead} AND EXISTS (SELECT 1 FROM held_blob q WHERE q.object_id = blob.object_id)
         """;
 
-    // A quilt with dead bytes can be held only if its bucket is fully encrypted, because no row records whether a deleted file was.
-    private const string CanBeHeld = """
-        l.live > 0 AND l.state = 0 AND l.locked_epoch IS NULL
-        AND (l.live = l.size OR (SELECT is_public FROM bucket WHERE id = l.bucket) = 0)
-        AND (SELECT min(CASE WHEN e.first_column IS NULL OR e.sealed_key IS NULL THEN 0 ELSE 1 END)
-            FROM extent e WHERE e.blob IS NOT NULL AND e.blob = l.id) = 1
-        """;
-
     /// <summary>The tables that snapshots and backups include once a hold has been created.</summary>
     public static readonly IReadOnlyList<(string Table, string Filter)> SavedTables = [(Holds, "id"), (Quilts, "id")];
 
@@ -105,14 +97,15 @@ internal static class HoldTable
         return number;
     }
 
-    /// <summary>Holds the encrypted quilts among a page of blobs. Returns the page's last id, or 0 if there are no more.</summary>
+    /// <summary>Holds the encrypted blobs in a page whose files may move. Returns the page's last id, or 0 if there are no more.</summary>
     public static async Task<long> HoldPageAsync(this SqlSession db, long hold, long after, int limit)
     {
         long last = await db.NumberAsync("SELECT max(id) FROM (SELECT id FROM blob WHERE id > $1 ORDER BY id LIMIT $2) page", after, limit);
+        string canBeHeld = CanBeHeld(await db.ReadVersionAsync());
         List<(ObjectId Object, long Units, long? FirstHold)> quilts = await db.QueryAsync(
             $"""
             SELECT l.object_id, l.units, (SELECT first_hold FROM held_blob q WHERE q.object_id = l.object_id)
-            FROM blob l WHERE l.id > $1 AND l.id <= $2 AND {CanBeHeld}
+            FROM blob l WHERE l.id > $1 AND l.id <= $2 AND {canBeHeld}
             """,
             static row => (row.GetObjectId(0), row.GetInt64(1), row[2] as long?), after, last);
         foreach ((ObjectId quilt, _, _) in quilts.Where(quilt => quilt.FirstHold is null || quilt.FirstHold > hold))
@@ -165,6 +158,14 @@ internal static class HoldTable
         db.Execute($"UPDATE held_blob SET last_hold = {LastHold} WHERE last_hold IS NULL AND NOT {IsAlive}");
         db.Execute(ReleaseEmptyQuilts, db.Now);
     }
+
+    // A quilt with dead bytes can be held only if its bucket is fully encrypted, because no row records whether a deleted file was.
+    private static string CanBeHeld(long version) => $"""
+        l.live > 0 AND l.state = 0 AND l.locked_epoch IS NULL
+        AND (l.live = l.size OR (SELECT is_public FROM bucket WHERE id = l.bucket) = 0)
+        AND (SELECT min(CASE WHEN e.sealed_key IS NOT NULL AND {MovableBlobs.MayMove(version)} THEN 1 ELSE 0 END)
+            FROM extent e WHERE e.blob IS NOT NULL AND e.blob = l.id) = 1
+        """;
 
     private static async Task MergeHoldAsync(this SqlSession db, SavedRow hold) => db.Execute(
         "INSERT INTO backup_hold VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (number) DO UPDATE SET ended = 1 WHERE excluded.ended = 1",

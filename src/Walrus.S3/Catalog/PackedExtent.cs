@@ -11,30 +11,33 @@ namespace Walrus.S3.Catalog;
 /// <summary>A file that may be moved out of its blob, with its location at the time of a backup. Lists of these are streamed.</summary>
 internal sealed record PackedExtent(long Id, long Length, long Created, bool IsEncrypted, Placement Placement)
 {
-    private const int Marker = 1, IdBytes = 32;
+    private const int Marker = 1, MarkerWithEncoding = 2, IdBytes = 32;
 
     /// <summary>The id of the blob object.</summary>
     public byte[] Blob => BcsFormat.ToBytes(Placement.Location.Object);
 
     /// <summary>The location of an unencrypted file, which stays readable for a while after its extent is replaced.</summary>
-    public S3BlobPlace? PlainPlace => IsEncrypted ? null : new(Placement.Location.Blob, Length, Columns?.Start.Value, Columns?.End.Value);
+    public S3BlobPlace? PlainPlace => IsEncrypted
+        ? null
+        : new(Placement.Location.Blob, Length, Columns?.Start.Value, Columns?.End.Value, Placement.Location.Offset);
 
     public QuiltColumns? Columns => Placement.Location.Columns;
 
-    /// <summary>
-    /// Writes the files of each blob together, and returns their number. An encrypted extent that fills a blob by itself never moves.
-    /// </summary>
+    /// <summary>Writes the files that may move, grouped by blob, and returns their number.</summary>
     /// <param name="db">A read session.</param>
     /// <param name="condition">A condition on the blob <c>l</c>.</param>
     /// <param name="destination">The stream that receives the list.</param>
     public static async Task<long> ListAsync(SqlSession db, string condition, Stream destination)
     {
+        long version = await db.ReadVersionAsync();
+        bool hasEncodings = version > CatalogSchema.CompatibleVersion;
+        string encoding = hasEncodings ? "CASE WHEN e.first_column IS NULL THEN 0 ELSE 1 END, l.compact, l.mergeable, l.merges," : "";
         await using DbDataReader row = await db.OpenAsync(
             $"""
-            SELECT e.id, e.length, e.created, e.first_column, e.end_column, l.end_epoch, l.units, l.size,
+            SELECT e.id, e.length, e.created, e.first_column, e.end_column, l.end_epoch, l.units, l.size, {encoding}
                 e.sealed_key, l.blob_id, l.object_id
             FROM extent e JOIN blob l ON l.id = e.blob
-            WHERE e.blob IS NOT NULL AND (e.first_column IS NOT NULL OR e.sealed_key IS NULL) AND {condition}
+            WHERE e.blob IS NOT NULL AND ({MovableBlobs.MayMove(version)} OR e.sealed_key IS NULL) AND {condition}
             ORDER BY e.blob
             """);
         await using BinaryWriter writer = new(destination, Encoding.UTF8, leaveOpen: true);
@@ -42,7 +45,7 @@ internal sealed record PackedExtent(long Id, long Length, long Created, bool IsE
         long count = 0;
         for (; await row.ReadAsync(); count++)
         {
-            writer.Write((byte)Marker);
+            writer.Write((byte)(hasEncodings ? MarkerWithEncoding : Marker));
             for (int column = 0; column < numbers; column++)
                 writer.Write7BitEncodedInt64(row.GetNumber(column));
             writer.Write(row["sealed_key"] is byte[]);
@@ -56,21 +59,28 @@ internal sealed record PackedExtent(long Id, long Length, long Created, bool IsE
     public static IEnumerable<PackedExtent> ReadAll(Stream source)
     {
         using BinaryReader reader = new(source, Encoding.UTF8, leaveOpen: true);
-        while (source.ReadByte() == Marker)
-            yield return Read(reader);
+        while (source.ReadByte() is (Marker or MarkerWithEncoding) and var marker)
+            yield return Read(reader, hasEncoding: marker == MarkerWithEncoding);
     }
 
-    private static PackedExtent Read(BinaryReader reader)
+    private static PackedExtent Read(BinaryReader reader, bool hasEncoding)
     {
         (long id, long length, long created) = (Number(), Number(), Number());
-        (int first, int end) = ((int)Number(), (int)Number());
+        (long start, long end) = (Number(), Number());
         (long endEpoch, long units, long size) = (Number(), Number(), Number());
+        bool sharesBlob = hasEncoding ? Number() != 0 : start < end;
+        (long encoding, long mergeable, long merges) = hasEncoding ? (Number(), Number(), Number()) : default;
         bool isEncrypted = reader.ReadBoolean();
         BlobId blob = BcsFormat.FromBytes<BlobId>(reader.ReadBytes(IdBytes));
         ObjectId blobObject = BcsFormat.FromBytes<ObjectId>(reader.ReadBytes(IdBytes));
 
-        QuiltColumns? columns = first < end ? new QuiltColumns(new SliverIndex(first), new SliverIndex(end)) : null;
-        Placement placement = new(new BlobLocation(blob, blobObject, columns, endEpoch), units, size);
+        BlobLocation whole = new(blob, blobObject, Columns: null, endEpoch);
+        Placement placement = new(sharesBlob ? whole.At(start, end > 0 ? end : null) : whole, units, size)
+        {
+            Encoding = (BucketEncoding)encoding,
+            IsMergeable = mergeable != 0,
+            Merges = (int)merges,
+        };
         return new PackedExtent(id, length, created, isEncrypted, placement);
 
         long Number() => reader.Read7BitEncodedInt64();

@@ -1,7 +1,6 @@
 using System.Data.Common;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Core.Quilts;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
@@ -129,10 +128,8 @@ internal sealed class ExtentReader(SqlColumns columns)
     {
         if (row[_blobId] is not byte[] blob)
             return null;
-        QuiltColumns? inQuilt = row.IsDBNull(_firstColumn)
-            ? null
-            : new QuiltColumns(new SliverIndex(row.GetInt32(_firstColumn)), new SliverIndex(row.GetInt32(_endColumn)));
-        return new BlobLocation(BcsFormat.FromBytes<BlobId>(blob), row.GetObjectId(_objectId), inQuilt, row.GetInt64(_endEpoch));
+        BlobLocation whole = new(BcsFormat.FromBytes<BlobId>(blob), row.GetObjectId(_objectId), Columns: null, row.GetInt64(_endEpoch));
+        return row.IsDBNull(_firstColumn) ? whole : whole.At(row.GetInt64(_firstColumn), row[_endColumn] as long?);
     }
 }
 

@@ -31,7 +31,7 @@ internal static class SnapshotFormat
     {
         GZipStream compressed = new(destination, CompressionLevel.Fastest, leaveOpen: true);
         await using BinaryWriter writer = new(new BufferedStream(compressed, BufferBytes));
-        long version = await db.NumberAsync("SELECT max(version) FROM migration");
+        long version = await db.ReadVersionAsync();
         writer.Write((byte)version);
         writer.Write(await db.NumberAsync("SELECT last_id FROM state"));
 
@@ -43,7 +43,9 @@ internal static class SnapshotFormat
         {
             writer.Write(table);
             string changed = onlyChanges ? " AND id IN (SELECT row_id FROM change)" : "";
-            await WriteRowsAsync(db, $"SELECT * FROM {table} WHERE {filter} <> 0{changed}", writer, rows);
+
+            // The version is part of the text, because a prepared statement fails after its table has gained a column.
+            await WriteRowsAsync(db, $"SELECT * FROM {table} v{version} WHERE {filter} <> 0{changed}", writer, rows);
         }
 
         return rows.Count;
@@ -65,6 +67,13 @@ internal static class SnapshotFormat
         await db.RunScriptAsync(resume);
         if (lacksLocks)
             await db.RunScriptAsync(LockTable.AddMissingRows);
+    }
+
+    /// <summary>Reads the schema version of a single snapshot.</summary>
+    public static int ReadVersion(Stream source)
+    {
+        using GZipStream compressed = new(source, CompressionMode.Decompress, leaveOpen: true);
+        return compressed.ReadByte();
     }
 
     /// <summary>Reads the rows of the given tables from a chain, including rows that a later snapshot replaces or deletes.</summary>
@@ -98,6 +107,9 @@ internal static class SnapshotFormat
                 throw S3Exception.InvalidRequest(
                     $"The snapshot has version {version}, but this server knows only {CatalogSchema.Version}. Run the newer release.");
             }
+
+            if (version > await db.ReadVersionAsync())
+                throw UpgradeGate.Refuse("This snapshot");
 
             lacksLocks |= version == 3;
             db.LastId = reader.ReadInt64();

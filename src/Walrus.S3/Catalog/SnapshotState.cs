@@ -66,9 +66,9 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
         Record(db, number, head, taken);
     }
 
-    /// <summary>Records that the rows come from a backup. A full snapshot is then due immediately.</summary>
-    public static void RecordRestored(SqlSession db) =>
-        db.Execute("UPDATE state SET snapshot_head = NULL, snapshot_time = NULL, snapshot_token = $1", RestoredToken);
+    /// <summary>Records that the rows come from a backup or an older snapshot. A full snapshot is then due immediately.</summary>
+    public static void RecordRestored(SqlSession db, DateTimeOffset? taken = null) =>
+        db.Execute("UPDATE state SET snapshot_head = NULL, snapshot_time = $2, snapshot_token = $1", RestoredToken, taken);
 
     /// <summary>
     /// Deletes saved changes. Only the attempt with the highest number may do so, so a crashed or superseded attempt loses no changes.

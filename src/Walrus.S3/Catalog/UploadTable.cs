@@ -38,6 +38,15 @@ internal static class UploadTable
             $"SELECT {PartColumns} FROM part WHERE upload = $1 AND number > $2 ORDER BY number LIMIT $3",
             Parts.Read, upload, after, limit);
 
+    /// <summary>Counts a bucket's open uploads, and the bytes of their parts.</summary>
+    public static async Task<(long Count, long Bytes)> MeasureUploadsAsync(this SqlSession db, Bucket bucket)
+    {
+        const string AllParts = "SELECT content FROM part WHERE upload IN (SELECT id FROM upload WHERE bucket = $1)";
+        long count = await db.NumberAsync("SELECT count(*) FROM upload WHERE bucket = $1", bucket.Id);
+        List<long> sizes = count == 0 ? [] : await db.QueryAsync(AllParts, static row => ReadPart(row).Size, bucket.Id);
+        return (count, sizes.Sum());
+    }
+
     /// <summary>Adds or replaces a part. The caller must already have added its extent references.</summary>
     public static async Task PutPartAsync(this SqlSession db, long upload, Part part, DateTimeOffset modified)
     {

@@ -18,7 +18,7 @@ internal sealed partial class BlobAccount(
     S3Setup setup, LedgerReplica replica, AccountSubmitters submitters, RenewalService renewals, AccountRefill refill,
     LedgerFounding founding, ILogger<BlobAccount> logger)
 {
-    private const int PageSize = 500;
+    private const int PageSize = 500, ReservationsPerPage = 256;
 
     private readonly ConcurrencyLimiter _funding = Limiters.Create(1, waiting: int.MaxValue);
 
@@ -44,6 +44,16 @@ internal sealed partial class BlobAccount(
     public bool WasUsed => Nonce > 0;
 
     public string FundingCommand => $"walrus send-wal --to {Address} --amount 1000";
+
+    /// <summary>The network's capacity, in encoded bytes.</summary>
+    public long Capacity => long.CreateSaturating(replica.Read(static machine => machine.TotalCapacity));
+
+    /// <summary>The encoded bytes that the network can still sell.</summary>
+    public long UnsoldBytes => long.CreateSaturating(
+        replica.Read(static machine => machine.CapacityForSale - Math.Min(machine.UsedCapacity, machine.CapacityForSale)));
+
+    /// <summary>The encoded bytes that deleted blobs have left behind. The ledger counts them as sold, but S3 reuses them.</summary>
+    public long SpareBytes => long.CreateSaturating(ListSpareSpace().Sum(static space => (double)space.Size));
 
     private LedgerPrices Prices => replica.Read(static machine => machine.Prices);
 
@@ -72,6 +82,8 @@ internal sealed partial class BlobAccount(
     public IEnumerable<BlobObjectInfo> ListCertifiedObjects(BlobId blob) =>
         replica.Read(machine => machine.FindBlob(blob))?.Objects.Values.Where(static known => known.CertifiedEpoch is not null) ?? [];
 
+    public bool IsCompact(BlobId blob) => replica.Read(machine => machine.IsCompact(blob));
+
     public bool IsDenied(BlobId blob) => replica.Read(machine => machine.FindBlob(blob)?.Denied is not null);
 
     /// <summary>Lists one page of the account's objects of all kinds, sorted by id.</summary>
@@ -92,21 +104,22 @@ internal sealed partial class BlobAccount(
         }
     }
 
-    /// <summary>Lists one page of the reservations that hold no blob and can be used now.</summary>
-    public List<StorageReservation> ListSpareSpace() => replica.Read(
-        machine =>
-            machine.OwnedReservations(Address).Where(space => space.Size > 0 && space.Covers(machine.Epoch)).Take(PageSize).ToList());
+    /// <summary>Lists the reservations on the first page that can be used now.</summary>
+    public List<StorageReservation> ListSpareSpace()
+    {
+        Epoch now = Epoch;
+        return ListFirstReservations(ReservationsPerPage).FindAll(space => space.Size > 0 && space.Covers(now));
+    }
 
-    /// <summary>Lists the first reservations that <see cref="ListSpareSpace"/> scans, including expired ones.</summary>
-    public List<StorageReservation> ListFirstReservations() =>
-        replica.Read(machine => machine.OwnedReservations(Address).Take(2 * PageSize).ToList());
+    /// <summary>Lists reservations that hold no blob. Anyone can send the account any number of them, so there must be a limit.</summary>
+    public List<StorageReservation> ListFirstReservations(int limit) =>
+        replica.Read(machine => machine.OwnedReservations(Address).Take(limit).ToList());
 
     /// <summary>Whether the account's spare space and the network's free capacity together can hold this many encoded bytes.</summary>
     public bool HasSpaceFor(long bytes)
     {
-        double free = replica.Read(static machine => Math.Max((double)machine.CapacityForSale - machine.UsedCapacity, 0));
-        double spare = ListSpareSpace().Sum(static space => (double)space.Size);
-        return free + spare >= bytes && replica.Read(machine => machine.HasRoomToRegister((ulong)bytes));
+        long missing = bytes - UnsoldBytes;
+        return (missing <= 0 || SpareBytes >= missing) && replica.Read(machine => machine.HasRoomToRegister((ulong)bytes));
     }
 
     /// <summary>

@@ -15,6 +15,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Objects;
+using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
@@ -26,6 +27,12 @@ internal interface ISpaceReclaimer
     Task<bool> ReclaimAsync(bool forSnapshot, CancellationToken cancellationToken);
 }
 
+/// <summary>Merges small blobs before uploads take the space that merging itself needs.</summary>
+internal interface IBlobMerger
+{
+    Task MergeIfSpaceIsShortAsync(long encodedBytes, BucketEncoding encoding, CancellationToken cancellationToken);
+}
+
 /// <summary>Stores and reads the blobs of S3.</summary>
 internal sealed class BlobNetwork
 {
@@ -35,31 +42,37 @@ internal sealed class BlobNetwork
     // Other stores may take the space that was freed for this one.
     private const int MaxAttempts = 8;
 
-    // A file in a quilt starts with a header and its name.
-    private const int NameLength = 12, FileOverhead = 32;
+    private const int NameLength = 12;
+
+    // A blob with this many files is not merged again, because each file is a row to update.
+    private const int MaxMergedFiles = 2000;
 
     private const int MaxNamedFileBytes = 256 << 20;
 
     private readonly BlobAccount _account;
     private readonly LockTerms _terms;
-    private readonly RedStuffParameters _parameters;
+    private readonly BlobSizes _sizes;
+    private readonly CatalogDatabase _catalog;
+    private readonly CompactStores _compact;
     private readonly Blocklist? _blocked;
     private readonly Publisher _publisher, _serialPublisher;
     private readonly Aggregator _aggregator;
     private readonly Lazy<ISpaceReclaimer> _reclaimer;
+    private readonly Lazy<IBlobMerger> _merger;
     private readonly StoreRequest _request;
     private long _refusedBytes;
 
     public BlobNetwork(
-        IServiceProvider services, S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, LedgerFounding founding,
-        BlobServices blobs)
+        IServiceProvider services, S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, BlobSizes sizes,
+        CatalogDatabase catalog, CompactStores compact, BlobServices blobs)
     {
-        (_account, _terms, _parameters) = (account, terms, new RedStuffParameters(founding.Genesis.Shards));
+        (_account, _terms, _sizes, _catalog, _compact) = (account, terms, sizes, catalog, compact);
         _blocked = blobs.Blocklist;
         _aggregator = blobs.Aggregator.WithoutSizeLimit();
         _publisher = blobs.Publishers.For(setup.Key.Account);
         _serialPublisher = blobs.Publishers.SerialFor(setup.Key.Account);
         _reclaimer = new(services.GetRequiredService<ISpaceReclaimer>);
+        _merger = new(services.GetRequiredService<IBlobMerger>);
         _request = new StoreRequest
         {
             Epochs = account.MaxEpochs,
@@ -70,93 +83,61 @@ internal sealed class BlobNetwork
             ReuseResources = false,
             Space = spare,
         };
-
-        // Small blobs need less memory, and less decoding when nodes are gone. This size keeps their metadata near 5 % of their cost.
-        long frames = Math.Clamp(20 * MetadataCost, 24 << 20, 256 << 20) / FrameCipher.FrameBytes;
-        ExtentBytes = Math.Min(frames, _parameters.MaxBlobSize / FrameCipher.SealedFrameBytes) * FrameCipher.FrameBytes;
     }
 
-    /// <summary>The maximum number of plaintext bytes in one blob.</summary>
-    public long ExtentBytes { get; }
-
-    public long MaxBlobBytes => _parameters.MaxBlobSize;
-
-    /// <summary>The maximum number of files in a quilt. One column is reserved for the index.</summary>
-    public int FilesPerQuilt => _parameters.SecondarySymbols - 1;
+    public long MaxBlobBytes => _sizes.Parameters.MaxBlobSize;
 
     /// <summary>Whether a store was rejected for lack of space and would be rejected again.</summary>
     public bool LacksSpace => Volatile.Read(ref _refusedBytes) is > 0 and var bytes && !_account.HasSpaceFor(bytes);
 
-    // The number of content bytes that cost as much as a blob's metadata. Encoding expands content 4.5 times.
-    private long MetadataCost => _parameters.EncodedLength(0) * 2 / 9;
-
-    /// <summary>Returns the number of storage units that a body of the given length needs.</summary>
-    public long UnitsFor(long length) => length / ExtentBytes * UnitsOfBlob(ExtentBytes) + UnitsOfBlob(length % ExtentBytes);
-
-    /// <summary>Splits files, in order, into groups that each form a quilt with little padding.</summary>
-    public IEnumerable<List<T>> GroupIntoQuilts<T>(IEnumerable<T> files, Func<T, long> lengthOf)
-    {
-        List<T> group = [];
-        foreach (T file in files)
-        {
-            if (group.Count > 0 && !FitsOneQuilt([.. group.Append(file).Select(lengthOf)]))
-            {
-                yield return group;
-                group = [];
-            }
-
-            group.Add(file);
-        }
-
-        if (group.Count > 0)
-            yield return group;
-    }
-
     /// <summary>
-    /// Whether the files fit in one quilt. Columns have equal length and are not shared, so a large file among small ones would inflate the
-    /// quilt.
+    /// Stores one file as a blob, or several as a pack or a quilt, and returns when it is certified. Unless the files are locked, the blob
+    /// is deletable and has the maximum lifetime.
     /// </summary>
-    public bool FitsOneQuilt(IReadOnlyCollection<long> lengths)
-    {
-        long bytes = lengths.Sum() + lengths.Count * FileOverhead;
-        long column = Math.Min(2 * bytes + MetadataCost, ExtentBytes) / _parameters.SecondarySymbols;
-        return lengths.Sum(length => (length + FileOverhead + column - 1) / column) <= FilesPerQuilt;
-    }
-
-    /// <summary>
-    /// Stores one file as a blob, or several as a quilt, and returns when it is certified. If a lock epoch is given, the blob is permanent.
-    /// Otherwise it is deletable and has the maximum lifetime.
-    /// </summary>
-    public async Task<Placement[]> StoreAsync(IReadOnlyList<IBlobSource> files, long? lockedEpoch, CancellationToken cancellationToken)
+    public async Task<Placement[]> StoreAsync(IReadOnlyList<IBlobSource> files, StorePlan plan, CancellationToken cancellationToken)
     {
         if (files is [var only])
-            return [await StoreBlobAsync(_publisher, only, lockedEpoch, cancellationToken)];
+            return [await StoreBlobAsync(_publisher, only, plan, cancellationToken)];
+        if (plan.MakesPack)
+            return await StorePackAsync(new FilePack(files), plan, cancellationToken);
 
         QuiltInput[] inputs = [.. files.Select(static file => new QuiltInput(RandomNumberGenerator.GetHexString(NameLength), file))];
-        return await StoreQuiltAsync(inputs, lockedEpoch, BlobAttributes.Empty, cancellationToken);
+        return await StoreQuiltAsync(inputs, plan, BlobAttributes.Empty, cancellationToken);
     }
 
     /// <summary>Stores a permanent quilt that <see cref="RecordHistory"/> will find.</summary>
-    public Task<Placement[]> StoreRecordsAsync(QuiltInput[] files, long lockedEpoch, CancellationToken cancellationToken) =>
-        StoreQuiltAsync(files, lockedEpoch, BlobAttributes.Empty.With(RecordHistory.Attribute, "1"), cancellationToken);
+    public Task<Placement[]> StoreRecordsAsync(QuiltInput[] files, long lockedEpoch, CancellationToken cancellationToken)
+    {
+        StorePlan plan = new(StorePurpose.Upload) { LockedEpoch = lockedEpoch };
+        return StoreQuiltAsync(files, plan, BlobAttributes.Empty.With(RecordHistory.Attribute, "1"), cancellationToken);
+    }
 
     /// <summary>Registers a blob once more, as a permanent one. The source is read only for nodes that lack it.</summary>
-    public Task<BlobObject> StoreAgainAsync(
-        VerifiedBlobMetadata metadata, IBlobSource source, long lockedEpoch, CancellationToken cancellationToken) => PublishAsync(
-        request => _publisher.StoreAgainAsync(metadata, source, request, cancellationToken), source.Length, RequestFor(lockedEpoch),
-        isSnapshot: false, cancellationToken);
+    public async Task<BlobObject> StoreAgainAsync(
+        VerifiedBlobMetadata metadata, IBlobSource source, long lockedEpoch, CancellationToken cancellationToken)
+    {
+        return (await TryPublishAsync(SendAsync, source.Length, RequestFor(lockedEpoch), new(StorePurpose.Move), cancellationToken))!;
+
+        async Task<PublishOutcome?> SendAsync(StoreRequest request) =>
+            await _publisher.StoreAgainAsync(metadata, source, request, cancellationToken);
+    }
 
     /// <summary>Stores one of a series of blobs, and frees its slivers before the next blob starts.</summary>
-    public Task<Placement> StoreInSeriesAsync(IBlobSource blob, long? lockedEpoch, CancellationToken cancellationToken) =>
-        StoreBlobAsync(_serialPublisher, blob, lockedEpoch, cancellationToken);
+    public Task<Placement> StoreInSeriesAsync(IBlobSource blob, StorePlan plan, CancellationToken cancellationToken) =>
+        StoreBlobAsync(_serialPublisher, blob, plan, cancellationToken);
 
-    public async Task<Placement> StoreSnapshotAsync(IBlobSource blob, CancellationToken cancellationToken) =>
-        Place(await PublishAsync(_publisher, blob, _request, isSnapshot: true, cancellationToken), blob.Length);
+    public Task<Placement> StoreSnapshotAsync(IBlobSource blob, CancellationToken cancellationToken) =>
+        StoreBlobAsync(_publisher, blob, new StorePlan(StorePurpose.Snapshot), cancellationToken);
 
     /// <summary>Describes a blob whose files total the given number of bytes.</summary>
-    public static Placement Place(BlobObject blob, long bytes) => new(
-        new BlobLocation(blob.BlobId, blob.Id, Columns: null, blob.End.Value),
-        RedStuffParameters.StorageUnits((long)blob.Storage.Size), bytes);
+    public static Placement Place(BlobObject blob, long bytes)
+    {
+        BlobLocation location = new(blob.BlobId, blob.Id, Columns: null, blob.End.Value);
+        return new Placement(location, RedStuffParameters.StorageUnits((long)blob.Storage.Size), bytes)
+        {
+            Encoding = blob.EncodingType == EncodingType.Compact ? BucketEncoding.Compact : BucketEncoding.Full,
+        };
+    }
 
     /// <summary>Copies a range of an extent that is in a blob or a quilt. Every byte is verified first.</summary>
     public Task ReadAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken) =>
@@ -186,8 +167,6 @@ internal sealed class BlobNetwork
 
     public bool IsBlocked(BlobId blob) => _blocked?.Contains(blob) == true || _account.IsDenied(blob);
 
-    public long UnitsOfBlob(long length) => RedStuffParameters.StorageUnits(_parameters.EncodedLength(length));
-
     private static async Task ReadAsync(
         Aggregator aggregator, Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)
     {
@@ -195,7 +174,8 @@ internal sealed class BlobNetwork
         await using SinkStream destination = new(sink);
         if (extent.Location.Columns is not { } columns)
         {
-            await using BlobRead blob = await aggregator.OpenAsync(metadata, range, ConsistencyCheck.Default, cancellationToken);
+            ByteRange inBlob = new(range.Offset + (extent.Location.Offset ?? 0), range.Length);
+            await using BlobRead blob = await aggregator.OpenAsync(metadata, inBlob, ConsistencyCheck.Default, cancellationToken);
             await blob.CopyToAsync(destination, cancellationToken);
             return;
         }
@@ -214,46 +194,85 @@ internal sealed class BlobNetwork
         lockedEpoch is { } epoch ? _request with { Permanent = true, Epochs = _terms.LifetimeFor(epoch), Space = null } : _request;
 
     private async Task<Placement> StoreBlobAsync(
-        Publisher publisher, IBlobSource source, long? lockedEpoch, CancellationToken cancellationToken)
+        Publisher publisher, IBlobSource source, StorePlan plan, CancellationToken cancellationToken)
     {
-        BlobObject blob = await PublishAsync(publisher, source, RequestFor(lockedEpoch), isSnapshot: false, cancellationToken);
-        return Place(blob, source.Length) with { LockedEpoch = lockedEpoch };
+        BlobObject blob = await PublishAsync(publisher, source, RequestFor(plan.LockedEpoch), plan, cancellationToken);
+        return Describe(blob, source.Length, plan, mayMerge: plan.IsEncrypted);
+    }
+
+    private async Task<Placement[]> StorePackAsync(FilePack pack, StorePlan plan, CancellationToken cancellationToken)
+    {
+        BlobObject blob = await PublishAsync(_publisher, pack, RequestFor(plan.LockedEpoch), plan, cancellationToken);
+        Placement whole = Describe(blob, pack.Length, plan, mayMerge: pack.Offsets.Length < MaxMergedFiles);
+        return Array.ConvertAll(pack.Offsets, offset => whole with { Location = whole.Location with { Offset = offset } });
     }
 
     private async Task<Placement[]> StoreQuiltAsync(
-        QuiltInput[] files, long? lockedEpoch, BlobAttributes attributes, CancellationToken cancellationToken)
+        QuiltInput[] files, StorePlan plan, BlobAttributes attributes, CancellationToken cancellationToken)
     {
-        Quilt quilt = Quilt.Build(_parameters, files);
-        StoreRequest request = RequestFor(lockedEpoch) with { Attributes = attributes };
-        BlobObject blob = await PublishAsync(_publisher, quilt, request, isSnapshot: false, cancellationToken);
-        Placement whole = Place(blob, files.Sum(static file => file.Contents.Length)) with { LockedEpoch = lockedEpoch };
+        Quilt quilt = Quilt.Build(_sizes.Parameters, files);
+        StoreRequest request = RequestFor(plan.LockedEpoch) with { Attributes = attributes };
+        BlobObject blob = await PublishAsync(_publisher, quilt, request, plan, cancellationToken);
+        Placement whole = Describe(blob, files.Sum(static file => file.Contents.Length), plan, mayMerge: plan.IsEncrypted);
         return Array.ConvertAll(files, file => whole.At(quilt.Index.Find(file.Identifier)!.Columns));
     }
 
-    private Task<BlobObject> PublishAsync(
-        Publisher publisher, IBlobSource source, StoreRequest request, bool isSnapshot, CancellationToken cancellationToken) =>
-        PublishAsync(
-            next => publisher.StoreAsync(source, next, publisher.Now(), cancellationToken), source.Length, request, isSnapshot,
-            cancellationToken);
+    /// <summary>Describes a new blob. A small one is marked now, so that every backup knows that its files may move.</summary>
+    private Placement Describe(BlobObject blob, long bytes, StorePlan plan, bool mayMerge)
+    {
+        Placement placement = Place(blob, bytes);
+        bool isMergeable = mayMerge && _catalog.IsUpgraded && bytes < _sizes.SmallBytes(placement.Encoding)
+            && plan is { LockedEpoch: null, Merges: < StorePlan.MaxMerges };
+        return placement with { LockedEpoch = plan.LockedEpoch, IsMergeable = isMergeable, Merges = plan.Merges };
+    }
 
+    /// <summary>Stores a blob in the planned encoding, or falls back to a full blob, which reuses the spare reservation.</summary>
     private async Task<BlobObject> PublishAsync(
-        Func<StoreRequest, Task<PublishOutcome>> store, long length, StoreRequest request, bool isSnapshot,
+        Publisher publisher, IBlobSource source, StoreRequest request, StorePlan plan, CancellationToken cancellationToken)
+    {
+        if (plan.Encoding == BucketEncoding.Compact)
+        {
+            if (await _compact.FindObstacleAsync(cancellationToken) is null
+                && await TryPublishAsync(StoreCompactAsync, source.Length, request, plan, cancellationToken) is { } compact)
+                return compact;
+            if (plan.Purpose == StorePurpose.Optimization)
+                throw S3Exception.ServiceUnavailable($"A compact blob could not be stored: {_compact.FallbackCause}");
+            plan = plan with { Encoding = BucketEncoding.Full };
+        }
+
+        return (await TryPublishAsync(StoreFullAsync, source.Length, request, plan, cancellationToken))!;
+
+        Task<PublishOutcome?> StoreCompactAsync(StoreRequest next) => _compact.TryStoreAsync(publisher, source, next, cancellationToken);
+
+        async Task<PublishOutcome?> StoreFullAsync(StoreRequest next) =>
+            await publisher.StoreAsync(source, next, publisher.Now(), cancellationToken);
+    }
+
+    /// <summary>Provides the funds and the space for a store, and runs it. The result is null only if the store returns null.</summary>
+    private async Task<BlobObject?> TryPublishAsync(
+        Func<StoreRequest, Task<PublishOutcome?>> store, long length, StoreRequest request, StorePlan plan,
         CancellationToken cancellationToken)
     {
-        await _account.RequireFundsAsync(_account.CostOfStoring(UnitsOfBlob(length), request.Epochs), "that is the cost of this store");
+        long bytes = _sizes.EncodedLength(length, plan.Encoding);
+        ulong cost = _account.CostOfStoring(RedStuffParameters.StorageUnits(bytes), request.Epochs);
+        await _account.RequireFundsAsync(cost, "that is the cost of this store");
+        if (plan.Purpose == StorePurpose.Upload)
+            await _merger.Value.MergeIfSpaceIsShortAsync(bytes, plan.Encoding, cancellationToken);
+
         Epoch end = _account.Epoch.Plus(request.Epochs);
         for (int attempt = 1; ; attempt++)
         {
             try
             {
-                PublishOutcome outcome = await store(request);
+                if (await store(request) is not { } outcome)
+                    return null;
                 BlobObject blob = (outcome is PublishOutcome.NewlyCreated created ? _account.Find(created.Blob.Id) : null)
                     ?? throw S3Exception.SlowDown($"The ledger does not have the new blob {outcome.BlobId}.");
                 return blob.End < end ? await ExtendAsync(blob, end, cancellationToken) : blob;
             }
             catch (LedgerRefusedException full) when (full.Reason == Reason.EStorageExceeded)
             {
-                long bytes = _parameters.EncodedLength(length);
+                bool isSnapshot = plan.Purpose == StorePurpose.Snapshot;
                 bool retries = attempt < MaxAttempts && await MakeSpaceAsync(bytes, isSnapshot, cancellationToken);
                 Volatile.Write(ref _refusedBytes, retries ? 0 : bytes);
                 if (!retries)

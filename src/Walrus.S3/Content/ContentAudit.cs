@@ -44,11 +44,15 @@ internal sealed class ContentAudit(
         CommitteeSnapshot committee = committees.For(blob);
         bool?[] answers = await Task.WhenAll(committee.Members.Select(member => HoldsAsync(committee, member, blob, cancellationToken)));
         (int held, int unknown, int shards) = (WeightOf(true), WeightOf(null), committee.Parameters.Shards);
-        if (ShardWeights.IsQuorum(held, shards))
+
+        // A compact blob needs about a quorum just to be read, so every missing shard puts it at risk.
+        bool isCompact = account.IsCompact(blob);
+        if (isCompact ? held == shards : ShardWeights.IsQuorum(held, shards))
             return null;
 
         string reason = $"only {held} of {shards} shards have the blob{(unknown > 0 ? $", and {unknown} do not respond" : "")}";
-        return new BlobTrouble(IsLost: held + unknown < committee.Parameters.PrimarySymbols, reason);
+        int needed = isCompact ? committee.Parameters.SecondarySymbols : committee.Parameters.PrimarySymbols;
+        return new BlobTrouble(IsLost: held + unknown < needed, reason);
 
         int WeightOf(bool? answer) => committee.Members.Where((_, index) => answers[index] == answer).Sum(static member => member.Weight);
     }

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using Walrus.Client.Reading;
 using Walrus.Core;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Time;
 using Walrus.Http;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
@@ -11,7 +10,7 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Content;
 
 /// <summary>Reads segments from wherever their extents are, and decrypts them.</summary>
-internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, BlobNetwork network, Relay relay, NetworkClock clock)
+internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, BlobNetwork network, Relay relay, Traffic traffic)
 {
     private delegate Task ReadStored(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken);
 
@@ -19,23 +18,26 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
 
     private bool TrustsTags { get; init; }
 
+    /// <summary>Whether a read failed because its blob is deleted, blocked, or on too few nodes.</summary>
+    public static bool IsUnreadable(Exception failure) =>
+        failure is BlobUnavailableException or RefusalException { StatusCode: 404 or 451 };
+
     /// <summary>
     /// Creates a reader for downloads, which decrypts whole frames directly into the response buffer. GCM tags are enough to authenticate
     /// an encrypted object unless it is locked, because a lock must hold even against an intruder who has the key and runs a node.
     /// </summary>
     public ContentReader ForDownload(bool isLocked, Func<int, Memory<byte>> borrow) =>
-        new(setup, catalog, network, relay, clock) { TrustsTags = !isLocked, Borrow = borrow };
+        new(setup, catalog, network, relay, traffic) { TrustsTags = !isLocked, Borrow = borrow };
 
     public Task CopyToAsync(IEnumerable<(Segment Segment, Extent Extent)> content, ByteSink sink, CancellationToken cancellationToken)
     {
-        DateTimeOffset located = clock.GetUtcNow();
         (Segment Segment, Extent Extent)[] pieces = [.. content];
         return pieces is [var only]
-            ? CopySegmentAsync(only.Segment, only.Extent, located, sink, cancellationToken)
+            ? CopySegmentAsync(only.Segment, only.Extent, sink, cancellationToken)
             : relay.RunAsync(pieces.Select(piece => (piece.Segment.Length, CopyOf(piece.Segment, piece.Extent))), sink, cancellationToken);
 
         Relay.Copy CopyOf(Segment segment, Extent extent) =>
-            (inTurn, turn, stop) => BorrowingAfter(turn).CopySegmentAsync(segment, extent, located, inTurn, stop);
+            (inTurn, turn, stop) => BorrowingAfter(turn).CopySegmentAsync(segment, extent, inTurn, stop);
     }
 
     /// <summary>
@@ -74,7 +76,7 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
                 await CopyStoredAsync(extent, new ByteRange(0, extent.Length), part => bytes.WriteAsync(part, stop), stop);
                 results[index] = bytes.GetBuffer();
             }
-            catch (Exception lost) when (lost is BlobUnavailableException or RefusalException { StatusCode: 404 or 451 })
+            catch (Exception lost) when (IsUnreadable(lost))
             {
                 unreadable[extent.Location?.Blob ?? default] = lost;
             }
@@ -91,24 +93,50 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
         if (found.Location is null)
             await sink(found.Data.AsMemory(lacksBytes ? 0 : (int)range.Offset, (int)range.Length));
         else
-            await network.ReadAsync(found, range, sink, cancellationToken);
+            await FollowMovesAsync(network.ReadAsync, found, range, sink, cancellationToken);
     }
 
     /// <summary>Creates a reader that borrows the response buffer only after all earlier segments have been written.</summary>
-    private ContentReader BorrowingAfter(Task turn) => new(setup, catalog, network, relay, clock)
+    private ContentReader BorrowingAfter(Task turn) => new(setup, catalog, network, relay, traffic)
     {
         TrustsTags = TrustsTags,
         Borrow = length => turn.IsCompletedSuccessfully && Borrow is not null ? Borrow(length) : default,
     };
 
-    private async Task CopySegmentAsync(
-        Segment segment, Extent extent, DateTimeOffset located, ByteSink sink, CancellationToken cancellationToken)
+    private Task CopySegmentAsync(Segment segment, Extent extent, ByteSink sink, CancellationToken cancellationToken)
     {
-        // A long download may outlast the quilt from which an extent has moved.
-        bool isStale = clock.GetUtcNow() - located > BlobNetwork.GracePeriod / 2;
-        Extent? moved = isStale ? (await catalog.QueryAsync(db => db.FindExtentsAsync([extent.Id]))).SingleOrDefault() : null;
-        Extent current = moved is null ? extent : moved with { SealedKey = extent.SealedKey };
-        await CopyToAsync(current, new ByteRange(segment.Offset, segment.Length), sink, cancellationToken);
+        traffic.Count();
+        return CopyToAsync(extent, new ByteRange(segment.Offset, segment.Length), sink, cancellationToken);
+    }
+
+    private Task CopyUnverifiedAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken) =>
+        FollowMovesAsync(network.ReadUnverifiedAsync, extent, range, sink, cancellationToken);
+
+    /// <summary>
+    /// Reads stored bytes, and continues at the extent's new location if its blob disappears. A long download may outlast the grace period,
+    /// and there is none when space is short.
+    /// </summary>
+    private async Task FollowMovesAsync(ReadStored read, Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)
+    {
+        long copied = 0;
+        try
+        {
+            await read(extent, range, CountAsync, cancellationToken);
+        }
+        catch (Exception lost) when (extent.Id != 0 && IsUnreadable(lost))
+        {
+            List<Extent> current = await catalog.QueryAsync(db => db.FindExtentsAsync([extent.Id]));
+            if (current is not [{ Location: { } place } moved] || place.Object == extent.Location!.Object)
+                throw;
+            if (copied < range.Length)
+                await FollowMovesAsync(read, moved, new ByteRange(range.Offset + copied, range.Length - copied), sink, cancellationToken);
+        }
+
+        ValueTask CountAsync(ReadOnlyMemory<byte> bytes)
+        {
+            copied += bytes.Length;
+            return sink(bytes);
+        }
     }
 
     /// <summary>Returns the number of bytes copied before the first sign of corrupt data.</summary>
@@ -117,7 +145,7 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
         long offered = 0, copied = 0;
         try
         {
-            await DecryptAsync(extent, range, network.ReadUnverifiedAsync, CountAsync, cancellationToken);
+            await DecryptAsync(extent, range, CopyUnverifiedAsync, CountAsync, cancellationToken);
             return copied;
         }
         catch (Exception lie) when (offered == copied && lie is AuthenticationTagMismatchException or ProtocolException)

@@ -14,22 +14,26 @@ namespace Walrus.S3.Content;
 /// </summary>
 internal sealed class ContentStore(
     S3Setup setup, CatalogDatabase catalog, StoreBudget budget, BlobAccount account, BlobNetwork network, QuiltBatcher quilts,
-    LockTerms terms, SpoolSpace space, NetworkClock clock)
+    BlobSizes sizes, Traffic traffic, LockTerms terms, SpoolSpace space, NetworkClock clock)
 {
-    private const long MaxQuiltFileBytes = 16 << 20, MaxBodyBytes = 1L << 40;
+    private const long MaxQuiltFileBytes = 16 << 20, MaxPackFileBytes = 4 << 20, MaxBodyBytes = 1L << 40;
 
     // One blob of a body is encoded while the previous blob is written.
     private const int ConcurrentStores = 2;
 
-    // Only the first buffer gets this much memory. Later buffers must wait for the previous store, so they can spill to disk.
-    private const int FirstBufferMemory = 32 << 20;
+    // The later buffers of a full body get less memory. They are larger and wait longer than compact ones, so they spill to disk.
+    private const int BufferMemory = 32 << 20;
 
     private readonly ConcurrencyLimiter _uploads = Limiters.Create(setup.Gateway.Limits.Uploads);
 
     private DateTimeOffset Now => clock.GetUtcNow();
 
-    /// <summary>The bucket of a body, and the epoch in which its lock ends if it goes straight into permanent blobs.</summary>
-    internal sealed record Target(Bucket Bucket, bool Encrypts, long? LockedEpoch);
+    internal sealed record Target(Bucket Bucket, StorePlan Plan)
+    {
+        public bool Encrypts => Plan.IsEncrypted;
+
+        public bool IsCompact => Plan.Encoding == BucketEncoding.Compact;
+    }
 
     /// <summary>Starts to store a body of at most <paramref name="length"/> bytes, for a version with these attributes.</summary>
     public async Task<Upload> StartAsync(Bucket bucket, long length, ObjectAttributes version, CancellationToken cancellationToken)
@@ -37,8 +41,10 @@ internal sealed class ContentStore(
         if (length > MaxBodyBytes)
             throw new S3Exception(400, "EntityTooLarge", "One request may store 1 TiB at most. Use a multipart upload.");
         bool encrypts = bucket.Encrypts(version);
-        Target target = new(bucket, encrypts, encrypts && version.CompliantUntil is { } until ? terms.EpochAfter(until) : null);
-        StoreBudget.Admission admission = await budget.AdmitAsync(length, isLocked: target.LockedEpoch is not null);
+        long? lockedEpoch = encrypts && version.CompliantUntil is { } until ? terms.EpochAfter(until) : null;
+        BucketEncoding encoding = lockedEpoch is null ? bucket.Encoding : BucketEncoding.Full;
+        Target target = new(bucket, new StorePlan(StorePurpose.Upload, encoding) { LockedEpoch = lockedEpoch, IsEncrypted = encrypts });
+        StoreBudget.Admission admission = await budget.AdmitAsync(length, target.Plan);
         if (_uploads.TryEnter() is not { } slot)
         {
             admission.Dispose();
@@ -46,7 +52,7 @@ internal sealed class ContentStore(
         }
 
         // Blobs of equal size are encoded in the same memory.
-        long blobs = (length - 1) / network.ExtentBytes + 1;
+        long blobs = (length - 1) / sizes.ExtentBytes(encoding) + 1;
         return new Upload(this, target, blobBytes: Math.Max((length + blobs - 1) / blobs, 1), admission, slot, cancellationToken);
     }
 
@@ -59,15 +65,20 @@ internal sealed class ContentStore(
         },
         cancellationToken);
 
-    private ExtentBuffer CreateBuffer(bool encrypts, int memoryBytes) => new(space, encrypts ? setup.Key : null, memoryBytes);
+    private ExtentBuffer CreateBuffer(Target target, bool isFirst)
+    {
+        traffic.Count();
+        int memoryBytes = isFirst || target.IsCompact ? BufferMemory : BlobSpool.DefaultMemoryThreshold;
+        return new ExtentBuffer(space, target.Encrypts ? setup.Key : null, memoryBytes);
+    }
 
-    private async Task<NewExtent> StoreFullAsync(Target target, ExtentBuffer buffer, CancellationToken cancellationToken)
+    private async Task<NewExtent> StoreFilledAsync(Target target, ExtentBuffer buffer, CancellationToken cancellationToken)
     {
         await using (buffer)
         {
             Extent extent = await buffer.CloseAsync();
             NewExtent stored = new(
-                extent, buffer.Length, await network.StoreInSeriesAsync(buffer.Bytes, target.LockedEpoch, cancellationToken));
+                extent, buffer.Length, await network.StoreInSeriesAsync(buffer.Bytes, target.Plan, cancellationToken));
             await ProtectAsync(target.Bucket, [stored], cancellationToken);
             return stored;
         }
@@ -83,9 +94,9 @@ internal sealed class ContentStore(
             return new NewExtent(extent with { Data = data }, buffer.Length, Placement: null);
         }
 
-        return new NewExtent(extent, buffer.Length, buffer.Length <= MaxQuiltFileBytes
-            ? await quilts.StoreAsync(new QuiltBatcher.File(target.Bucket.Id, buffer.Bytes, target.LockedEpoch))
-            : (await network.StoreAsync([buffer.Bytes], target.LockedEpoch, cancellationToken))[0]);
+        return new NewExtent(extent, buffer.Length, buffer.Length <= (target.IsCompact ? MaxPackFileBytes : MaxQuiltFileBytes)
+            ? await quilts.StoreAsync(new QuiltBatcher.File(target.Bucket.Id, buffer.Bytes, target.Plan))
+            : (await network.StoreAsync([buffer.Bytes], target.Plan, cancellationToken))[0]);
     }
 
     private void RequireHeld(NewExtent[] extents)
@@ -103,7 +114,7 @@ internal sealed class ContentStore(
         CancellationToken cancellationToken) : IAsyncDisposable
     {
         private readonly List<Task<NewExtent>> _stores = [];
-        private ExtentBuffer _buffer = store.CreateBuffer(target.Encrypts, FirstBufferMemory);
+        private ExtentBuffer _buffer = store.CreateBuffer(target, isFirst: true);
         private DateTimeOffset _protected = store.Now;
 
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes)
@@ -113,8 +124,8 @@ internal sealed class ContentStore(
                 if (_buffer.Length == blobBytes)
                 {
                     await WaitForTurnAsync();
-                    _stores.Add(store.StoreFullAsync(target, _buffer, cancellationToken));
-                    _buffer = store.CreateBuffer(target.Encrypts, BlobSpool.DefaultMemoryThreshold);
+                    _stores.Add(store.StoreFilledAsync(target, _buffer, cancellationToken));
+                    _buffer = store.CreateBuffer(target, isFirst: false);
                 }
 
                 count = (int)Math.Min(bytes.Length, blobBytes - _buffer.Length);

@@ -15,7 +15,7 @@ using Walrus.Storage.Spooling;
 namespace Walrus.S3.Content;
 
 /// <summary>Makes existing blobs permanent, and pays for them until a lock expires.</summary>
-internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, LockTerms terms, SpoolSpace space)
+internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, BlobSizes sizes, LockTerms terms, SpoolSpace space)
 {
     // Versions that share a quilt are often locked at the same time, and must not each pay for it.
     private readonly ConcurrencyLimiter[] _registering = [.. Enumerable.Range(0, 8).Select(static _ => Limiters.Create(1, int.MaxValue))];
@@ -32,7 +32,7 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, L
 
     /// <summary>Describes a permanent blob of this size, of any account; null if the network has none.</summary>
     public Placement? Place(BlobId blob, long size, long lockedEpoch) => Find(blob) is { } found
-        ? new Placement(new BlobLocation(blob, found.Id, Columns: null, found.End.Value), network.UnitsOfBlob(size), size)
+        ? new Placement(new BlobLocation(blob, found.Id, Columns: null, found.End.Value), sizes.UnitsOfBlob(size), size)
         {
             LockedEpoch = lockedEpoch,
         }

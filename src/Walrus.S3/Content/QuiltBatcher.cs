@@ -4,22 +4,31 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
-/// <summary>Stores files that arrive together as one quilt. Locked files share a quilt only with each other.</summary>
-internal sealed class QuiltBatcher(BlobNetwork network, IHostApplicationLifetime lifetime) : Batcher<QuiltBatcher.File, Placement>
+/// <summary>Stores files that arrive together as one quilt or pack. Locked files share a quilt only with each other.</summary>
+internal sealed class QuiltBatcher(BlobNetwork network, BlobSizes sizes, IHostApplicationLifetime lifetime)
+    : Batcher<QuiltBatcher.File, Placement>
 {
-    internal sealed record File(long Bucket, IBlobSource Bytes, long? LockedEpoch);
+    internal sealed record File(long Bucket, IBlobSource Bytes, StorePlan Plan);
 
     protected override bool BelongTogether(File first, File other) =>
-        first.Bucket == other.Bucket && first.LockedEpoch.HasValue == other.LockedEpoch.HasValue;
+        first.Bucket == other.Bucket && first.Plan.Encoding == other.Plan.Encoding
+        && first.Plan.LockedEpoch.HasValue == other.Plan.LockedEpoch.HasValue;
 
     protected override int CountFitting(IEnumerable<File> files) =>
-        network.GroupIntoQuilts(files, static file => file.Bytes.Length).First().Count;
+        sizes.Group(files, static file => file.Bytes.Length, files.First().Plan).First().Count;
 
     // Every blob costs about as much as three megabytes of content.
     protected override bool IsSmall(IEnumerable<File> files) => files.Sum(static file => file.Bytes.Length) < 4 << 20;
 
-    protected override Task<Placement[]> StoreBatchAsync(File[] batch) => network.StoreAsync(
-        Array.ConvertAll(batch, static file => file.Bytes), batch.Max(static file => file.LockedEpoch), lifetime.ApplicationStopped);
+    protected override Task<Placement[]> StoreBatchAsync(File[] batch)
+    {
+        StorePlan plan = batch[0].Plan with
+        {
+            LockedEpoch = batch.Max(static file => file.Plan.LockedEpoch),
+            IsEncrypted = batch.All(static file => file.Plan.IsEncrypted),
+        };
+        return network.StoreAsync(Array.ConvertAll(batch, static file => file.Bytes), plan, lifetime.ApplicationStopped);
+    }
 }
 
 /// <summary>

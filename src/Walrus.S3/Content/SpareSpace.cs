@@ -22,14 +22,17 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
     // Each piece needs up to five commands, and a transaction allows 64.
     private const int MaxPieces = 10, MaxConflicts = 20;
 
+    private const int MaxUsefulPieces = 50, TidyLimit = 2000, CrowdedCount = 100;
+    private const ulong WorthlessBytes = 64 << 10;
+
     private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
 
     public async Task<T> UseAsync<T>(ulong size, Func<TransactionBuilder, ObjectArgument, Task<T>> register)
     {
-        if (account.ListSpareSpace().Count > 0)
+        if (ListUseful(size).Count > 0)
         {
             using RateLimitLease turn = await _oneAtATime.AcquireAsync();
-            for (int conflicts = 0; conflicts < MaxConflicts && Choose(account.ListSpareSpace(), size) is { Count: > 0 } pieces;)
+            for (int conflicts = 0; conflicts < MaxConflicts && Choose(ListUseful(size), size) is { Count: > 0 } pieces;)
             {
                 try
                 {
@@ -49,6 +52,56 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
 
         ReserveSpace purchase = new(size, account.EpochsToReserve(size));
         return await register(new TransactionBuilder().Add(purchase, out ObjectArgument fresh), fresh);
+    }
+
+    /// <summary>
+    /// Keeps the account's reservations few, because stores see only the first page. It destroys expired ones and joins those with equal
+    /// periods. If there are many, it also destroys tiny ones and those that start later. Returns the number that it removed.
+    /// </summary>
+    public async Task<int> TidyAsync(CancellationToken cancellationToken)
+    {
+        Epoch now = account.Epoch;
+        List<StorageReservation> all = account.ListFirstReservations(TidyLimit);
+        ILookup<bool, StorageReservation> useless = all.ToLookup(
+            piece => piece.End <= now || (all.Count > CrowdedCount && (piece.Start > now || piece.Size < WorthlessBytes)));
+        int removed = 0;
+        foreach (StorageReservation[] batch in useless[true].Chunk(TransactionLimits.MaxCommands))
+            removed += await TrySubmitAsync([.. batch.Select(static piece => new DestroyReservation(piece.Id))], cancellationToken);
+        if (all.Count <= MaxPieces)
+            return removed;
+
+        IEnumerable<StorageReservation[]> equalPeriods = useless[false].GroupBy(static piece => (piece.Start, piece.End))
+            .SelectMany(static period => period.Chunk(TransactionLimits.MaxCommands));
+        foreach (StorageReservation[] batch in equalPeriods)
+            removed += await TrySubmitAsync([.. batch.Skip(1).Select(piece => new FuseAmount(batch[0].Id, piece.Id))], cancellationToken);
+        return removed;
+    }
+
+    /// <summary>Returns the number of commands, or 0 if a store has taken one of their reservations first.</summary>
+    private async Task<int> TrySubmitAsync(Command[] commands, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
+            await account.SubmitAsync(commands, cancellationToken);
+            return commands.Length;
+        }
+        catch (LedgerRefusedException stale) when (IsStalePlan(stale.Reason))
+        {
+            return 0;
+        }
+    }
+
+    /// <summary>Lists the pieces for a blob. Joining tiny pieces takes many transactions, so they are used only as a last resort.</summary>
+    private List<StorageReservation> ListUseful(ulong size)
+    {
+        List<StorageReservation> spare = account.ListSpareSpace();
+        List<StorageReservation> large = spare.FindAll(piece => piece.Size >= size / MaxUsefulPieces);
+        if (large.Count == spare.Count)
+            return spare;
+
+        ulong needed = size - Math.Min((ulong)account.UnsoldBytes, size);
+        return SizeOf(large) < needed && SizeOf(spare) >= needed ? spare : large;
     }
 
     /// <summary>Chooses the smallest piece that is large enough, or else the largest pieces until their total is large enough.</summary>

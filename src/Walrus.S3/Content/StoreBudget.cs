@@ -7,7 +7,7 @@ namespace Walrus.S3.Content;
 /// data for 14 more days, and must not fill the database. Usage is measured every few seconds, and this process's uploads are counted
 /// immediately.
 /// </summary>
-internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobNetwork network)
+internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes)
 {
     public static readonly TimeSpan Reserve = TimeSpan.FromDays(14);
 
@@ -34,7 +34,7 @@ internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAc
         lock (_lock)
         {
             BucketUsage usage = _usage ?? new BucketUsage();
-            long packing = network.UnitsFor(usage.PendingBytes) + usage.PendingFiles / network.FilesPerQuilt * network.UnitsFor(0);
+            long packing = sizes.UnitsFor(usage.PendingBytes) + usage.PendingFiles / sizes.FilesPerQuilt * sizes.UnitsFor(0);
             long unpaid = _unitsInFlight + packing;
             double epochs = Math.Ceiling(time / account.EpochDuration);
             return ulong.CreateSaturating(account.CostOfStoring(unpaid) + epochs * account.CostPerEpoch(usage.Units + unpaid));
@@ -42,12 +42,12 @@ internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAc
     }
 
     /// <summary>Admits a body of this length, or refuses it. Dispose the result when the store has ended.</summary>
-    public async Task<Admission> AdmitAsync(long length, bool isLocked)
+    public async Task<Admission> AdmitAsync(long length, StorePlan plan)
     {
         if (_usage is null)
             await MeasureAsync();
 
-        Admission admission = Add(length, isLocked);
+        Admission admission = Add(length, plan);
         try
         {
             await account.RequireFundsAsync(BalanceFor(Reserve), $"a store must leave enough to keep all objects for {Reserve.Days} days");
@@ -60,7 +60,7 @@ internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAc
         }
     }
 
-    private Admission Add(long length, bool isLocked)
+    private Admission Add(long length, StorePlan plan)
     {
         lock (_lock)
         {
@@ -68,7 +68,7 @@ internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAc
             bool isInline = hasRoom && length <= setup.Settings.InlineBytes;
 
             // A lock cannot be undone, so the funds for its record are checked first.
-            long units = (isInline ? 0 : network.UnitsFor(length)) + (isLocked ? network.UnitsFor(0) : 0);
+            long units = (isInline ? 0 : sizes.UnitsFor(length, plan.Encoding)) + (plan.LockedEpoch is null ? 0 : sizes.UnitsFor(0));
             Admission admission = new(this, length, isInline, units);
             _unitsInFlight += admission.Units;
             return admission;

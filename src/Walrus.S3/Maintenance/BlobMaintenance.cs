@@ -1,8 +1,5 @@
-using System.Runtime.ExceptionServices;
 using System.Threading.RateLimiting;
 using Microsoft.Extensions.Logging;
-using Walrus.Client.Reading;
-using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Time;
 using Walrus.Http;
@@ -11,8 +8,7 @@ using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
-using Walrus.S3.Model;
-using Walrus.Storage.Spooling;
+using Walrus.S3.Maintenance.Moving;
 
 namespace Walrus.S3.Maintenance;
 
@@ -20,7 +16,7 @@ namespace Walrus.S3.Maintenance;
 /// The tasks that pack, rewrite and delete blobs. Each processes one bounded batch and returns its size. They use the network's clock.
 /// </summary>
 internal sealed partial class BlobMaintenance(
-    CatalogDatabase catalog, BlobAccount account, BlobNetwork network, ContentReader reader, SpoolSpace space, S3Metrics metrics,
+    CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, ExtentMover mover, S3Metrics metrics,
     CatalogSnapshots snapshots, NetworkClock clock, ILogger<BlobMaintenance> logger)
 {
     public const int MaxDeletions = 1000;
@@ -69,12 +65,12 @@ internal sealed partial class BlobMaintenance(
         {
             // Maintenance will encrypt the files of a bucket that became private. They must not reach the network before that.
             bool onlyEncrypted = await db.FindBucketAsync(bucket) is { IsOpen: false, Settings.HasExposedObjects: true };
-            int limit = QuiltsPerBatch * network.FilesPerQuilt;
+            int limit = QuiltsPerBatch * sizes.FilesPerQuilt;
             return (await db.ListPendingAsync(bucket, db.Now - SettlingTime, onlyEncrypted, limit), db.Now);
         });
         bool isOverdue = files is [var oldest, ..] && now - oldest.Created >= MaxWaitForFullQuilt;
-        int count = isOverdue ? files.Count : files.Count - files.Count % network.FilesPerQuilt;
-        await MoveAsync(bucket, files[..count], lockedEpoch: null, cancellationToken);
+        int count = isOverdue ? files.Count : files.Count - files.Count % sizes.FilesPerQuilt;
+        await mover.PackAsync(bucket, files[..count], cancellationToken);
         return count;
     }
 
@@ -84,9 +80,8 @@ internal sealed partial class BlobMaintenance(
     /// </summary>
     public async Task<int> RewriteAsync(long bucket, CancellationToken cancellationToken)
     {
-        List<ExtentSummary> files = await catalog.ReadAsync(
-            async db => await db.ListExtentsInAsync(await db.FindQuiltsToRewriteAsync(bucket, SettlingTime, QuiltsPerBatch)));
-        return await MoveAsync(bucket, files, lockedEpoch: null, cancellationToken);
+        List<long> due = await catalog.QueryAsync(db => db.FindQuiltsToRewriteAsync(bucket, SettlingTime, QuiltsPerBatch));
+        return await mover.EmptyAsync([.. due], StorePurpose.Move, merged: null, cancellationToken);
     }
 
     /// <summary>Deletes blobs that have been unreferenced for the grace period and are not referenced by the last snapshot.</summary>
@@ -126,78 +121,6 @@ internal sealed partial class BlobMaintenance(
         return dead.Count;
 
         Command Remove(BlobObject blob) => blob.Deletable && blob.End > account.Epoch ? new DeleteBlob(blob.Id) : new BurnBlob(blob.Id);
-    }
-
-    /// <summary>
-    /// Moves files into new quilts and returns the number moved. The quilts are permanent if a lock epoch is given. The files are sorted by
-    /// length, so that they fill a quilt's columns about equally.
-    /// </summary>
-    public async Task<int> MoveAsync(long bucket, List<ExtentSummary> files, long? lockedEpoch, CancellationToken cancellationToken)
-    {
-        int moved = 0;
-        Dictionary<BlobId, Exception> unreadable = [];
-        foreach (List<ExtentSummary> group in
-            network.GroupIntoQuilts(files.OrderBy(static file => file.Length), static file => file.Length))
-        {
-            List<Extent> extents = await catalog.QueryAsync(db => db.FindExtentsAsync(group.Select(static file => file.Id)));
-            extents.RemoveAll(extent => extent.Location is { } location && network.IsBlocked(location.Blob));
-            List<(Extent Extent, Placement Placement)> copies = await StoreCopiesAsync(extents, lockedEpoch, unreadable, cancellationToken);
-            await catalog.WriteAsync(
-                async db =>
-                {
-                    foreach ((Extent extent, Placement placement) in copies)
-                        await db.MoveExtentAsync(bucket, extent, placement);
-                },
-                cancellationToken);
-            moved += copies.Count;
-        }
-
-        // An unreadable quilt does not block the others, but it still counts as a failure.
-        if (moved == 0 && unreadable.Count > 0)
-            ExceptionDispatchInfo.Throw(unreadable.Values.First());
-        return moved;
-    }
-
-    /// <summary>Stores copies of the extents without decrypting them.</summary>
-    private async Task<List<(Extent, Placement)>> StoreCopiesAsync(
-        List<Extent> extents, long? lockedEpoch, Dictionary<BlobId, Exception> unreadable, CancellationToken cancellationToken)
-    {
-        List<(Extent Extent, IBlobSource Bytes)> copies = [];
-        List<BlobSpool> spools = [];
-        try
-        {
-            foreach (Extent extent in extents.Where(extent => extent.Location is null || !unreadable.ContainsKey(extent.Location.Blob)))
-            {
-                try
-                {
-                    copies.Add((extent, extent.Data is { } data ? new MemoryBlobSource(data) : await DownloadAsync(extent)));
-                }
-                catch (BlobUnavailableException failure) when (extent.Location is not null)
-                {
-                    unreadable[extent.Location.Blob] = failure;
-                }
-            }
-
-            if (copies.Count == 0)
-                return [];
-            Placement[] placements = await network.StoreAsync(
-                [.. copies.Select(static copy => copy.Bytes)], lockedEpoch, cancellationToken);
-            return [.. copies.Select(static copy => copy.Extent).Zip(placements)];
-        }
-        finally
-        {
-            foreach (BlobSpool spool in spools)
-                await spool.DisposeAsync();
-        }
-
-        async Task<IBlobSource> DownloadAsync(Extent extent)
-        {
-            BlobSpool spool = new(space);
-            spools.Add(spool);
-            ByteRange all = new(0, extent.Length);
-            await reader.CopyStoredAsync(extent, all, bytes => spool.WriteAsync(bytes, cancellationToken), cancellationToken);
-            return spool;
-        }
     }
 
     private void ReportLoss(ObjectId id)

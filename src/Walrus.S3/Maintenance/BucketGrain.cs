@@ -4,6 +4,8 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Moving;
 
 namespace Walrus.S3.Maintenance;
 
@@ -27,12 +29,14 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 internal sealed class BucketGrain(
     BlobMaintenance blobs, ObjectMaintenance objects, VersionLocker locks, Reconciler reconciler, CatalogSnapshots snapshots,
     BackupHolds holds, DiskRelief relief, S3Health health, S3Metrics metrics, LedgerReplica replica, NetworkClock clock,
-    IHostApplicationLifetime lifetime) : Grain, IBucketGrain
+    SharingCheck sharing, BucketConverter converter, BlobMerger merger, Traffic traffic, IHostApplicationLifetime lifetime)
+    : Grain, IBucketGrain
 {
     // A store that fails to reach a quorum still pays for its registration. The pause doubles up to three times.
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(2);
 
     private readonly Dictionary<string, (int Count, DateTimeOffset RetryAt, string Cause)> _failures = [];
+    private readonly MovePacer _pacer = new(traffic, clock);
 
     private long Bucket => this.GetPrimaryKeyLong();
 
@@ -46,6 +50,7 @@ internal sealed class BucketGrain(
         {
             done += await RunAsync("hold", () => holds.EndDueAsync(stopping), TimeSpan.Zero);
             done += await RunAsync("relieve", () => relief.RelieveAsync(stopping), RetryPause);
+            done += await RunAsync("share", () => _pacer.RunAsync(() => sharing.StepAsync(stopping)), TimeSpan.Zero);
             done += await RunAsync("snapshot", async () => await snapshots.TakeIfDueAsync(stopping) ? 1 : 0, RetryPause);
             return done + await RunAsync("sweep", () => reconciler.SweepAsync(stopping), TimeSpan.Zero) > 0;
         }
@@ -54,6 +59,8 @@ internal sealed class BucketGrain(
         done += await RunAsync("walk", () => objects.WalkAsync(bucket, stopping), RetryPause);
         done += await RunAsync("pack", () => blobs.PackAsync(bucket, stopping), RetryPause);
         done += await RunAsync("rewrite", () => blobs.RewriteAsync(bucket, stopping), RetryPause);
+        done += await RunAsync("convert", () => _pacer.RunAsync(() => converter.ConvertAsync(bucket, stopping)), RetryPause);
+        done += await RunAsync("merge", () => _pacer.RunAsync(() => merger.MergeAsync(bucket, stopping)), RetryPause);
         return done + await RunAsync("delete", () => blobs.DeleteAsync(bucket, stopping), TimeSpan.Zero) > 0;
     }
 

@@ -21,12 +21,15 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed partial class CatalogSnapshots(
     S3Setup setup, CatalogDatabase catalog, SnapshotIndex index, BlobAccount account, BlobNetwork network, ContentReader reader,
-    SpoolSpace space, NetworkClock clock, HealthRegistry health, ILogger<CatalogSnapshots> logger)
+    BlobSizes sizes, SpoolSpace space, NetworkClock clock, HealthRegistry health, ILogger<CatalogSnapshots> logger)
 {
     /// <summary>
     /// How long superseded snapshots are kept. A ledger that is restored from a backup knows only the snapshots from that time.
     /// </summary>
     public static readonly TimeSpan Retention = TimeSpan.FromDays(14);
+
+    // At this number, even large increments are merged into one, because each is a blob that must be paid for.
+    private const int MaxIncrements = 96;
 
     // Versions that were locked after a snapshot can be restored under their old ids, so new rows skip this many ids.
     private const long IdsSinceSnapshot = 1L << 32;
@@ -46,9 +49,6 @@ internal sealed partial class CatalogSnapshots(
     private long _restoredRows;
 
     private sealed record Approval(long Failures, ObjectId? Newest);
-
-    /// <summary>The number of increments at which they are merged into one, because each is a blob that must be paid for.</summary>
-    public int MaxIncrements { get; set; } = 96;
 
     /// <summary>The rows that the current or last restore has loaded; 0 while it downloads.</summary>
     public long RestoredRows => Volatile.Read(ref _restoredRows);
@@ -88,7 +88,10 @@ internal sealed partial class CatalogSnapshots(
             IsMissing(state) || (state.HasChanges && (state.Taken is not { } taken || (clock.GetUtcNow() - taken).Duration() >= Period)),
         cancellationToken);
 
-    /// <summary>Keeps the blobs of every snapshot that was the newest within this time, and releases the others.</summary>
+    /// <summary>
+    /// Keeps the blobs of the snapshots that were the newest within this time, as far as their share of the space allows, and releases the
+    /// others.
+    /// </summary>
     public async Task KeepAsync(TimeSpan retention, CancellationToken cancellationToken)
     {
         List<SnapshotLink> heads = await index.ListHeadsAsync(cancellationToken);
@@ -96,15 +99,13 @@ internal sealed partial class CatalogSnapshots(
         DateTimeOffset cutoff = clock.GetUtcNow() - retention;
         int first = Math.Max(heads.FindLastIndex(head => head.Label.Taken <= cutoff), 0);
 
-        // The next increment builds on the recorded head, which is not the newest after a crash.
-        Dictionary<ObjectId, Placement> needed = [];
-        foreach (SnapshotLink? head in heads[first..].Append(index.Find(state.Head)))
-        {
-            for (SnapshotLink? link = head; link is not null && !needed.ContainsKey(link.Blob.Id); link = index.Find(link.Previous))
-                needed.Add(link.Blob.Id, BlobNetwork.Place(link.Blob, (long)link.Blob.Size));
-        }
+        long units = await catalog.QueryAsync(UsageTable.CountUnitsAsync);
+        SnapshotRetention policy = new(index, account.Capacity, units * BlobSizes.UnitBytes);
 
-        await catalog.WriteAsync(db => db.KeepSnapshotsAsync(needed.Values), cancellationToken);
+        // The next increment builds on the recorded head, which is not the newest after a crash.
+        IEnumerable<SnapshotLink> links = policy.Choose(required: [heads.LastOrDefault(), index.Find(state.Head)], heads[first..]);
+        Placement[] needed = [.. links.Select(static link => BlobNetwork.Place(link.Blob, (long)link.Blob.Size))];
+        await catalog.WriteAsync(db => db.KeepSnapshotsAsync(needed), cancellationToken);
     }
 
     /// <summary>Returns the newest snapshot if it is newer than the database, and otherwise null.</summary>
@@ -132,12 +133,15 @@ internal sealed partial class CatalogSnapshots(
         if (newest is not null && index.ChainOf(newest.Blob.Id) is [_, ..])
             throw new S3Exception(409, "SnapshotIsUsable", "The newest snapshot has not expired, so its objects can be restored.");
 
-        await catalog.WriteAsync(SnapshotState.RecordRestored, cancellationToken);
+        await catalog.WriteAsync(static db => SnapshotState.RecordRestored(db), cancellationToken);
         await CheckAsync(newest);
     }
 
-    /// <summary>Replaces an outdated database with the newest snapshot, in one transaction.</summary>
-    public async Task RestoreAsync(CancellationToken cancellationToken)
+    /// <summary>
+    /// Replaces an outdated database with the newest snapshot, in one transaction. A restored ledger may list snapshots that were deleted
+    /// after its backup. Those are skipped only on request, because an outage of the nodes looks the same.
+    /// </summary>
+    public async Task RestoreAsync(bool skipsUnreadable, CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
         if (await HasMissedRestoreAsync(cancellationToken))
@@ -147,14 +151,20 @@ internal sealed partial class CatalogSnapshots(
         RequireOutdated(await catalog.QueryAsync(SnapshotState.ReadAsync), newest);
         Volatile.Write(ref _restoredRows, 0);
         await using FileStream file = CreateTemporaryFile();
-        await DownloadAsync(newest, file, cancellationToken);
+        await catalog.TryUpgradeAsync(cancellationToken);
+        SnapshotLink loaded = skipsUnreadable
+            ? await DownloadNewestReadableAsync(file, cancellationToken)
+            : await DownloadAsync(newest, file, cancellationToken);
+        file.Position = 0;
         await catalog.WriteAsync(
             async db =>
             {
                 RequireOutdated(await SnapshotState.ReadAsync(db), newest);
                 await SnapshotFormat.LoadAsync(db, file, rows => Volatile.Write(ref _restoredRows, rows));
                 db.LastId += IdsSinceSnapshot;
-                SnapshotState.RecordLoaded(db, newest.Label.Number, newest.Blob.Id, newest.Label.Taken);
+                SnapshotState.RecordLoaded(db, newest.Label.Number, loaded.Blob.Id, loaded.Label.Taken);
+                if (loaded.Blob.Id != newest.Blob.Id)
+                    SnapshotState.RecordRestored(db, loaded.Label.Taken);
             },
             CancellationToken.None);
         await catalog.RefreshUsageAsync();
@@ -275,16 +285,19 @@ internal sealed partial class CatalogSnapshots(
     }
 
     /// <summary>
-    /// Copies the increments into the next snapshot if there are too many, so that it replaces them in the chain. Returns the head up to
-    /// which they were copied, or null.
+    /// Copies the increments into the next snapshot if they are small or many, so that it replaces them in the chain. Returns the head up
+    /// to which they were copied, or null.
     /// </summary>
     private async Task<ObjectId?> CopyIncrementsAsync(FileStream file, CancellationToken cancellationToken)
     {
         SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
         List<SnapshotLink> chain = FindChainToExtend(state);
-        if (chain is [] || chain[^1].Label.Increments < MaxIncrements)
+        List<SnapshotLink> increments = chain[(FindBase(chain) + 1)..];
+        bool areMostlyMetadata =
+            increments.Sum(static link => link.Label.Length) < increments.Count * sizes.MetadataCost(BucketEncoding.Full);
+        if (chain is [] || (chain[^1].Label.Increments < MaxIncrements && !areMostlyMetadata))
             return null;
-        return await TryAppendAsync(chain[(FindBase(chain) + 1)..], file, cancellationToken) ? state.Head : null;
+        return await TryAppendAsync(increments, file, cancellationToken) ? state.Head : null;
     }
 
     private static int FindBase(List<SnapshotLink> chain) => chain.FindLastIndex(static link => link.Label.Increments == 0);
@@ -313,7 +326,7 @@ internal sealed partial class CatalogSnapshots(
             return (state, label);
 
         SnapshotLink previous = merges ? chain[FindBase(chain)] : chain[^1];
-        bool isNewBase = merges && file.Length >= network.ExtentBytes;
+        bool isNewBase = merges && file.Length >= sizes.ExtentBytes(BucketEncoding.Full);
         return (state, label with
         {
             Increments = isNewBase ? 0 : previous.Label.Increments + 1,
@@ -330,7 +343,7 @@ internal sealed partial class CatalogSnapshots(
         while (true)
         {
             await using ExtentBuffer buffer = new(space, setup.Key);
-            while (buffer.Length < network.ExtentBytes && file.Position < file.Length)
+            while (buffer.Length < sizes.ExtentBytes(BucketEncoding.Full) && file.Position < file.Length)
             {
                 int count = await file.ReadAtLeastAsync(frame, frame.Length, throwOnEndOfStream: false, cancellationToken);
                 await buffer.WriteAsync(frame.AsMemory(0, count));
@@ -350,7 +363,7 @@ internal sealed partial class CatalogSnapshots(
         }
     }
 
-    private async Task DownloadAsync(SnapshotLink head, FileStream file, CancellationToken cancellationToken)
+    private async Task<SnapshotLink> DownloadAsync(SnapshotLink head, FileStream file, CancellationToken cancellationToken)
     {
         if (index.ChainOf(head.Blob.Id) is not { Count: > 0 } chain)
         {
@@ -359,8 +372,21 @@ internal sealed partial class CatalogSnapshots(
                 "A part of the newest snapshot has expired or was deleted. --discard-snapshot gives up its objects.");
         }
 
-        await AppendAsync(chain, file, cancellationToken);
-        file.Position = 0;
+        return await TryAppendAsync(chain, file, cancellationToken) ? head : throw S3Exception.ServiceUnavailable(
+            "The nodes cannot deliver the newest snapshot. Start any that are down. If the ledger was restored from a backup, the snapshot "
+            + "may have been deleted since then; 'walrus s3 restore --skip-unreadable' restores an older one.");
+    }
+
+    private async Task<SnapshotLink> DownloadNewestReadableAsync(FileStream file, CancellationToken cancellationToken)
+    {
+        foreach (SnapshotLink head in Enumerable.Reverse(await index.ListHeadsAsync(cancellationToken)))
+        {
+            file.SetLength(0);
+            if (index.ChainOf(head.Blob.Id) is [_, ..] chain && await TryAppendAsync(chain, file, cancellationToken))
+                return head;
+        }
+
+        throw S3Exception.ServiceUnavailable("The nodes cannot deliver any snapshot.");
     }
 
     /// <summary>Appends a snapshot chain to a file. Returns false if the nodes cannot deliver one of its blobs.</summary>
@@ -371,7 +397,7 @@ internal sealed partial class CatalogSnapshots(
             await AppendAsync(chain, file, cancellationToken);
             return true;
         }
-        catch (Exception lost) when (lost is BlobUnavailableException or RefusalException { StatusCode: 404 or 451 })
+        catch (Exception lost) when (ContentReader.IsUnreadable(lost))
         {
             return false;
         }

@@ -1,8 +1,11 @@
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.S3;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance;
@@ -11,9 +14,9 @@ namespace Walrus.S3.Maintenance;
 /// Creates the buckets that the operator has declared, before S3 listens. If that fails, the process starts anyway, reports it in
 /// <c>/health</c> and keeps trying.
 /// </summary>
-internal sealed class DeclaredBuckets(
-    S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Health health, LedgerReplica replica, NetworkClock clock)
-    : IJob, IHostedService
+internal sealed partial class DeclaredBuckets(
+    S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Health health, LedgerReplica replica, NetworkClock clock,
+    CompactStores compact, ILogger<DeclaredBuckets> logger) : IJob, IHostedService
 {
     private const string TaskName = "create buckets";
 
@@ -49,18 +52,27 @@ internal sealed class DeclaredBuckets(
     {
         // A database that was lost must stay empty, so that it can be restored.
         await snapshots.RequireCurrentAsync(cancellationToken);
-        await catalog.WriteAsync(
-            async db =>
-            {
-                Bucket? found = await db.FindBucketAsync(declared.Name);
-                Bucket bucket = found ?? new(Id: 0, declared.Name, S3Setup.RootUser, IsPublic: false, clock.Underlying.GetUtcNow());
-                BucketSettings settings = declared.ApplyTo(bucket.Settings);
-                if (found is null)
-                    await db.InsertBucketAsync(bucket with { Settings = settings });
-                else if (settings.Encode() != found.Settings.Encode())
-                    await db.SaveSettingsAsync(found, settings);
-            },
-            cancellationToken);
+        Bucket? before = await catalog.QueryAsync(db => db.FindBucketAsync(declared.Name));
+        BucketEncoding encoding = declared.Encoding ?? before?.Encoding ?? setup.Settings.Encoding;
+        if (encoding == BucketEncoding.Compact && before?.Encoding != encoding)
+            await compact.RequireSupportAsync(cancellationToken);
+
+        await catalog.WriteAsync(db => SaveAsync(db, declared, encoding), cancellationToken);
+        if (before is not null && before.Encoding != encoding)
+            LogConverting(declared.Name, encoding, S3Extensions.EncodingWarning);
+    }
+
+    private async Task SaveAsync(SqlSession db, DeclaredBucket declared, BucketEncoding encoding)
+    {
+        Bucket? found = await db.FindBucketAsync(declared.Name);
+        Bucket bucket = found ?? new(Id: 0, declared.Name, S3Setup.RootUser, IsPublic: false, clock.Underlying.GetUtcNow());
+        bucket = bucket with { Settings = declared.ApplyTo(bucket.Settings) };
+        if (found is null)
+            await db.InsertBucketAsync(bucket.CreatedAs(encoding));
+        else if (declared.Encoding is { } wanted && wanted != found.Encoding)
+            await db.SetEncodingAsync(bucket, wanted);
+        else if (bucket.Settings.Encode() != found.Settings.Encode())
+            await db.SaveSettingsAsync(found, bucket.Settings);
     }
 
     private async Task CreateAllAsync(CancellationToken cancellationToken)
@@ -78,4 +90,7 @@ internal sealed class DeclaredBuckets(
             throw;
         }
     }
+
+    [LoggerMessage(1, LogLevel.Warning, "--s3-buckets has changed the encoding of the bucket '{Bucket}' to {Encoding}. {Warning}")]
+    private partial void LogConverting(string bucket, BucketEncoding encoding, string warning);
 }

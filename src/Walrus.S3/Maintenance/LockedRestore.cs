@@ -49,7 +49,7 @@ internal sealed class LockedRestore(
         RecordSearch search = new(network, permanent, terms, history, key, Now);
         List<FoundVersion> found = await search.FindAsync(order.Before, cancellationToken);
         if (found.Count > 0 && (newer is not null || await snapshots.HasMissedRestoreAsync(cancellationToken)))
-            await catalog.WriteAsync(SnapshotState.RecordRestored, cancellationToken);
+            await catalog.WriteAsync(static db => SnapshotState.RecordRestored(db), cancellationToken);
 
         List<(FoundVersion Found, ObjectSummary Version)> restored = await AddAllAsync(found, key, search.Problems, cancellationToken);
         string? failure = await SecureAllAsync(restored.Select(static added => added.Version.Id), cancellationToken);

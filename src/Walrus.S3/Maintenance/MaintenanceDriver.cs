@@ -6,6 +6,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Moving;
 
 namespace Walrus.S3.Maintenance;
 
@@ -119,8 +120,11 @@ internal sealed partial class MaintenanceDriver(
     private async Task<bool> RunRoundAsync(Func<long, Task<bool>> keep, CancellationToken cancellationToken)
     {
         await Snapshots.RequireCurrentAsync(cancellationToken);
+        await services.GetRequiredService<CatalogDatabase>().TryUpgradeAsync(cancellationToken);
         List<long> busy = await services.GetRequiredService<BlobMaintenance>().FindBusyBucketsAsync();
         busy.AddRange(await services.GetRequiredService<ObjectMaintenance>().FindBusyBucketsAsync());
+        busy.AddRange(await services.GetRequiredService<BucketConverter>().FindBusyBucketsAsync());
+        busy.AddRange(await services.GetRequiredService<BlobMerger>().FindBusyBucketsAsync(cancellationToken));
         long[] buckets =
             [.. busy.Except([BlobTable.NoBucket]).OrderDescending().OrderBy(bucket => bucket >= _lastSlow), BlobTable.NoBucket];
         Health.ForgetTasksExcept(buckets);
@@ -128,6 +132,7 @@ internal sealed partial class MaintenanceDriver(
         foreach (long bucket in buckets)
             hasWorked |= await keep(bucket).WaitAsync(cancellationToken);
         await Health.MeasureAsync();
+        await services.GetRequiredService<CompactStores>().ReportAsync(cancellationToken);
         return hasWorked;
     }
 

@@ -2,9 +2,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Time;
-using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
-using Walrus.Ledger.Transactions;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 
@@ -30,7 +28,7 @@ internal sealed class SweepProgress
 /// </summary>
 internal sealed partial class Reconciler(
     CatalogDatabase catalog, ProgressTable saved, BlobAccount account, AccountEvents events, BlobComparison comparison,
-    CatalogSnapshots snapshots, BlobMaintenance maintenance, NetworkClock clock, ILogger<Reconciler> logger)
+    CatalogSnapshots snapshots, BlobMaintenance maintenance, SpareSpace spare, NetworkClock clock, ILogger<Reconciler> logger)
 {
     private const int MaxEventPages = 100, UrgentAuditPages = 10, MaxAuditPages = 100;
 
@@ -67,7 +65,7 @@ internal sealed partial class Reconciler(
 
         int exposed = await catalog.WriteAsync(TidyRowsAsync, cancellationToken);
         int deleted = await maintenance.DeleteAsync(BlobTable.NoBucket, cancellationToken);
-        int destroyed = await DestroyExpiredSpaceAsync(cancellationToken);
+        int destroyed = await spare.TidyAsync(cancellationToken);
 
         bool isBehind = progress.UrgentAudits > 0 || progress.Events!.Next < end;
         bool hasMore = exposed == PageSize || deleted >= BlobMaintenance.MaxDeletions || destroyed > 0;
@@ -154,18 +152,6 @@ internal sealed partial class Reconciler(
         List<long> exposed = await db.FindExposedQuiltsAsync(PageSize);
         exposed.ForEach(quilt => db.SchedulePurge(quilt, PurgeDelay));
         return exposed.Count;
-    }
-
-    /// <summary>
-    /// Destroys expired reservations on the first page. Later reservations reach that page as earlier ones are used or expire.
-    /// </summary>
-    private async Task<int> DestroyExpiredSpaceAsync(CancellationToken cancellationToken)
-    {
-        Epoch now = account.Epoch;
-        List<StorageReservation> expired = account.ListFirstReservations().FindAll(space => space.End <= now);
-        foreach (StorageReservation[] batch in expired.Chunk(TransactionLimits.MaxCommands))
-            await account.SubmitAsync([.. batch.Select(static space => new DestroyReservation(space.Id))], cancellationToken);
-        return expired.Count;
     }
 
     [LoggerMessage(

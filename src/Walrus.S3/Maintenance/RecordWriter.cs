@@ -25,7 +25,7 @@ internal sealed record NewRecord(long Bucket, LockRecord Record, ObjectId[] Blob
 /// </summary>
 internal sealed class RecordWriter(
     S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobNetwork network, PermanentBlobs permanent, LockTerms terms,
-    IHostApplicationLifetime lifetime) : Batcher<NewRecord, bool>
+    BlobSizes sizes, IHostApplicationLifetime lifetime) : Batcher<NewRecord, bool>
 {
     // The bytes added by encryption and by the brackets of the JSON array.
     private const int FileOverhead = 64;
@@ -42,7 +42,7 @@ internal sealed class RecordWriter(
             files[0] += next.Length;
             if (next.SmallFile is { } small)
                 files.Add(small.Length);
-            return network.FitsOneQuilt(files);
+            return sizes.FitsOneQuilt(files);
         }
     }
 

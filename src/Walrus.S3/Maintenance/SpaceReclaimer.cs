@@ -12,17 +12,19 @@ internal sealed class SpaceReclaimer(CatalogDatabase catalog, CatalogSnapshots s
         if (await DeleteAsync(evenInSnapshot: false))
             return true;
 
-        if (forSnapshot)
+        bool hasReleased = await catalog.QueryAsync(static db => db.FindReleasedBlobsAsync(evenInSnapshot: true, limit: 1)) is [_];
+        if (hasReleased && !forSnapshot)
         {
-            // Blobs are normally deleted only after a snapshot, so a snapshot that waited for space would wait forever.
-            await snapshots.KeepAsync(retention: TimeSpan.Zero, cancellationToken);
-            return await DeleteAsync(evenInSnapshot: false) || await DeleteAsync(evenInSnapshot: true);
+            await snapshots.TakeAsync(cancellationToken);
+            if (await DeleteAsync(evenInSnapshot: false))
+                return true;
         }
 
-        if (await catalog.QueryAsync(static db => db.FindReleasedBlobsAsync(evenInSnapshot: true, limit: 1)) is [])
-            return false;
-        await snapshots.TakeAsync(cancellationToken);
-        return await DeleteAsync(evenInSnapshot: false);
+        // Objects take precedence over superseded snapshots.
+        await snapshots.KeepAsync(retention: TimeSpan.Zero, cancellationToken);
+
+        // Blobs are normally deleted only after a snapshot, so a snapshot that waited for space would wait forever.
+        return await DeleteAsync(evenInSnapshot: false) || (forSnapshot && await DeleteAsync(evenInSnapshot: true));
 
         async Task<bool> DeleteAsync(bool evenInSnapshot) => await maintenance.DeleteReleasedAsync(evenInSnapshot, cancellationToken) > 0;
     }

@@ -4,6 +4,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance;
@@ -15,7 +16,7 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed class VersionLocker(
     CatalogDatabase catalog, BlobAccount account, BlobNetwork network, PermanentBlobs permanent, LockTerms terms, RecordWriter records,
-    BlobMaintenance blobs, ObjectMaintenance objects, ContentReader reader, NetworkClock clock)
+    BlobSizes sizes, ExtentMover mover, ObjectMaintenance objects, ContentReader reader, NetworkClock clock)
 {
     /// <summary>The number of locks per batch, which is enough to fill their quilts.</summary>
     public const int LocksAtOnce = 200;
@@ -86,7 +87,7 @@ internal sealed class VersionLocker(
     private async Task EndLockAsync(Work work, CancellationToken cancellationToken)
     {
         IEnumerable<Extent> unowned = work.Extents.Where(
-            extent => extent.Location is { } place && !account.Holds(place.Object) && permanent.Find(place.Blob) is not null);
+            extent => CanStay(extent) && !account.Holds(extent.Location!.Object) && permanent.Find(extent.Location.Blob) is not null);
         await AdoptAsync(work.Lock.Bucket, unowned, lockedEpoch: 0, cancellationToken);
         await catalog.WriteAsync(
             async db =>
@@ -124,13 +125,13 @@ internal sealed class VersionLocker(
     }
 
     private bool FitsBesideRecord(Extent extent) =>
-        !CanStay(extent) && extent.Length <= S3Settings.MaxInlineBytes && network.FitsOneQuilt([extent.Length, SmallRecordBytes]);
+        !CanStay(extent) && extent.Length <= S3Settings.MaxInlineBytes && sizes.FitsOneQuilt([extent.Length, SmallRecordBytes]);
 
     /// <summary>
-    /// Returns whether an extent can stay in its blob. A blob that holds nothing else, or that is already permanent under another owner,
-    /// only needs to be registered again.
+    /// Returns whether an extent can stay in its blob. A full blob that holds nothing else, or that is already permanent under another
+    /// owner, only needs to be registered again.
     /// </summary>
-    private bool CanStay(Extent extent) => extent.Location is { } place
+    private bool CanStay(Extent extent) => extent.Location is { Offset: null } place && !account.IsCompact(place.Blob)
         && (place.Columns is null || permanent.Find(place.Blob) is not null);
 
     private async Task MakePermanentAsync(long bucket, List<Extent> loose, long lockedEpoch, CancellationToken cancellationToken)
@@ -140,8 +141,7 @@ internal sealed class VersionLocker(
 
         ILookup<bool, Extent> staying = loose.ToLookup(CanStay);
         await AdoptAsync(bucket, staying[true], lockedEpoch, cancellationToken);
-        IEnumerable<ExtentSummary> moving = staying[false].Select(static file => new ExtentSummary(file.Id, file.Length, Created: default));
-        await blobs.MoveAsync(bucket, [.. moving], lockedEpoch, cancellationToken);
+        await mover.LockAsync(bucket, staying[false], lockedEpoch, cancellationToken);
     }
 
     private Task AdoptAsync(long bucket, IEnumerable<Extent> extents, long lockedEpoch, CancellationToken cancellationToken) =>

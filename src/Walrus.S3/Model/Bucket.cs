@@ -14,7 +14,13 @@ internal sealed record Bucket(long Id, string Name, string Owner, bool IsPublic,
     /// <summary>Whether the bucket was created public and everyone may still read it.</summary>
     public bool IsOpen => Settings is { IsOpen: true, PublicAccess: null or { IgnorePublicAcls: false, RestrictPublicBuckets: false } };
 
+    public BucketEncoding Encoding => Settings.Encoding ?? BucketEncoding.Full;
+
     public bool HasAcls => Settings.Ownership != Ownership.BucketOwnerEnforced;
+
+    /// <summary>Sets the encoding of a new bucket. A full bucket gets no setting, so that older releases can serve it.</summary>
+    public Bucket CreatedAs(BucketEncoding encoding) =>
+        encoding == BucketEncoding.Full ? this : this with { Settings = Settings with { Encoding = encoding } };
 
     public bool Encrypts(ObjectAttributes stored) => !IsPublic || stored.IsSealed;
 

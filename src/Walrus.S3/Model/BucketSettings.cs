@@ -90,6 +90,12 @@ internal sealed record BucketSettings
     /// <summary>The maximum total size of all versions and incomplete uploads, in bytes.</summary>
     public long? Quota { get; init; }
 
+    /// <summary>The encoding, or null if the bucket was created full and its encoding has never been set.</summary>
+    public BucketEncoding? Encoding { get; init; }
+
+    /// <summary>The number of the last change of encoding, until maintenance has checked which bytes other buckets share.</summary>
+    public long? EncodingChange { get; init; }
+
     public static BucketSettings Initial(bool isPublic) => isPublic ? OfPublicBucket : OfPrivateBucket;
 
     public static BucketSettings Decode(string document)

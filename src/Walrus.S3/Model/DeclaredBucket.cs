@@ -8,10 +8,14 @@ namespace Walrus.S3.Model;
 /// </summary>
 internal sealed record DeclaredBucket(string Name, bool HasPublicReads, bool HasVersioning, string[] Origins)
 {
-    public const string Expected = "different bucket names such as backups,photos+public+versioning+cors=https://app.example";
+    public const string Expected =
+        "different bucket names such as backups+encoding=compact,photos+public+versioning+cors=https://app.example";
 
     private const int MaxPolicyBytes = 20 << 10;
-    private const string Label = "DeclaredAtStart", CorsPrefix = "cors=";
+    private const string Label = "DeclaredAtStart", CorsPrefix = "cors=", EncodingPrefix = "encoding=";
+
+    /// <summary>The declared encoding. If it is null, a new bucket gets the server's default and an existing one keeps its own.</summary>
+    public BucketEncoding? Encoding { get; init; }
 
     /// <summary>Parses a comma-separated list of buckets. Returns null if any entry is invalid.</summary>
     public static DeclaredBucket[]? TryParseList(string text)
@@ -46,11 +50,14 @@ internal sealed record DeclaredBucket(string Name, bool HasPublicReads, bool Has
     private static DeclaredBucket? TryParse(string entry)
     {
         string[] words = entry.Split('+'), others = [.. words.Skip(1).Where(static word => word is not ("public" or "versioning"))];
-        string[] origins = [.. others.Where(static word => word.StartsWith(CorsPrefix, StringComparison.Ordinal))
-            .Select(static word => TryParseOrigin(word[CorsPrefix.Length..])).OfType<string>()];
-        return Bucket.IsValidName(words[0]) && origins.Length == others.Length
-            ? new DeclaredBucket(words[0], words.Skip(1).Contains("public"), words.Skip(1).Contains("versioning"), origins)
-            : null;
+        string[] origins = [.. ValuesOf(CorsPrefix).Select(TryParseOrigin).OfType<string>()];
+        BucketEncoding? encoding = BucketEncodingNames.TryParse(ValuesOf(EncodingPrefix).FirstOrDefault());
+        if (!Bucket.IsValidName(words[0]) || origins.Length + (encoding is null ? 0 : 1) != others.Length)
+            return null;
+        return new(words[0], words.Skip(1).Contains("public"), words.Skip(1).Contains("versioning"), origins) { Encoding = encoding };
+
+        IEnumerable<string> ValuesOf(string prefix) =>
+            others.Where(word => word.StartsWith(prefix, StringComparison.Ordinal)).Select(word => word[prefix.Length..]);
     }
 
     private string? ApplyToPolicy(BucketSettings settings)

@@ -17,7 +17,7 @@ internal sealed record S3Operation(string Name, S3Action? Action, Func<S3Request
 internal sealed class S3Routes(
     BucketEndpoints buckets, BucketSettingEndpoints settings, ListEndpoints lists, ReadEndpoints reads, WriteEndpoints writes,
     DeleteEndpoints deletes, ObjectSettingEndpoints versions, MultipartEndpoints multipart, FormEndpoint forms, CrossOrigin cors,
-    ManagementEndpoints management, LockEndpoints locks, WebsiteEndpoint website, RequestBudget budget)
+    ManagementEndpoints management, StatusEndpoint status, LockEndpoints locks, WebsiteEndpoint website, RequestBudget budget)
 {
     public S3Operation Find(S3Request request)
     {
@@ -103,19 +103,24 @@ internal sealed class S3Routes(
     private S3Operation? ForManagement(string method, string path) => (method, path.Split('/')) switch
     {
         ("GET", ["health"]) => new("Health", Action: null, management.CheckHealthAsync),
-        ("GET", ["status"]) => Route("Status", S3Action.ListAllMyBuckets, management.GetStatusAsync),
+        ("GET", ["status"]) => Route("Status", S3Action.ListAllMyBuckets, status.GetAsync),
         ("GET", ["verify"]) => Route("Verify", S3Action.Administer, management.VerifyAsync),
         ("GET", ["keys"]) => Route("ListKeys", S3Action.Administer, management.ListKeysAsync),
         ("POST", ["keys"]) => Route("CreateKey", S3Action.Administer, management.CreateKeyAsync),
         ("DELETE", ["keys", string id]) => Route("DeleteKey", S3Action.Administer, request => management.DeleteKeyAsync(request, id)),
         ("PUT", ["quotas", string bucket]) => Route("SetQuota", S3Action.Administer, request => management.SetQuotaAsync(request, bucket)),
+        ("PUT", ["encodings", string bucket]) =>
+            Route("SetEncoding", S3Action.Administer, request => buckets.SetEncodingAsync(request, bucket)),
         ("POST", ["snapshot"]) => Route("Snapshot", S3Action.Administer, management.TakeSnapshotAsync),
         ("POST", ["holds"]) => Route("CreateHold", S3Action.Administer, management.CreateHoldAsync),
         ("DELETE", ["holds", string id]) => Route("ReleaseHold", S3Action.Administer, request => management.ReleaseHoldAsync(request, id)),
         ("GET", ["extents"]) => Route("ReadExtents", S3Action.Administer, management.ReadExtentsAsync),
+        ("GET", ["extents", string id]) => Route("ReadExtent", S3Action.Administer, request => management.ReadExtentAsync(request, id)),
         ("GET", ["blobs", string id]) => Route("ReadBlob", S3Action.Administer, request => management.ReadBlobAsync(request, id)),
         ("GET", ["restore"]) => Route("RestoreProgress", S3Action.Administer, management.GetProgressAsync) with { NeedsCatalog = false },
         ("POST", ["restore"]) => Route("Restore", S3Action.Administer, management.RestoreAsync) with { NeedsCatalog = false },
+        ("POST", ["restore-readable"]) =>
+            Route("Restore", S3Action.Administer, management.RestoreReadableAsync) with { NeedsCatalog = false },
         ("POST", ["discard-snapshot"]) =>
             Route("DiscardSnapshot", S3Action.Administer, management.DiscardSnapshotAsync) with { NeedsCatalog = false },
         ("GET", ["restore-locked"]) => Route("RestoreProgress", S3Action.Administer, locks.GetProgressAsync) with { NeedsCatalog = false },

@@ -27,10 +27,11 @@ public sealed class Networks : IAsyncDisposable
     public PostgresServer Postgres { get; } = new();
 
     /// <summary>Starts a new network. With its 10 shards, a quilt holds six files and a blob holds 1.8 MB.</summary>
-    public async Task<WalrusNetwork> StartAsync(Database database, TimeSpan? epoch = null, long nodeCapacity = 1L << 30) =>
+    public async Task<WalrusNetwork> StartAsync(Database database, TimeSpan? epoch = null, long nodeCapacity = 1L << 30, int shards = 10) =>
         await WalrusNetwork.StartAsync(new()
         {
             Nodes = 4,
+            Shards = shards,
             Epoch = epoch ?? TimeSpan.FromDays(30),
             NodeCapacity = nodeCapacity,
             S3Connection = database == Database.Postgres ? await Postgres.CreateDatabaseAsync(NewName()) : null,

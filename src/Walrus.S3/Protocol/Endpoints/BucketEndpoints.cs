@@ -3,6 +3,8 @@ using Microsoft.AspNetCore.Http;
 using Walrus.Client.S3;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;
@@ -10,8 +12,8 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
-/// <summary>Lists, creates and deletes buckets.</summary>
-internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
+/// <summary>Lists, creates, converts and deletes buckets.</summary>
+internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, CompactStores compact, SharingCheck sharing)
 {
     private const string ArnHeader = "x-amz-bucket-arn";
 
@@ -41,12 +43,28 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
     /// <summary>Creates a bucket. As in Amazon's us-east-1, the owner can create the same bucket again, so retries are harmless.</summary>
     public async Task CreateAsync(S3Request request)
     {
-        Bucket bucket = ReadBucket(request);
+        Bucket bucket = ReadBucket(request).CreatedAs(ReadEncoding(request) ?? setup.Settings.Encoding);
         ObjectHeaders.RefuseMissingFeatures(request);
+        if (request.Found.Bucket is null && bucket.Encoding == BucketEncoding.Compact)
+            await compact.RequireSupportAsync(request.Aborted);
         if ((request.Found.Bucket ?? await catalog.WriteAsync(db => TryInsertAsync(db, bucket), request.Aborted)) is { } existing)
             RequireSameBucket(request, existing, bucket);
         request.Response.Headers.Location = $"/{bucket.Name}";
         request.Response.Headers[ArnHeader] = BucketPolicy.ArnPrefix + bucket.Name;
+    }
+
+    /// <summary>Sets a bucket's encoding. This also lets maintenance merge the small blobs of earlier releases.</summary>
+    public async Task SetEncodingAsync(S3Request request, string name)
+    {
+        BucketEncoding encoding = BucketEncodingNames.Parse("encoding", request.Parameter("encoding"));
+        await catalog.RequireUpgradeAsync("Setting a bucket's encoding", request.Aborted);
+        if (encoding == BucketEncoding.Compact)
+            await compact.RequireSupportAsync(request.Aborted);
+        await catalog.WriteAsync(async db => await db.SetEncodingAsync(await db.GetBucketAsync(name), encoding), request.Aborted);
+
+        // Until the check has finished, a backup must cover every blob. One step is enough for most catalogs.
+        await sharing.StepAsync(request.Aborted);
+        request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
     public Task HeadAsync(S3Request request)
@@ -86,6 +104,9 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
         return bucket with { Settings = bucket.Settings with { Acl = isPublic ? null : bucket.Settings.Acl, Tags = ReadTags(request) } };
     }
 
+    private static BucketEncoding? ReadEncoding(S3Request request) =>
+        request.Header(S3Extensions.EncodingHeader) is { } name ? BucketEncodingNames.Parse(S3Extensions.EncodingHeader, name) : null;
+
     private static Tag[]? ReadTags(S3Request request)
     {
         XElement? settings = request.Document.Length > 0 ? Parse(request.Document, "CreateBucketConfiguration") : null;
@@ -115,7 +136,8 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
         (BucketSettings has, BucketSettings asks) = (existing.Settings, wanted.Settings);
         bool opens = asks.IsOpen && !has.IsOpen;
         bool reconfigures = (asks.HasLock && !has.HasLock) || (asks.Ownership ?? has.Ownership) != has.Ownership
-            || asks.Acl?.SequenceEqual(has.Acl ?? []) == false || asks.Tags?.SequenceEqual(has.Tags ?? []) == false;
+            || asks.Acl?.SequenceEqual(has.Acl ?? []) == false || asks.Tags?.SequenceEqual(has.Tags ?? []) == false
+            || (ReadEncoding(request) ?? existing.Encoding) != existing.Encoding;
         if ((opens || reconfigures) && request.Found.Bucket is not null && !request.Permit.Allows(S3Action.PutBucketAcl))
             throw S3Exception.AccessDenied($"The key {request.Caller.Key!.AccessKey} may not reconfigure the bucket '{existing.Name}'.");
 

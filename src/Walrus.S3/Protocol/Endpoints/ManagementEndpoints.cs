@@ -32,26 +32,6 @@ internal sealed class ManagementEndpoints(
         await (request.Http.Features.Get<HealthAnswer>()?.Invoke(request.Http) ?? request.Response.WriteAsync("Healthy"));
     }
 
-    public async Task GetStatusAsync(S3Request request)
-    {
-        (List<Bucket> all, Dictionary<long, BucketUsage> usage, SnapshotState saved) = await catalog.ReadAsync(
-            static async db => (await db.ListBucketsAsync(), await db.MeasureUsageAsync(), await SnapshotState.ReadAsync(db)));
-        IEnumerable<S3BucketBody> buckets =
-            from bucket in all.Where(request.Caller.Reaches)
-            let used = usage.GetValueOrDefault(bucket.Id) ?? new BucketUsage()
-            let cost = account.CostPerEpoch(used.Units)
-            let quota = bucket.Settings.Quota
-            select new S3BucketBody(
-                bucket.Name, bucket.Owner, AccessRules.IsPublic(bucket), bucket.Created, used.Blobs, cost, used.PendingFiles,
-                quota, quota is null ? null : bucket.Used);
-        long units = BucketUsage.Sum(usage.Values).Units;
-        S3HoldBody[]? active = request.Caller.Key!.IsRoot ? [.. await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync)] : null;
-        S3StatusBody status = new(
-            request.Caller.Key, account.Address.ToString(), account.Balance, account.CostPerEpoch(units), account.EpochsCovered(units),
-            saved.Taken, [.. buckets], active);
-        await request.Response.WriteAsJsonAsync(status, S3Json.Default.S3StatusBody);
-    }
-
     public async Task ListKeysAsync(S3Request request)
     {
         S3KeyBody[] all = [keys.Root, .. (await catalog.QueryAsync(AccessKeyTable.ListKeysAsync)).Select(AccessKeys.Describe)];
@@ -128,9 +108,13 @@ internal sealed class ManagementEndpoints(
         await DescribeSnapshotAsync(request);
     }
 
-    public async Task RestoreAsync(S3Request request)
+    public Task RestoreAsync(S3Request request) => RestoreAsync(request, skipsUnreadable: false);
+
+    public Task RestoreReadableAsync(S3Request request) => RestoreAsync(request, skipsUnreadable: true);
+
+    private async Task RestoreAsync(S3Request request, bool skipsUnreadable)
     {
-        await snapshots.RestoreAsync(request.Aborted);
+        await snapshots.RestoreAsync(skipsUnreadable, request.Aborted);
         long lost = await restoreCheck.CountLostBlobsAsync(request.Aborted);
         await DescribeSnapshotAsync(request, lost > 0 ? lost : null);
     }
@@ -162,6 +146,14 @@ internal sealed class ManagementEndpoints(
         await request.Response.WriteAsJsonAsync(answer, S3Json.Default.S3ExtentBodyArray);
     }
 
+    /// <summary>Streams the stored bytes of one extent. <c>walrus backup</c> uses this for large ones.</summary>
+    public async Task ReadExtentAsync(S3Request request, string id)
+    {
+        if (!long.TryParse(id, out long number) || await catalog.QueryAsync(db => db.FindExtentsAsync([number])) is not [var extent])
+            throw S3Exception.NoSuchKey(id);
+        await SendStoredAsync(request, extent);
+    }
+
     /// <summary>
     /// Returns a file by its location. <c>walrus backup</c> uses this for large public files and for files that were just replaced.
     /// </summary>
@@ -176,10 +168,8 @@ internal sealed class ManagementEndpoints(
 
         long? first = request.Number("first-column", max: ushort.MaxValue), end = request.Number("end-column", max: ushort.MaxValue);
         QuiltColumns? columns = first < end ? new QuiltColumns(new SliverIndex((int)first.Value), new SliverIndex((int)end.Value)) : null;
-        Extent file = new(Id: 0, size, SealedKey: null, Data: null, new BlobLocation(blob, Object: default, columns, EndEpoch: 0));
-        request.Response.ContentLength = size;
-        await reader.CopyStoredAsync(
-            file, new ByteRange(0, size), bytes => request.Response.Body.WriteAsync(bytes, request.Aborted), request.Aborted);
+        BlobLocation place = new(blob, Object: default, columns, EndEpoch: 0) { Offset = request.Number("offset") };
+        await SendStoredAsync(request, new Extent(Id: 0, size, SealedKey: null, Data: null, place));
     }
 
     /// <summary>
@@ -197,6 +187,13 @@ internal sealed class ManagementEndpoints(
             byte[] json = [.. JsonSerializer.SerializeToUtf8Bytes(line, S3Json.Default.S3VerifiedBody), (byte)'\n'];
             await request.Response.BodyWriter.WriteAsync(json, request.Aborted);
         }
+    }
+
+    private Task SendStoredAsync(S3Request request, Extent file)
+    {
+        request.Response.ContentLength = file.Length;
+        return reader.CopyStoredAsync(
+            file, new ByteRange(0, file.Length), bytes => request.Response.Body.WriteAsync(bytes, request.Aborted), request.Aborted);
     }
 
     private async Task DescribeSnapshotAsync(S3Request request, long? lostBlobs = null)

@@ -16,7 +16,8 @@ internal sealed record NewPart(Dictionary<ChecksumAlgorithm, byte[]> Checksums, 
 }
 
 /// <summary>Gets the bytes of a new object or part, from the request's body or from the source of a copy.</summary>
-internal sealed class PartReceiver(CatalogDatabase catalog, CatalogSnapshots snapshots, ContentStore store, ContentReader reader)
+internal sealed class PartReceiver(
+    BlobAccount account, CatalogDatabase catalog, CatalogSnapshots snapshots, ContentStore store, ContentReader reader)
 {
     private const string SourceHeader = S3Request.CopySourceHeader;
 
@@ -56,8 +57,26 @@ internal sealed class PartReceiver(CatalogDatabase catalog, CatalogSnapshots sna
         return source;
     }
 
-    /// <summary>Returns whether a copy can share its source's extents, which requires both to be encrypted in the same way.</summary>
-    public static bool CanShare(S3Request request, ObjectAttributes target) =>
+    /// <summary>Returns whether a copy can share its source's extents, which requires the same encryption and encoding.</summary>
+    public async ValueTask<bool> CanShareAsync(S3Request request, ObjectAttributes target)
+    {
+        (Bucket from, Bucket to) = (request.Source!.Bucket, request.Bucket);
+        if (!HasSameEncryption(request, target) || from.Encoding != to.Encoding)
+            return false;
+        if (from.Id == to.Id || from.Settings.Encoding is null)
+            return true;
+
+        // A lock moves compact bytes, and backups expect that only in buckets that have locks.
+        if (to.Encoding == BucketEncoding.Compact)
+            return from.Settings.HasLock || !to.Settings.HasLock;
+
+        // The source's bucket may still be converting to full blobs.
+        IEnumerable<long> ids = request.Source.Object.Segments.Select(static segment => segment.Extent);
+        List<Extent> extents = await catalog.QueryAsync(db => db.FindExtentsAsync(ids));
+        return !extents.Exists(extent => extent.Location is { } place && account.IsCompact(place.Blob));
+    }
+
+    private static bool HasSameEncryption(S3Request request, ObjectAttributes target) =>
         request.Source!.Bucket.Encrypts(request.Source.Object.Summary.Attributes) == request.Bucket.Encrypts(target)
         && (FindSourceKey(request), target.CustomerKeyCheck) switch
         {
@@ -74,7 +93,7 @@ internal sealed class PartReceiver(CatalogDatabase catalog, CatalogSnapshots sna
         List<Segment> segments = source.Object.Slice(range);
         CustomerKey? key = EncryptionHeaders.RequireCustomerKey(request, target);
         using Digests digests = new(algorithm);
-        if (!CanShare(request, target))
+        if (!await CanShareAsync(request, target))
         {
             await using ContentStore.Upload upload = await StartAsync(request, target, range.Length);
             await ReadAsync(upload.WriteAsync);
@@ -85,7 +104,8 @@ internal sealed class PartReceiver(CatalogDatabase catalog, CatalogSnapshots sna
             part => part.Range == range && part.Part.Checksums.ContainsKey(algorithm));
         if (known is null)
             await ReadAsync(static _ => ValueTask.CompletedTask);
-        return new NewPart(known?.Checksums ?? digests.GetAll(), new NewContent(Stored: [], Shared: segments));
+        NewContent shared = new(Stored: [], Shared: segments) { SourceBucket = source.Bucket.Id };
+        return new NewPart(known?.Checksums ?? digests.GetAll(), shared);
 
         async Task ReadAsync(ByteSink sink) => await reader.CopyToAsync(
             Unwrap(await catalog.QueryAsync(db => db.LocateAsync(segments)), sourceKey),

@@ -38,6 +38,8 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
             request.Response.Headers["x-walrus-end-epoch"] = $"{first.EndEpoch}";
             if (first.Columns is { } columns)
                 request.Response.Headers["x-walrus-quilt-patch-id"] = new QuiltPatchId(first.Blob, columns).ToString();
+            if (first.Offset is { } offset)
+                request.Response.Headers["x-walrus-blob-offset"] = $"{offset}";
         }
 
         if (!hasBody)

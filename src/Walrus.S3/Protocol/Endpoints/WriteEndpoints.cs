@@ -60,7 +60,7 @@ internal sealed class WriteEndpoints(
         RequireReplaceable(request, request.Bucket, request.Found.Object, original.Size);
         ChecksumAlgorithm algorithm = wanted ?? original.Algorithm;
         bool keepsParts = original.Size > MaxHashedCopy && algorithm == original.Algorithm
-            && PartReceiver.CanShare(request, metadata.Attributes);
+            && await parts.CanShareAsync(request, metadata.Attributes);
         Task<ObjectSummary> copying = keepsParts ? ShareAsync(request, source, metadata) : StoreCopyAsync();
         ObjectSummary stored = await request.KeepAliveAsync(SecureAsync(request, copying), clock.Underlying);
         if (!request.Response.HasStarted)
@@ -113,6 +113,7 @@ internal sealed class WriteEndpoints(
         async db =>
         {
             KeyState state = await db.FindKeyAsync(request.Bucket, request.Key);
+            await BucketEncodings.RequireSameAsync(db, request.Source!.Bucket.Id, request.Bucket.Id);
             await db.RetainAsync(source.Segments);
             ObjectSummary summary =
                 source.Summary with { Key = request.Key, Modified = Now, Attributes = metadata.Attributes, Superseded = null };

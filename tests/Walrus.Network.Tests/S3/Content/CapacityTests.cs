@@ -16,7 +16,7 @@ public sealed class CapacityTests(Networks networks)
         await using WalrusNetwork network = await networks.StartAsync(database, nodeCapacity: NodeCapacity);
         TestBucket bucket = await TestBucket.CreateAsync(network);
         BlobAccount account = bucket.Service<BlobAccount>();
-        long writeFee = bucket.Service<BlobNetwork>().UnitsFor(300_000) * (long)network.Ledger.Read(static machine => machine.Prices.Write);
+        long writeFee = bucket.Service<BlobSizes>().UnitsFor(300_000) * (long)network.Ledger.Read(static machine => machine.Prices.Write);
         for (int round = 0; round < 20; round++)
         {
             ulong before = account.Balance;

@@ -68,7 +68,10 @@ public sealed class CompletenessTests(Networks networks)
         List<string> tables = await bucket.Service<CatalogDatabase>()
             .QueryAsync(db => db.QueryAsync(query, static row => row.GetString(0)));
         Assert.Equal(
-            ["blob_usage", "change", "held_usage", "migration", "object_usage", "progress", "state", "usage_stamp", "version_usage"],
+            [
+                "blob_usage", "change", "held_usage", "migration", "object_usage", "progress", "space_usage", "state", "usage_stamp",
+                "version_usage",
+            ],
             tables.Except(CatalogSchema.SavedTables.Select(static saved => saved.Table)).Order());
     }
 

@@ -8,6 +8,7 @@ using Walrus.Core.Encoding;
 using Walrus.Ledger.Commands;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Model;
 using Walrus.S3.Protocol;
 using Walrus.Testing;
 
@@ -83,7 +84,7 @@ public sealed class MaintenanceTests(Networks networks)
         string etag = (await bucket.PutAsync($"open?uploadId={upload}&partNumber=1", TestBucket.Bytes(100_000))).Headers["ETag"];
         (await bucket.SendAsync("PUT damaged", TestBucket.Bytes(2_000_000), "x-amz-checksum-crc32: AAAAAA==")).Is("400 BadDigest");
         await bucket.Service<BlobNetwork>()
-            .StoreAsync([new MemoryBlobSource(TestBucket.Bytes(100))], lockedEpoch: null, CancellationToken.None);
+            .StoreAsync([new MemoryBlobSource(TestBucket.Bytes(100))], new StorePlan(StorePurpose.Upload), CancellationToken.None);
         await network.Client.StoreAsync("a gift".ToUtf8(), permanent: true, owner: bucket.Service<BlobAccount>().Address);
         StoredBlob foreign = await network.Client.StoreAsync("not of S3".ToUtf8());
         Assert.Equal(4, bucket.OwnedBlobs().Length);
@@ -103,7 +104,7 @@ public sealed class MaintenanceTests(Networks networks)
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
-        int blob = (int)bucket.Service<BlobNetwork>().ExtentBytes;
+        int blob = (int)bucket.Service<BlobSizes>().ExtentBytes(BucketEncoding.Full);
         byte[] bytes = TestBucket.Bytes(2 * blob + 700_000);
         Pipe body = new(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1));
         DefaultHttpContext http =

@@ -26,7 +26,7 @@ public sealed class PacingTests(Networks networks)
         ObjectId lost = (await ReadRowsAsync(bucket)).Last(static row => row.EndEpoch == 500).Object;
         await bucket.Service<BlobAccount>().SubmitAsync([new DeleteBlob(lost)], CancellationToken.None);
         Placement[] stray = await bucket.Service<BlobNetwork>()
-            .StoreAsync([new MemoryBlobSource(TestBucket.Bytes(100))], lockedEpoch: null, CancellationToken.None);
+            .StoreAsync([new MemoryBlobSource(TestBucket.Bytes(100))], new StorePlan(StorePurpose.Upload), CancellationToken.None);
 
         List<int> wrong = [await SweepAsync(bucket)];
         Assert.Equal(BlobState.Gone, (await catalog.QueryAsync(db => db.FindBlobAsync(lost)))!.State);

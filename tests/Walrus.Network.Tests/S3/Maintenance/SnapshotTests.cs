@@ -80,6 +80,26 @@ public sealed class SnapshotTests(Networks networks)
     }
 
     [Fact]
+    public async Task An_unreadable_snapshot_is_skipped_only_on_request()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutAsync("older", [1]);
+        await SnapshotAsync(bucket);
+        await bucket.PutAsync("newer", [2]);
+        BlobObject newest = Assert.Single(await SnapshotAsync(bucket));
+        await LoseDatabaseAsync(bucket);
+        foreach (WalrusTestNode node in network.Nodes)
+            await node.Store.DeleteBlobAsync(newest.BlobId, CancellationToken.None);
+
+        Reply refusal = (await bucket.SendAsync("POST /_walrus/restore")).Is("503 ServiceUnavailable");
+        Assert.Contains("--skip-unreadable", refusal.Text, StringComparison.Ordinal);
+        (await bucket.SendAsync("POST /_walrus/restore-readable")).Is("200");
+
+        Assert.Equal(["older"], await bucket.ListAsync());
+    }
+
+    [Fact]
     public async Task Small_incremental_snapshots_are_merged_instead_of_taking_a_full_snapshot()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
@@ -87,14 +107,14 @@ public sealed class SnapshotTests(Networks networks)
         for (int key = 0; key < 40; key++)
             await bucket.PutAsync($"{key}", TestBucket.Bytes(1000, key));
         BlobObject full = Assert.Single(await SnapshotAsync(bucket));
-        bucket.Service<CatalogSnapshots>().MaxIncrements = 3;
 
         for (int key = 0; key < 8; key++)
         {
             await bucket.DeleteAsync($"{key}");
             BlobObject next = Assert.Single(await SnapshotAsync(bucket));
             List<SnapshotLink> chain = bucket.Service<SnapshotIndex>().ChainOf(next.Id);
-            Assert.Equal((full.Id, 2 + key % 3), (chain[0].Blob.Id, chain.Count));
+            Assert.Equal(full.Id, chain[0].Blob.Id);
+            Assert.InRange(chain.Count, 2, 4);
             Assert.InRange(next.Size, 1UL, full.Size / 5);
         }
 
@@ -168,7 +188,7 @@ public sealed class SnapshotTests(Networks networks)
         await bucket.PutAsync("key", [1]);
         using PostgresEngine engine = new(await networks.Postgres.CreateDatabaseAsync(networks.NewName()));
         (CatalogDatabase copy, CatalogSnapshots other) = OpenSecondProcess(network, engine);
-        await other.RestoreAsync(CancellationToken.None);
+        await other.RestoreAsync(skipsUnreadable: false, CancellationToken.None);
         for (int failed = 0; failed < 3; failed++)
             await copy.WriteAsync(static db => SnapshotState.StartAttemptAsync(db, newest: 0, "other"), CancellationToken.None);
         await other.RequireCurrentAsync(CancellationToken.None);

@@ -4,6 +4,7 @@ using Amazon.S3.Model;
 using Walrus.Client.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Model;
 
 namespace Walrus.S3.Tests.Protocol;
 
@@ -16,7 +17,7 @@ public sealed class ObjectTests(Networks networks)
     public async Task Objects_of_all_sizes_can_be_read_whole_and_by_range(Database database, bool isPublic)
     {
         TestBucket bucket = await networks.CreateBucketAsync(database, isPublic);
-        int blob = (int)bucket.Service<BlobNetwork>().ExtentBytes;
+        int blob = (int)bucket.Service<BlobSizes>().ExtentBytes(BucketEncoding.Full);
 
         await Task.WhenAll(
             new[] { 0, 1, 65_535, 65_536, 65_537, 131_072, 200_000, 300_000, blob, blob + 1, 2 * blob + 70_000 }.Select(async size =>

@@ -1,0 +1,51 @@
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>The encodings of all buckets by id, including deleted buckets whose blobs are still used by copies.</summary>
+internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
+{
+    // Conditions on the table bucket_setting. Text from users cannot match them, because JSON escapes its quotes.
+    public const string IsCompact = """document LIKE '%"Encoding":"Compact"%'""";
+    public const string IsChanging = """document LIKE '%"EncodingChange":%'""";
+    public const string HasEncoding = """document LIKE '%"Encoding":%'""";
+    public const string HasLock = """document LIKE '%"HasLock":true%'""";
+
+    /// <summary>The latest change of encoding whose effect on shared bytes has not been checked yet.</summary>
+    public long? PendingChange { get; } = settings.Values.Max(static bucket => bucket.EncodingChange);
+
+    public BucketEncoding this[long bucket] => settings.GetValueOrDefault(bucket)?.Encoding ?? BucketEncoding.Full;
+
+    public static async Task<BucketEncodings> ReadAsync(SqlSession db)
+    {
+        List<KeyValuePair<long, BucketSettings>> rows = await db.QueryAsync(
+            $"SELECT bucket, document FROM bucket_setting WHERE {HasEncoding}",
+            static row => KeyValuePair.Create(row.GetInt64(0), BucketSettings.Decode(row.GetString(1))));
+        return new BucketEncodings(rows.ToDictionary());
+    }
+
+    public static async Task<bool> HasCompactBucketAsync(SqlSession db) =>
+        await db.NumberAsync($"SELECT b.id FROM bucket_setting s JOIN bucket b ON b.id = s.bucket WHERE {IsCompact} LIMIT 1") != 0;
+
+    /// <summary>Throws if a copy can no longer share its source's bytes, because an encoding has changed since it started.</summary>
+    public static async Task RequireSameAsync(SqlSession db, long source, long target)
+    {
+        const string CountCompact = $"SELECT count(*) FROM bucket_setting WHERE bucket IN ($1, $2) AND {IsCompact}";
+        if (source != target && await db.NumberAsync(CountCompact, source, target) == 1)
+            throw S3Exception.SlowDown("The encoding of a bucket changed during the copy.");
+    }
+
+    public bool HasPendingChange(long bucket) => settings.GetValueOrDefault(bucket)?.EncodingChange is not null;
+
+    public bool IsCompactWithLock(long bucket) => settings.GetValueOrDefault(bucket) is { Encoding: BucketEncoding.Compact, HasLock: true };
+
+    /// <summary>Marks all pending changes as checked. The encodings must have been read in the same transaction.</summary>
+    public void CompleteChanges(SqlSession db)
+    {
+        foreach (long bucket in settings.Keys.Where(HasPendingChange))
+        {
+            BucketSettings done = settings[bucket] with { EncodingChange = null };
+            db.Execute("UPDATE bucket_setting SET document = $2 WHERE bucket = $1", bucket, done.Encode());
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using System.Data;
+using System.Data.Common;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>A blob that may be converted or merged. <c>Touched</c> is the time at which it last gained or lost a file.</summary>
+internal sealed record MovableBlob(long Id, long Live, int Merges, DateTimeOffset Touched);
+
+/// <summary>Finds the blobs that maintenance converts or merges, and tells backups which extents may move.</summary>
+internal static class MovableBlobs
+{
+    public const string CreateIndexes = $"""
+        CREATE INDEX blob_encoded ON blob (bucket, compact, touched) WHERE {IsLive};
+        CREATE INDEX blob_mergeable ON blob (mergeable, bucket, compact, touched) WHERE mergeable > 0 AND {IsLive}
+        """;
+
+    private const string IsLive = "live > 0 AND state = 0 AND locked_epoch IS NULL";
+    private const string Select = $"SELECT id, live, merges, touched FROM blob WHERE {IsLive} AND bucket = $1 AND compact = $2";
+
+    private const string IsHeld = """
+        EXISTS (SELECT 1 FROM held_blob q JOIN backup_hold h ON h.ended = 0 AND h.number >= q.first_hold WHERE q.object_id = blob.object_id)
+        """;
+
+    /// <summary>
+    /// Returns the condition under which an encrypted extent <c>e</c> may leave its blob <c>l</c>: it shares the blob, or the blob is
+    /// small, has another encoding than its bucket, or is compact and may be locked. Until a change of encoding has been checked, any blob
+    /// may turn out to be affected.
+    /// </summary>
+    public static string MayMove(long version) => version <= CatalogSchema.CompatibleVersion ? "e.first_column IS NOT NULL" : $"""
+        (e.first_column IS NOT NULL OR l.mergeable = 1
+            OR (l.compact = 1) <> (l.bucket IN (SELECT bucket FROM bucket_setting WHERE {BucketEncodings.IsCompact}))
+            OR (l.compact = 1 AND l.bucket IN (SELECT bucket FROM bucket_setting WHERE {BucketEncodings.HasLock}))
+            OR EXISTS (SELECT 1 FROM bucket_setting WHERE {BucketEncodings.IsChanging}))
+        """;
+
+    /// <summary>Lists the oldest blobs of a bucket that do not have the wanted encoding.</summary>
+    public static Task<List<MovableBlob>> ListUnconvertedAsync(this SqlSession db, long bucket, BucketEncoding wanted, int limit) =>
+        db.QueryAsync($"{Select} ORDER BY touched LIMIT $3", Read, bucket, wanted != BucketEncoding.Compact, limit);
+
+    /// <summary>Lists the oldest small blobs in a group.</summary>
+    public static Task<List<MovableBlob>> ListMergeableAsync(this SqlSession db, SpaceRow group, bool skipsHeld, int limit) =>
+        db.QueryAsync(
+            $"{Select} AND mergeable > 0 AND mergeable = 1 {(skipsHeld ? $"AND NOT {IsHeld}" : "")} ORDER BY touched LIMIT $3",
+            Read, group.Bucket, (int)group.Encoding, limit);
+
+    public static async Task<int> FindMostMergesAsync(this SqlSession db, long[] blobs) =>
+        (int)await db.NumberAsync($"SELECT max(merges) FROM blob WHERE id {db.InList}", blobs);
+
+    /// <summary>Sends the blobs that still have files to the end of the queue, so that unreadable ones do not block the rest.</summary>
+    public static void Postpone(this SqlSession db, long[] blobs) =>
+        db.Execute($"UPDATE blob SET touched = $2 WHERE id {db.InList} AND live > 0", blobs, db.Now);
+
+    private static MovableBlob Read(DbDataReader row) =>
+        new(row.GetInt64("id"), row.GetInt64("live"), (int)row.GetInt64("merges"), row.GetTime("touched"));
+}

@@ -1,0 +1,36 @@
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Content;
+
+internal enum StorePurpose
+{
+    /// <summary>A client waits for the store. If space is short, small blobs are merged first.</summary>
+    Upload,
+
+    /// <summary>Files must leave the database or their blob.</summary>
+    Move,
+
+    /// <summary>Files are converted or merged. That can wait, so a compact store fails instead of falling back to a full blob.</summary>
+    Optimization,
+
+    Snapshot,
+}
+
+/// <summary>Describes how files are stored.</summary>
+internal sealed record StorePlan(StorePurpose Purpose, BucketEncoding Encoding = BucketEncoding.Full)
+{
+    /// <summary>The maximum number of times that merging rewrites a byte.</summary>
+    public const int MaxMerges = 4;
+
+    /// <summary>The epoch in which the files' locks end, which makes the blob permanent. Such a blob must be full.</summary>
+    public long? LockedEpoch { get; init; }
+
+    /// <summary>Whether all files are encrypted, so that no one can link to them by a blob id or a quilt patch id.</summary>
+    public bool IsEncrypted { get; init; }
+
+    /// <summary>Whether several files are concatenated into a pack. Otherwise they form a quilt, which must be full.</summary>
+    public bool MakesPack { get => field || Encoding == BucketEncoding.Compact; init; }
+
+    /// <inheritdoc cref="Placement.Merges"/>
+    public int Merges { get; init; }
+}

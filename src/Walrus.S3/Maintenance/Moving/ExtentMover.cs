@@ -1,0 +1,135 @@
+using System.Runtime.ExceptionServices;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+using Walrus.Storage.Spooling;
+
+namespace Walrus.S3.Maintenance.Moving;
+
+/// <summary>
+/// Moves extents into new blobs, which is how files are packed, rewritten, merged, converted and locked. It stores a copy of their bytes,
+/// still encrypted, and then points the extents to it. Versions refer to extents, so they do not change. The old blob is deleted like any
+/// other that has no live bytes, and after a crash the sweep deletes the copy.
+/// </summary>
+internal sealed class ExtentMover(CatalogDatabase catalog, BlobNetwork network, BlobSizes sizes, ContentReader reader, SpoolSpace space)
+{
+    // Uploads wait for at most this many rows.
+    private const int FilesPerWrite = 250;
+
+    /// <summary>
+    /// Moves the remaining files of blobs into the encodings of their buckets, and returns their number. For a merge, pass the encoding
+    /// that the blobs have.
+    /// </summary>
+    public async Task<int> EmptyAsync(long[] blobs, StorePurpose purpose, BucketEncoding? merged, CancellationToken cancellationToken)
+    {
+        if (blobs is [])
+            return 0;
+
+        (ILookup<long, Extent> owners, BucketEncodings encodings, int merges) = await catalog.ReadAsync(async db => (
+            await db.ListExtentsInAsync(blobs),
+            await BucketEncodings.ReadAsync(db),
+            catalog.IsUpgraded ? await db.FindMostMergesAsync(blobs) : 0));
+        if (purpose == StorePurpose.Optimization && encodings.PendingChange is not null)
+            return 0;
+
+        int moved = 0;
+        List<Exception> failures = [];
+        foreach (IGrouping<long, Extent> files in owners)
+        {
+            // A pack may have more files than a quilt can hold.
+            bool staysPack = files.All(IsEncrypted) && files.Any(static file => file.Location!.Offset is not null);
+            StorePlan plan = new(purpose, merged == BucketEncoding.Full ? BucketEncoding.Full : ChooseEncoding(encodings, files.Key))
+            {
+                MakesPack = merged is not null || staysPack,
+                Merges = merged is null ? merges : merges + 1,
+            };
+            moved += await MoveAsync(files.Key, files, plan, failures, cancellationToken);
+        }
+
+        if (purpose == StorePurpose.Optimization && failures.Count > 0)
+            await catalog.WriteAsync(db => db.Postpone(blobs), cancellationToken);
+        return RequireProgress(moved, failures);
+    }
+
+    /// <summary>Moves small files from the database to the network.</summary>
+    public async Task PackAsync(long bucket, List<ExtentSummary> pending, CancellationToken cancellationToken)
+    {
+        if (pending is [])
+            return;
+
+        StorePlan plan = new(StorePurpose.Move, ChooseEncoding(await catalog.QueryAsync(BucketEncodings.ReadAsync), bucket));
+        IEnumerable<ExtentSummary> sorted = plan.MakesPack ? pending : pending.OrderBy(static file => file.Length);
+        foreach (List<ExtentSummary> group in sizes.Group(sorted, static file => file.Length, plan))
+        {
+            List<Extent> files = await catalog.QueryAsync(db => db.FindExtentsAsync(group.Select(static file => file.Id)));
+            await MoveGroupAsync(bucket, files.FindAll(static file => file.Location is null), plan, failures: [], cancellationToken);
+        }
+    }
+
+    /// <summary>Moves files into full, permanent blobs.</summary>
+    public async Task LockAsync(long bucket, IEnumerable<Extent> files, long lockedEpoch, CancellationToken cancellationToken)
+    {
+        List<Exception> failures = [];
+        StorePlan plan = new(StorePurpose.Move) { LockedEpoch = lockedEpoch };
+        RequireProgress(await MoveAsync(bucket, files, plan, failures, cancellationToken), failures);
+    }
+
+    /// <summary>Until a change of encoding has been checked, a full bucket may share any extent, so all of them are stored full.</summary>
+    private static BucketEncoding ChooseEncoding(BucketEncodings encodings, long bucket) =>
+        encodings.PendingChange is null ? encodings[bucket] : BucketEncoding.Full;
+
+    private static bool IsEncrypted(Extent file) => file.SealedKey is not null;
+
+    /// <summary>An unreadable blob does not block the others, but it counts as a failure if nothing else was moved.</summary>
+    private static int RequireProgress(int moved, List<Exception> failures)
+    {
+        if (moved == 0 && failures is [var first, ..])
+            ExceptionDispatchInfo.Throw(first);
+        return moved;
+    }
+
+    private async Task<int> MoveAsync(
+        long bucket, IEnumerable<Extent> files, StorePlan plan, List<Exception> failures, CancellationToken cancellationToken)
+    {
+        // People link to the blob of a public file, and backups can leave out a large file that has its own blob.
+        ILookup<bool, Extent> staysAlone = files.ToLookup(
+            file => file.Location is { IsWholeBlob: true } && (!IsEncrypted(file) || file.Length >= sizes.SmallBytes(plan.Encoding)));
+
+        // Files of the same age tend to be deleted together, and files of the same length fill a quilt's columns equally.
+        IEnumerable<Extent> sharing = staysAlone[false].OrderBy(file => plan.MakesPack ? file.Id : file.Length);
+        int moved = 0;
+        foreach (Extent file in staysAlone[true])
+            moved += await MoveGroupAsync(bucket, [file], plan, failures, cancellationToken);
+        foreach (List<Extent> group in sizes.Group(sharing, static file => file.Length, plan))
+            moved += await MoveGroupAsync(bucket, group, plan, failures, cancellationToken);
+        return moved;
+    }
+
+    private async Task<int> MoveGroupAsync(
+        long bucket, List<Extent> group, StorePlan plan, List<Exception> failures, CancellationToken cancellationToken)
+    {
+        // A copy would evade the block. Conversions and merges try to read such a blob, so that they report why they cannot finish.
+        if (plan.Purpose != StorePurpose.Optimization)
+            group.RemoveAll(file => file.Location is { } place && network.IsBlocked(place.Blob));
+
+        await using ExtentDownload download = new(reader, space);
+        failures.AddRange(await download.ReadAsync(group, cancellationToken));
+        if (download.Extents is [])
+            return 0;
+
+        plan = plan with { IsEncrypted = download.Extents.All(IsEncrypted) };
+        Placement[] placements = await network.StoreAsync(download.Contents, plan, cancellationToken);
+        foreach ((Extent, Placement)[] copies in download.Extents.Zip(placements).Chunk(FilesPerWrite))
+        {
+            await catalog.WriteAsync(
+                async db =>
+                {
+                    foreach ((Extent extent, Placement placement) in copies)
+                        await db.MoveExtentAsync(bucket, extent, placement);
+                },
+                cancellationToken);
+        }
+
+        return placements.Length;
+    }
+}

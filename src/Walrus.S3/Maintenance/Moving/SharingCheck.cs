@@ -1,0 +1,74 @@
+using Walrus.Grains.Time;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Maintenance.Moving;
+
+/// <summary>
+/// Prepares a conversion. An extent follows the encoding of the bucket that owns it, but copies in other buckets may share it, and it must
+/// be full if any of those is. Buckets with different encodings share extents only after one of them has changed. So each change is
+/// followed by one pass over all names, which gives every shared extent to the right bucket. It resumes after a restart.
+/// </summary>
+internal sealed class SharingCheck(CatalogDatabase catalog, ProgressTable saved, BlobSizes sizes, NetworkClock clock)
+{
+    private const int PageSize = 200;
+
+    private static readonly TimeSpan StepTime = TimeSpan.FromSeconds(1);
+
+    private sealed record Position(long Change, long After);
+
+    /// <summary>Checks the next pages if a change is pending, and returns their number.</summary>
+    public async Task<int> StepAsync(CancellationToken cancellationToken)
+    {
+        if ((await catalog.QueryAsync(BucketEncodings.ReadAsync)).PendingChange is null)
+            return 0;
+
+        (Position? position, long stamp) = await saved.ReadAsync<Position>(ProgressTable.SharingCheck);
+        long started = clock.Underlying.GetTimestamp();
+        int pages = 0;
+        do
+        {
+            position = await catalog.WriteAsync(db => CheckPageAsync(db, position), cancellationToken);
+            pages++;
+        }
+        while (position is not null && clock.Underlying.GetElapsedTime(started) < StepTime);
+
+        await saved.SaveAsync(ProgressTable.SharingCheck, stamp, position, cancellationToken);
+        return pages;
+    }
+
+    private static bool ShouldOwn(long bucket, int references, OwnedExtent extent, BucketEncodings encodings) =>
+        (encodings[bucket], encodings[extent.Owner]) switch
+        {
+            (BucketEncoding.Full, BucketEncoding.Compact) => true,
+            (BucketEncoding.Compact, BucketEncoding.Full) => encodings.HasPendingChange(bucket) && references == extent.References,
+            _ => encodings.IsCompactWithLock(bucket) && !encodings.IsCompactWithLock(extent.Owner),
+        };
+
+    /// <summary>Returns null after the last page. Another change starts the pass again.</summary>
+    private async Task<Position?> CheckPageAsync(SqlSession db, Position? position)
+    {
+        BucketEncodings encodings = await BucketEncodings.ReadAsync(db);
+        if (encodings.PendingChange is not { } change)
+            return null;
+
+        List<Referrer> page = await db.ListReferrersAsync(position?.Change == change ? position.After : 0, PageSize);
+        foreach (IGrouping<long, Referrer> bucket in page.GroupBy(static referrer => referrer.Bucket))
+        {
+            var references = bucket.SelectMany(static referrer => referrer.Extents).CountBy(static id => id).ToDictionary();
+            List<OwnedExtent> extents = await db.FindOwnersAsync(references.Keys);
+            foreach (OwnedExtent extent in extents.Where(extent => ShouldOwn(bucket.Key, references[extent.Id], extent, encodings)))
+                db.Transfer(extent, bucket.Key, encodings[bucket.Key]);
+
+            // The operator has been warned that this bucket's bytes will move, so its older blobs may now be merged too.
+            if (encodings.HasPendingChange(bucket.Key))
+                db.MarkMergeable([.. extents.Select(static extent => extent.Blob).OfType<long>()], sizes.SmallBytes(BucketEncoding.Full));
+        }
+
+        if (page.Count == PageSize)
+            return new Position(change, page[^1].Id);
+        encodings.CompleteChanges(db);
+        return null;
+    }
+}

@@ -1,0 +1,83 @@
+using Microsoft.AspNetCore.Http;
+using Walrus.Client.S3;
+using Walrus.S3.Access;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+using Walrus.S3.Protocol.Requests;
+
+namespace Walrus.S3.Protocol.Endpoints;
+
+/// <summary>Serves <c>GET /_walrus/status</c>: what the caller's buckets hold, what they cost, and how much more fits.</summary>
+internal sealed class StatusEndpoint(S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, CompactStores compact)
+{
+    public async Task GetAsync(S3Request request)
+    {
+        S3StatusBody status = await catalog.ReadAsync(db => ReadAsync(db, request));
+        await request.Response.WriteAsJsonAsync(status, S3Json.Default.S3StatusBody);
+    }
+
+    private static long ChargedBytes(IEnumerable<SpaceRow> groups) => groups.Sum(static group => group.Units) * BlobSizes.UnitBytes;
+
+    private static bool IsReleased(SpaceRow group) => group.Kind == BlobKind.Released;
+
+    private async Task<S3StatusBody> ReadAsync(SqlSession db, S3Request request)
+    {
+        Dictionary<long, BucketUsage> usage = await db.MeasureUsageAsync();
+        List<SpaceRow>? space = await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion ? await db.ListSpaceAsync() : null;
+        ILookup<long, SpaceRow>? spaceByBucket = space?.ToLookup(static group => group.Bucket);
+        List<S3BucketBody> buckets = [];
+        foreach (Bucket bucket in (await db.ListBucketsAsync()).Where(request.Caller.Reaches))
+            buckets.Add(await DescribeAsync(db, bucket, usage.GetValueOrDefault(bucket.Id) ?? new(), spaceByBucket?[bucket.Id].ToList()));
+
+        long units = BucketUsage.Sum(usage.Values).Units;
+        bool isRoot = request.Caller.Key!.IsRoot;
+        (long unsold, long spare) = (account.UnsoldBytes, account.SpareBytes);
+        long? freeing = space is null ? null : ChargedBytes(space.Where(IsReleased));
+        return new S3StatusBody(
+            request.Caller.Key, account.Address.ToString(), account.Balance, account.CostPerEpoch(units), account.EpochsCovered(units),
+            (await SnapshotState.ReadAsync(db)).Taken, [.. buckets], isRoot ? [.. await db.ListActiveHoldsAsync()] : null)
+        {
+            DefaultEncoding = setup.Settings.Encoding.ToName(),
+            Fallback = compact.FallbackCause,
+            FreeBytes = unsold,
+            ReusableBytes = spare,
+            FreeingBytes = freeing,
+            Room = EstimateRoom((double)unsold + spare + (freeing ?? 0)),
+        };
+    }
+
+    private async Task<S3BucketBody> DescribeAsync(SqlSession db, Bucket bucket, BucketUsage used, List<SpaceRow>? space)
+    {
+        ((long objects, long bytes), (long versions, long versionBytes)) = await db.MeasureAsync(bucket);
+        (long uploads, long uploadBytes) = await db.MeasureUploadsAsync(bucket);
+        long? quota = bucket.Settings.Quota;
+        return new S3BucketBody(
+            bucket.Name, bucket.Owner, AccessRules.IsPublic(bucket), bucket.Created, used.Blobs, account.CostPerEpoch(used.Units),
+            used.PendingFiles, quota, quota is null ? null : bucket.Used)
+        {
+            Encoding = bucket.Encoding.ToName(),
+            Size = new S3SizeBody(objects, bytes, versions, versionBytes),
+            OpenUploads = uploads,
+            UploadBytes = uploadBytes,
+            Space = space is null ? null : new S3SpaceBody(
+                FullBytes: SumLive(static group => group.Encoding == BucketEncoding.Full),
+                CompactBytes: SumLive(static group => group.Encoding == BucketEncoding.Compact),
+                ConvertingBytes: SumLive(group => group.NeedsConversionTo(bucket.Encoding)),
+                ChargedBytes: used.Units * BlobSizes.UnitBytes,
+                FreeingBytes: ChargedBytes(space.Where(IsReleased))),
+        };
+
+        long SumLive(Func<SpaceRow, bool> counts) => space.Where(counts).Sum(static group => group.Live);
+    }
+
+    /// <summary>Estimates the bytes of large objects that fit. During a fallback, compact buckets get full blobs too.</summary>
+    private S3RoomBody EstimateRoom(double capacity)
+    {
+        BucketEncoding ofCompactBuckets = compact.FallbackCause is null ? BucketEncoding.Compact : BucketEncoding.Full;
+        return new S3RoomBody(Fit(BucketEncoding.Full), Fit(ofCompactBuckets));
+
+        long Fit(BucketEncoding encoding) =>
+            (long)(capacity * sizes.ExtentBytes(encoding) / sizes.EncodedLength(sizes.ExtentBytes(encoding), encoding));
+    }
+}

@@ -1,0 +1,51 @@
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Runtime.MembershipService.SiloMetadata;
+using Walrus.Grains.Placement;
+using Walrus.S3.Catalog;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Catalog;
+
+public sealed class UpgradeGateTests(Networks networks)
+{
+    [Fact]
+    [Needs(Tool.Postgres)]
+    public async Task The_schema_and_its_snapshots_change_only_after_every_process_is_upgraded()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Silos = 2 });
+        IServiceProvider services = network.Services(0);
+        using PostgresEngine engine = new(await networks.Postgres.CreateDatabaseAsync(networks.NewName()));
+        ISiloStatusOracle silos = services.GetRequiredService<ISiloStatusOracle>();
+        Peers peers = new();
+        UpgradeGate gate = new(engine, silos, new ClusterRelease(silos, peers));
+        CatalogDatabase first = Open(), second = Open();
+
+        S3Exception refusal = await Assert.ThrowsAsync<S3Exception>(() => first.RequireUpgradeAsync("This", default).AsTask());
+        Assert.Contains("release 1.3 in every process", refusal.Message, StringComparison.Ordinal);
+        for (int snapshot = 0; snapshot < 6; snapshot++)
+            Assert.Equal(4, await SaveAsync(second));
+
+        peers.Upgraded = services.GetRequiredService<ISiloMetadataCache>();
+        await Until("the schema is upgraded", async () => await first.TryUpgradeAsync(default));
+        await second.WriteAsync(static db => db.Execute("DELETE FROM change"), default);
+        Assert.Equal(CatalogSchema.Version, await SaveAsync(second));
+        Assert.Equal(0, first.Failures + second.Failures);
+
+        CatalogDatabase Open() => ActivatorUtilities.CreateInstance<CatalogDatabase>(services, engine, gate);
+    }
+
+    private static async Task<int> SaveAsync(CatalogDatabase catalog)
+    {
+        using MemoryStream snapshot = new();
+        await catalog.ReadAsync(db => SnapshotFormat.SaveAsync(db, snapshot, onlyChanges: false));
+        snapshot.Position = 0;
+        return SnapshotFormat.ReadVersion(snapshot);
+    }
+
+    private sealed class Peers : ISiloMetadataCache
+    {
+        public ISiloMetadataCache? Upgraded { get; set; }
+
+        public SiloMetadata GetSiloMetadata(SiloAddress siloAddress) => Upgraded?.GetSiloMetadata(siloAddress) ?? SiloMetadata.Empty;
+    }
+}

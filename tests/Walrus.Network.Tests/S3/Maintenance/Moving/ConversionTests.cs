@@ -1,0 +1,114 @@
+using Walrus.Client.Reading;
+using Walrus.Client.S3;
+using Walrus.Ledger.Commands;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Maintenance.Moving;
+
+public sealed class ConversionTests(Networks networks)
+{
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task A_bucket_converts_in_both_directions_and_keeps_its_versions(Database database)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.SetAsync("?versioning", "VersioningConfiguration", "<Status>Enabled</Status>");
+        string old = (await bucket.PutAsync("100000", TestBucket.Bytes(90_000))).Headers["x-amz-version-id"];
+        int[] sizes = [1000, 1001, 1002, 100_000, 2_000_000];
+        await bucket.PutSizesAsync(sizes);
+        await bucket.WaitAsync(minutes: 5);
+        string versions = (await bucket.GetAsync("?versions")).Text;
+        Extent stale = (await bucket.Service<CatalogDatabase>().QueryAsync(db => db.LookUpAsync("", "bucket", "1001", true))).FirstExtent!;
+
+        foreach ((string encoding, double factor) in new[] { ("compact", 1.5), ("full", 3.9) })
+        {
+            await bucket.SetEncodingAsync(encoding);
+            await bucket.WaitAsync(minutes: 50);
+
+            await bucket.AssertSizesAsync(encoding, sizes);
+            await bucket.AssertHoldsAsync($"100000?versionId={old}", TestBucket.Bytes(90_000));
+            Assert.Equal(versions, (await bucket.GetAsync("?versions")).Text);
+            Assert.Equal(factor, bucket.ChargedBytes() / (sizes.Sum() + 90_000.0), tolerance: 0.15);
+            Assert.True((await bucket.DescribeAsync()).Space is { ConvertingBytes: 0, FreeingBytes: 0 });
+        }
+
+        // A download that located its extent before the conversion follows it to the new blob.
+        using MemoryStream copy = new();
+        await bucket.Service<ContentReader>().CopyToAsync(stale, new ByteRange(0, 1001), bytes => copy.WriteAsync(bytes), default);
+        Assert.Equal(TestBucket.Bytes(1001), copy.ToArray());
+        Assert.Empty(bucket.Problems());
+    }
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task Shared_bytes_are_full_while_any_of_their_buckets_is_full(Database database)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database);
+        TestBucket first = await TestBucket.CreateAsync(network, "first"), second = await TestBucket.CreateAsync(network, "second");
+        int[] shared = [20_000, 20_001, 100_000], own = [20_002, 100_001];
+        await first.PutSizesAsync([.. shared, .. own]);
+        foreach (int size in shared)
+            await second.PutAsync($"{size}", [], $"x-amz-copy-source: first/{size}");
+        await first.WaitAsync(minutes: 5);
+
+        await ConvertAsync(first, "compact", ofShared: "full", ofOwn: "compact");
+        await ConvertAsync(second, "compact", ofShared: "compact", ofOwn: "compact");
+        await ConvertAsync(first, "full", ofShared: "full", ofOwn: "full");
+
+        async Task ConvertAsync(TestBucket bucket, string encoding, string ofShared, string ofOwn)
+        {
+            await bucket.SetEncodingAsync(encoding);
+            await bucket.WaitAsync(minutes: 10);
+            await first.AssertSizesAsync(ofOwn, own);
+            await first.AssertSizesAsync(ofShared, shared);
+            await second.AssertSizesAsync(ofShared, shared);
+        }
+    }
+
+    [Fact]
+    public async Task A_conversion_on_a_nearly_full_network_waits_for_a_hold_and_then_finishes()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 10_000_000);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        int[] sizes = [.. Enumerable.Range(200_000, 10)];
+        await bucket.PutSizesAsync(sizes);
+        await network.Holder.SubmitAsync(new ReserveSpace((ulong)bucket.Service<BlobAccount>().UnsoldBytes - 1_000_000, 53));
+
+        await bucket.SetEncodingAsync("compact");
+        S3HoldBody hold = (await bucket.SendAsync("POST /_walrus/holds?seconds=100000")).Is("200").Json(S3Json.Default.S3HoldBody);
+        await bucket.WaitAsync(minutes: 5);
+
+        Assert.InRange((await bucket.DescribeAsync()).Space!.ConvertingBytes, 1_000_000, 1_900_000);
+        Assert.Equal(["s3_maintenance_failing"], bucket.Problems());
+        await bucket.PutSizesAsync(100_000);
+
+        await bucket.DeleteAsync($"/_walrus/holds/{hold.Id}");
+        await bucket.WaitAsync(minutes: 10);
+        await bucket.AssertSizesAsync("compact", sizes);
+        Assert.Empty(bucket.Problems());
+    }
+
+    [Fact]
+    public async Task A_public_object_keeps_a_blob_of_its_own_and_a_deleted_one_leaves_its_pack()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network, isPublic: true);
+        await bucket.PutSizesAsync(500);
+        await bucket.WaitAsync(minutes: 5);
+        await bucket.PutSizesAsync(1000, 1001, 1002);
+        await bucket.WaitAsync(minutes: 5);
+
+        await bucket.SetEncodingAsync("compact");
+        await bucket.WaitAsync(minutes: 5);
+        string own = (await bucket.LocateAsync("500")).BlobIds[0], pack = (await bucket.LocateAsync("1001")).BlobIds[0];
+        await bucket.DeleteAsync("1001");
+        for (int step = 0; step < 4; step++)
+            await network.Clock.AdvanceAsync(TimeSpan.FromHours(6));
+
+        await bucket.AssertSizesAsync("compact", 500, 1000, 1002);
+        Assert.Equal(TestBucket.Bytes(500), await network.Gateway.GetByteArrayAsync($"/v1/blobs/{own}"));
+        Assert.DoesNotContain(bucket.OwnedBlobs(), blob => blob.BlobId.ToString() == pack);
+    }
+}

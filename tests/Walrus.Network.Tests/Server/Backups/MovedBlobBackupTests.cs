@@ -1,0 +1,73 @@
+using Walrus.Client.S3;
+
+namespace Walrus.Server.Tests.Backups;
+
+/// <summary>Tests restores after the blobs of a backup have been converted, merged or deleted.</summary>
+public sealed class MovedBlobBackupTests : IAsyncDisposable
+{
+    private readonly BackupNetwork _network = new();
+    private readonly Dictionary<string, byte[]> _files = [];
+
+    [Fact]
+    public Task A_backup_with_a_hold_survives_conversion_and_merging() => RunAsync(["--hold", "30d"], ["--only", "ledger"]);
+
+    [Theory]
+    [Suite(Suite.Backups)]
+    [InlineData("--hold 30d", "--only names")]
+    [InlineData("--hold 30d", "")]
+    [InlineData("", "--only names")]
+    [InlineData("", "--only ledger")]
+    [InlineData("", "")]
+    public Task Every_kind_of_restore_survives_conversion_and_merging(string backup, string restore) =>
+        RunAsync(backup.Split(' ', StringSplitOptions.RemoveEmptyEntries), restore.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+
+    [Fact]
+    [Suite(Suite.Backups)]
+    public Task A_backup_copies_large_extents_that_are_about_to_be_converted()
+    {
+        _network.Options[^1] = "301";
+        return RunAsync([], [], largeBytes: 26_000_000);
+    }
+
+    public ValueTask DisposeAsync() => _network.DisposeAsync();
+
+    private async Task RunAsync(string[] backup, string[] restore, int largeBytes = 300_000)
+    {
+        _network.Options.AddRange(["--epoch", "14d", "--s3-buckets", "merged,converted,packed+encoding=compact"]);
+        await _network.StartAsync();
+        await PutAsync("converted", largeBytes, 1000, 1001);
+        for (int size = 100; size < 103; size++)
+        {
+            await PutAsync("merged", size);
+            await PutAsync("packed", size, 2 * size);
+            await _network.AdvanceAsync(TimeSpan.FromMinutes(5));
+        }
+
+        await _network.Management.SetEncodingAsync("converted", "compact", CancellationToken.None);
+        await _network.RunAsync("backup", "archive", backup);
+        for (int step = 0; step < 3; step++)
+            await _network.AdvanceAsync(TimeSpan.FromHours(2));
+        S3BucketBody[] buckets = (await _network.Management.GetStatusAsync(CancellationToken.None)).Buckets;
+        Assert.Equal([2, 1, 1], buckets.Select(static bucket => bucket.Blobs));
+        Assert.All(buckets, static bucket => Assert.True(bucket.Space is { ConvertingBytes: 0, FreeingBytes: 0 }));
+
+        await _network.StopAsync();
+        await _network.RunAsync("restore", "archive", [.. restore, "--replace"]);
+        await _network.StartAsync();
+
+        await _network.AssertReadsAsync(_files);
+        await _network.AdvanceAsync(TimeSpan.FromHours(8));
+        await _network.AssertReadsAsync(_files);
+        Assert.Empty(await _network.VerifyAsync());
+    }
+
+    private async Task PutAsync(string bucket, params int[] sizes)
+    {
+        foreach (int size in sizes)
+        {
+            byte[] bytes = _files[$"/{bucket}/{size}"] = new byte[size];
+            new Random(size).NextBytes(bytes);
+            await _network.PutAsync($"/{bucket}/{size}", bytes);
+        }
+    }
+}
