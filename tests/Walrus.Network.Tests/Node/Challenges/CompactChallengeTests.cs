@@ -45,12 +45,12 @@ public sealed class CompactChallengeTests : IAsyncLifetime
         await Parallel.ForAsync(0, blobs.Length, options, async (i, _) => blobs[i] = await StoreAsync(2000 + 250 * i));
         await StoreInconsistentAsync();
         await AdvanceToChallengeAsync();
-        foreach ((int index, BlobId blob) in blobs.Index())
-        {
-            foreach (SliverKey key in StoreOf(1).ListSlivers(blob).Where(key => (index + key.Shard.Value) % 2 == 0))
-                await StoreOf(1).DeleteSliverAsync(key, Test);
+        SliverKey[] columns = [.. blobs.SelectMany(StoreOf(1).ListSlivers)];
+        new Random(81).Shuffle(columns);
+        foreach (SliverKey key in columns[..(columns.Length / 2)])
+            await StoreOf(1).DeleteSliverAsync(key, Test);
+        foreach (BlobId blob in blobs)
             await KeepOnlyHashesAsync(StoreOf(4), blob);
-        }
 
         ChallengeTranscript transcript = await RunChallengeAsync();
 
@@ -148,7 +148,9 @@ public sealed class CompactChallengeTests : IAsyncLifetime
         await _network.Clock.AdvanceAsync(TimeSpan.FromMinutes(14), Test);
         // Besides answering, the disk has served the comparisons and the other nodes' repairs, which have no deadline.
         ChallengeOpening opening = _network.Ledger.Read(static machine => machine.Challenge.Rounds.Single().Opening!);
-        Assert.InRange(_disk.Usage.Elapsed.TotalMilliseconds, 1, opening.CommitByMs - opening.AtMs);
+        TimeSpan allowed = TimeSpan.FromMilliseconds(opening.CommitByMs - opening.AtMs);
+        Timing.Report("the simulated disk's work", _disk.Usage.Elapsed, allowed);
+        Assert.InRange(_disk.Usage.Elapsed, HardDisk.SeekTime, allowed);
 
         Uri route = new($"/v1/challenges/{opening.Epoch}", UriKind.Relative);
         return ChallengeTranscript.Parse(await _network.Gateway.GetByteArrayAsync(route, Test));
@@ -156,11 +158,13 @@ public sealed class CompactChallengeTests : IAsyncLifetime
 
     private async Task AssertRefutedAsync(params int[] nodes)
     {
-        int[] expected = [.. _network.Nodes.Select(node => nodes.Contains(node.Index) ? node.Weight : 0)];
         await _network.Clock.AdvanceEpochsAsync(1, Test);
         ChallengeSettled settled = Assert.Single(Settlements.Of(_network));
         Assert.True(settled.Applied);
-        Assert.Equal(expected, _network.Nodes.Select(node => settled.Members.Single(member => member.Node == node.Id).Unproven.Length));
+        // A single shard of a cheating node can be lucky, so this checks the ledger's verdict on whole nodes.
+        ObjectId[] expected = [.. nodes.Select(node => _network.Nodes[node].Id).Order()];
+        Assert.Equal(expected, _network.Ledger.Read(static machine => machine.Challenge.Failing.ToArray()));
+        Assert.Equal(expected, from member in settled.Members where !member.Unproven.IsEmpty orderby member.Node select member.Node);
         Assert.All(
             settled.Members.SelectMany(static member => member.Unproven),
             static shard => Assert.Equal(UnprovenReason.Refuted, shard.Reason));
