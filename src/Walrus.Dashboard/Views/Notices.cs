@@ -91,7 +91,8 @@ public static class Notices
             yield return new(Level.Alarm, TransferTimedOut, "epochs");
         if (ledger.Status.EndMs is { } end && moment.Now > Words.At(end) + Late)
             yield return Warn($"Epoch {ledger.Status.Epoch.Value + 1} is {Words.Span(moment.Now - Words.At(end))} late.");
-        if (ledger.Buckets[0].UsedCapacity is var used && used > NearlySold * ledger.Capacity)
+        ulong used = ledger.Buckets[0].UsedCapacity - Math.Min(moment.ReusableBytes, ledger.Buckets[0].UsedCapacity);
+        if (used > NearlySold * ledger.Capacity)
             yield return Warn($"{Words.Percent(used, ledger.Capacity)} of the capacity is used. Raise the nodes' capacity, or add nodes.");
         if (moment.CountErrors(RecentErrors) is > 0 and long errors)
             yield return Warn($"{Words.Count(errors, "request")} failed with a server error in the last 5 minutes.", "status");

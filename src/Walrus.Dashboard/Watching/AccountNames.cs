@@ -18,6 +18,9 @@ internal sealed class AccountNames(ProcessIdentity self, bool isDevelopment)
 
     private ImmutableDictionary<Address, string>? _names;
 
+    public Address? S3Account =>
+        _roles.Where(static known => known.Value.Role == "s3").Select(static Address? (known) => known.Key).FirstOrDefault();
+
     /// <summary>Adds the accounts of the given processes, and returns all names that are known so far.</summary>
     public ImmutableDictionary<Address, string> Read(Genesis genesis, ProcessStatusBody[] processes)
     {

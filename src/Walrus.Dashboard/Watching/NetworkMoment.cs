@@ -15,6 +15,9 @@ public sealed record NetworkMoment
     /// <summary>The ledger.</summary>
     public required LedgerFacts Ledger { get; init; }
 
+    /// <summary>The sold capacity that holds no blob, and that S3 will reuse.</summary>
+    internal ulong ReusableBytes { get; init; }
+
     /// <summary>The latest probe results; null until the first round ends.</summary>
     public ImmutableDictionary<ObjectId, NodeSign>? Nodes { get; init; }
 

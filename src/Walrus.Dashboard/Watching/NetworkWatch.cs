@@ -7,6 +7,7 @@ using Walrus.Dashboard.Views;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Outlook;
 using Walrus.Grains.Time;
 
 namespace Walrus.Dashboard.Watching;
@@ -178,6 +179,7 @@ public sealed partial class NetworkWatch(
             Recent = trends?.Recent ?? [],
             UserBytes = replica.Read(static machine => machine.CertifiedBytes),
             AccountNames = Names?.Read(_ledger.Genesis, processes) ?? ImmutableDictionary<Address, string>.Empty,
+            ReusableBytes = replica.Read(machine => machine.CountReusableBytes(Names?.S3Account)),
             Outlook = Status is null ? [] : status?.Outlook,
             Problems = [.. from process in processes from problem in process.Problems select problem.Name],
             DiskTolerance = status?.DiskTolerance,

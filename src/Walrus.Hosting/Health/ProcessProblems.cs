@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Payments;
@@ -129,8 +130,11 @@ internal sealed class ProcessProblems(
             : null;
     }
 
-    private static string? FindLowCapacity(LedgerMachine machine) => machine.UsedCapacity >= NearlySold * machine.TotalCapacity
-        ? string.Create(CultureInfo.InvariantCulture, $"{machine.UsedCapacity:N0} of {machine.TotalCapacity:N0} bytes are sold. ")
-            + machine.AdviseOnCapacity()
-        : null;
+    private string? FindLowCapacity(LedgerMachine machine)
+    {
+        ulong used = machine.UsedCapacity - machine.CountReusableBytes(parts.S3?.Setup.Key.Account.Address);
+        return used >= NearlySold * machine.TotalCapacity
+            ? $"{RoundText.Size(used)} of the capacity of {RoundText.Size(machine.TotalCapacity)} is in use. {machine.AdviseOnCapacity()}"
+            : null;
+    }
 }

@@ -30,9 +30,13 @@ internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity ident
     {
         ulong total = machine.CapacityForSale;
         ulong free = total - Math.Min(total, machine.UsedCapacity);
-        return new(OutlookKind.Capacity, "network", "The network's capacity", $"{RoundText.Size(free)} of {RoundText.Size(total)} unsold.")
+        ulong reusable = identity.Accounts.TryGetValue("s3", out Address s3) ? machine.CountReusableBytes(s3) : 0;
+        string state = $"{RoundText.Size(free)} of {RoundText.Size(total)} unsold.";
+        if (reusable > 0)
+            state += $" S3 can reuse another {RoundText.Size(reusable)}.";
+        return new(OutlookKind.Capacity, "network", "The network's capacity", state)
         {
-            Left = free,
+            Left = free + reusable,
             HoldsSlivers = true,
             Consequence = "Nothing new can be stored then.",
             Remedy = machine.AdviseOnCapacity(),

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Outlook;
 using Walrus.Http;
 using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Blobs;
@@ -18,7 +19,7 @@ internal sealed partial class BlobAccount(
     S3Setup setup, LedgerReplica replica, AccountSubmitters submitters, RenewalService renewals, AccountRefill refill,
     LedgerFounding founding, ILogger<BlobAccount> logger)
 {
-    private const int PageSize = 500, ReservationsPerPage = 256;
+    private const int PageSize = 500;
 
     private readonly ConcurrencyLimiter _funding = Limiters.Create(1, waiting: int.MaxValue);
 
@@ -53,7 +54,9 @@ internal sealed partial class BlobAccount(
         replica.Read(static machine => machine.CapacityForSale - Math.Min(machine.UsedCapacity, machine.CapacityForSale)));
 
     /// <summary>The encoded bytes that deleted blobs have left behind. The ledger counts them as sold, but S3 reuses them.</summary>
-    public long SpareBytes => long.CreateSaturating(ListSpareSpace().Sum(static space => (double)space.Size));
+    public long SpareBytes => long.CreateSaturating(replica.Read(machine => machine.CountReusableBytes(Address)));
+
+    public string CapacityRemedy => replica.Read(static machine => machine.AdviseOnCapacity());
 
     private LedgerPrices Prices => replica.Read(static machine => machine.Prices);
 
@@ -105,11 +108,7 @@ internal sealed partial class BlobAccount(
     }
 
     /// <summary>Lists the reservations on the first page that can be used now.</summary>
-    public List<StorageReservation> ListSpareSpace()
-    {
-        Epoch now = Epoch;
-        return ListFirstReservations(ReservationsPerPage).FindAll(space => space.Size > 0 && space.Covers(now));
-    }
+    public List<StorageReservation> ListSpareSpace() => replica.Read(machine => machine.ListSpareSpace(Address).ToList());
 
     /// <summary>Lists reservations that hold no blob. Anyone can send the account any number of them, so there must be a limit.</summary>
     public List<StorageReservation> ListFirstReservations(int limit) =>

@@ -276,7 +276,7 @@ internal sealed class BlobNetwork
                 bool retries = attempt < MaxAttempts && await MakeSpaceAsync(bytes, isSnapshot, cancellationToken);
                 Volatile.Write(ref _refusedBytes, retries ? 0 : bytes);
                 if (!retries)
-                    throw S3Exception.QuotaExceeded("The network has no free space left.");
+                    throw S3Exception.QuotaExceeded($"The network has no free space left. {_account.CapacityRemedy}");
 
                 // Retry with the default request, because only spare space or only the earliest epochs may be available.
                 request = request with { Epochs = _request.Epochs, Space = _request.Space };

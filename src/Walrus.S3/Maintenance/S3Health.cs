@@ -62,7 +62,7 @@ internal sealed partial class S3Health(
             : $"The S3 account cannot keep its objects for {FundsWarning.Days} more days, and stores stop at {StoreBudget.Reserve.Days}. "
             + $"{refill.Obstacle} Fund it: {account.FundingCommand}".TrimStart());
         registry.Report(Full, !await IsOutOfSpaceAsync() ? null
-            : "The network had no free space for an S3 store. Delete objects, add nodes, or let the nodes vote for more capacity.");
+            : $"The network had no free space for an S3 store. Deleting objects makes room. {account.CapacityRemedy}");
     }
 
     private async Task<bool> IsOutOfSpaceAsync() =>

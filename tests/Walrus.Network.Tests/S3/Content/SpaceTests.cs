@@ -1,5 +1,6 @@
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Health;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 using Walrus.S3.Content;
@@ -29,6 +30,22 @@ public sealed class SpaceTests(Networks networks)
         // This object fits only beside a single snapshot. With 10 shards, each byte takes 110/28 bytes.
         await bucket.PutAsync("large", TestBucket.Bytes((int)(capacity - 22_000) * 28 / 110));
         Assert.Single(bucket.OwnedBlobs(snapshots: true));
+    }
+
+    [Fact]
+    public async Task The_space_of_deleted_objects_does_not_count_as_low_capacity()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 1_000_000);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        long capacity = bucket.Service<BlobAccount>().Capacity;
+        await bucket.PutAsync("key", TestBucket.Bytes((int)(0.92 * capacity * 28 / 110)));
+        Assert.Contains(bucket.Service<HealthRegistry>().Check(), static active => active.Problem.Name == "capacity_low");
+
+        await bucket.DeleteAsync("key");
+        await bucket.WaitAsync(minutes: 35);
+
+        Assert.InRange(bucket.Service<BlobAccount>().UnsoldBytes, 0, capacity / 10);
+        Assert.DoesNotContain(bucket.Service<HealthRegistry>().Check(), static active => active.Problem.Name == "capacity_low");
     }
 
     [Fact]

@@ -70,7 +70,7 @@ public sealed class ConversionTests(Networks networks)
     [Fact]
     public async Task A_conversion_on_a_nearly_full_network_waits_for_a_hold_and_then_finishes()
     {
-        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 10_000_000);
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 12_000_000);
         TestBucket bucket = await TestBucket.CreateAsync(network);
         int[] sizes = [.. Enumerable.Range(200_000, 10)];
         await bucket.PutSizesAsync(sizes);

@@ -13,14 +13,35 @@ public sealed class MergeTests(Networks networks, ITestOutputHelper output)
 
     [Theory]
     [Suite(Suite.Scale)]
-    [InlineData("full", 100_000, 512)]
+    [InlineData("full", 100_000, 320)]
     [InlineData("full", 2_000_000, 512)]
     [InlineData("full", 100_000_000, 1024)]
-    [InlineData("compact", 100_000, 256)]
+    [InlineData("compact", 100_000, 96)]
     [InlineData("compact", 2_000_000, 512)]
     [InlineData("compact", 100_000_000, 1024)]
     public Task Lone_objects_fill_70_percent_of_a_network_with_301_shards(string encoding, int size, long mebibytes) =>
         FillAsync(shards: 301, mebibytes << 20, encoding, size);
+
+    [Fact]
+    [Suite(Suite.Scale)]
+    public async Task Four_hours_of_small_files_end_in_one_blob_with_301_shards()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, shards: 301);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        int[] sizes = [.. Enumerable.Range(17_000, 240)];
+        foreach (int[] files in sizes.Chunk(5))
+        {
+            await bucket.PutSizesAsync(files);
+            await bucket.WaitAsync(minutes: 5);
+        }
+
+        for (int hours = 0; hours < 24; hours += 3)
+            await network.Clock.AdvanceAsync(TimeSpan.FromHours(3));
+
+        output.WriteLine($"The files fill {bucket.ChargedBytes() >> 20} MiB, and snapshots {bucket.ChargedBytes(true) >> 20} MiB.");
+        Assert.Single(bucket.OwnedBlobs());
+        await bucket.AssertSizesAsync("full", sizes);
+    }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
     public async Task A_trickle_of_files_is_merged_unless_they_are_public_or_from_an_earlier_release(Database database)
