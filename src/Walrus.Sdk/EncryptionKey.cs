@@ -130,8 +130,17 @@ public sealed class EncryptionKey
             {
                 throw new WalrusException(
                     WalrusError.DecryptionFailed,
-                    $"Chunk {index} does not decrypt: the key is wrong, or the content was changed.", mismatch);
+                    $"Chunk {index} does not decrypt: the key is wrong, or the content was changed or truncated.", mismatch);
             }
+        }
+
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            // After a seek to or beyond the end, only the last chunk can prove that the content was not truncated.
+            long last = CountChunks(Length) - 1;
+            if (CanRead && Position >= Length && _loaded != last)
+                await LoadAsync(last, cancellationToken).ConfigureAwait(false);
+            return await base.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
         }
 
         protected override async ValueTask<int> ReadAtPositionAsync(Memory<byte> buffer, CancellationToken cancellationToken)

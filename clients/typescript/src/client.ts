@@ -5,6 +5,7 @@ import { type StoreOptions, storeBlob, type WalrusBlob } from './blobs/store.js'
 import { WalrusCollectionClient } from './collections/collection-client.js';
 import type { Bytes } from './encoding/bytes.js';
 import { requireBlobId } from './encoding/ids.js';
+import { openStored } from './encryption/stored-blob.js';
 import { findLifetime, type Lifetime } from './lifetime.js';
 import { Network } from './network.js';
 import type { CallOptions, ReadOptions, TrustOptions, WalrusClientOptions } from './options.js';
@@ -18,6 +19,9 @@ export class WalrusClient {
   readonly #network: Network;
 
   constructor(gateway: string | URL, options: WalrusClientOptions = {}) {
+    if (options.encryption !== undefined && typeof options.encryption?.encrypt !== 'function') {
+      throw new TypeError('The option encryption must be an EncryptionKey.');
+    }
     this.#network = new Network(gateway, options);
     this.collections = new WalrusCollectionClient(this.#network);
     this.sites = new WalrusSiteClient(this.#network);
@@ -55,6 +59,11 @@ export class WalrusClient {
 
   #reader(blobId: string, options: ReadOptions & TrustOptions) {
     const [id, range, isTrusted] = [requireBlobId(blobId), rangeOf(options), this.#network.trusts(options)];
-    return (signal: AbortSignal | undefined) => readBlob(this.#network, id, range, isTrusted, signal);
+    const network = this.#network;
+    const { encryption } = network.options;
+    return async function* (signal: AbortSignal | undefined) {
+      if (encryption) yield* encryption.decrypt(await openStored(network, id, isTrusted, signal), range);
+      else yield* readBlob(network, id, range, isTrusted, signal);
+    };
   }
 }

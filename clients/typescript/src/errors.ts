@@ -12,6 +12,8 @@ export type WalrusErrorCode =
   | 'VerificationFailed'
   /** A proof is genuine, but shows an old state of the ledger. */
   | 'StaleState'
+  /** The content was not encrypted with this key, or was changed or truncated. */
+  | 'DecryptionFailed'
   /** The blob is not a collection, or its manifest breaks a rule. */
   | 'InvalidCollection';
 

@@ -11,6 +11,7 @@ export type { CollectionFile, CollectionFiles } from './collections/files.js';
 export type { CollectionEntry } from './collections/page.js';
 export type { PublishedCollection } from './collections/publish.js';
 export type { PublishOptions, PublishProgress } from './collections/publish-options.js';
+export { EncryptionKey } from './encryption/encryption-key.js';
 export { WalrusError, type WalrusErrorCode } from './errors.js';
 export type { Lifetime } from './lifetime.js';
 export type * from './options.js';

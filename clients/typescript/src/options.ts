@@ -1,3 +1,5 @@
+import type { EncryptionKey } from './encryption/encryption-key.js';
+
 /** An Ed25519 key. `WalrusAccount` is one, and so is the `Ed25519Keypair` of the Sui SDK. */
 export interface Signer {
   /** Must be `ED25519`. */
@@ -14,6 +16,8 @@ export interface WalrusClientOptions {
   readonly trustedGenesis?: Uint8Array | string | undefined;
   /** Skips the checks of blob ids, so that no WebAssembly is loaded and blobs are streamed. Chunks and pages are still checked. */
   readonly trustGateway?: boolean | undefined;
+  /** Encrypts the blobs that `store` sends, and decrypts those that are read. Such a client cannot publish collections. */
+  readonly encryption?: EncryptionKey | undefined;
   /** Where a browser finds `walrus_wasm_bg.wasm`, if the bundler does not place it. */
   readonly wasmUrl?: string | URL | undefined;
   /** Refuses proofs from before this block. Pass the `verifiedHeight` of an earlier run. */

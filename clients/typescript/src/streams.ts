@@ -1,6 +1,5 @@
 import { type Bytes, concat } from './encoding/bytes.js';
 import { requireInteger, WalrusError } from './errors.js';
-import type { ReadOptions } from './options.js';
 
 export interface Range {
   readonly start: number;
@@ -10,7 +9,7 @@ export interface Range {
 
 export const WHOLE: Range = { start: 0, end: Number.POSITIVE_INFINITY };
 
-export function rangeOf({ offset = 0, length }: ReadOptions): Range {
+export function rangeOf({ offset = 0, length }: { offset?: number | undefined; length?: number | undefined }): Range {
   requireInteger('offset', offset, 0);
   if (length !== undefined) requireInteger('length', length, 0);
   return { start: offset, end: offset + (length ?? WHOLE.end) };

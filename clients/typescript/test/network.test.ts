@@ -1,6 +1,7 @@
 import { after, before, describe } from 'node:test';
 import { blobTests } from './network/blobs.js';
 import { collectionTests } from './network/collections.js';
+import { encryptionTests } from './network/encryption.js';
 import { genesisTests } from './network/genesis.js';
 import { keepingTests } from './network/keeping.js';
 import { publishingTests } from './network/publishing.js';
@@ -14,6 +15,7 @@ describe('a real network', () => {
   after(() => server.stop());
 
   describe('blobs', () => blobTests(server));
+  describe('encryption', () => encryptionTests(server));
   describe('collections', () => collectionTests(server));
   describe('publishing', () => publishingTests(server));
   describe('sites', () => siteTests(server));

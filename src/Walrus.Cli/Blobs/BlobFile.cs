@@ -44,6 +44,22 @@ internal sealed class BlobFile : IDisposable
             return new BlobFile(Spool(file));
     }
 
+    /// <summary>Encrypts the contents into a temporary file, with a new salt.</summary>
+    public BlobFile Encrypt(EncryptionKey key, CancellationToken cancellationToken)
+    {
+        FileStream encrypted = TemporaryFile.Create();
+        try
+        {
+            key.Encrypt(Source, idempotencyKey: Guid.NewGuid().ToString(), encrypted, cancellationToken);
+            return new BlobFile(encrypted);
+        }
+        catch
+        {
+            encrypted.Dispose();
+            throw;
+        }
+    }
+
     /// <inheritdoc/>
     public void Dispose() => _file.Dispose();
 

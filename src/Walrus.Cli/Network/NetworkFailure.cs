@@ -27,6 +27,8 @@ internal static class NetworkFailure
             new(poor.Message, "Nothing was spent. Add WAL to the account; on a development network, `walrus get-wal` does that."),
         WalrusException { Error: WalrusError.VerificationFailed or WalrusError.StaleState } untrusted =>
             new(untrusted.Message, "Check that --genesis is the genesis of this network, or choose another gateway with --url."),
+        WalrusException { Error: WalrusError.DecryptionFailed } undecryptable =>
+            new(undecryptable.Message, "Check the blob id, and that --encryption-key-file names the key that the blob was stored with."),
         WalrusException { InnerException: { } cause } when Explain(cause) is { } explained => explained,
         WalrusException failed => new(
             failed.Message,

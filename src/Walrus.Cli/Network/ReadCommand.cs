@@ -1,9 +1,11 @@
 using System.CommandLine;
+using Walrus.Cli.Blobs;
 using Walrus.Cli.Objects;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Slivers;
 using Walrus.Cli.Verification;
+using Walrus.Client.Buffers;
 using Walrus.Client.Payments;
 using Walrus.Core.Bcs;
 using Walrus.Core.Encoding;
@@ -18,6 +20,8 @@ internal static class ReadCommand
     private const string StandardOutput = "-";
 
     private delegate Task<ReadReceipt> CopyBlob(BlobId blob, Stream destination, CancellationToken cancellationToken);
+
+    private delegate Task<long> CopyContent(Stream stored, Stream destination, CancellationToken cancellationToken);
 
     public static Command Create(CommandConsole console)
     {
@@ -34,9 +38,13 @@ internal static class ReadCommand
             HelpName = "FILE",
         };
         ReadPayment payment = new();
+        ReadRange range = new();
+        EncryptionOption encryption = new("Decrypt with the key in this file.");
         Option<string> url = NetworkOptions.Url();
         Command command = new("read", "Reads a blob, and pays for it if the gateway charges.") { blob, output, strict, skip, genesis, url };
         payment.AddTo(command);
+        range.AddTo(command, strict, payment.Limit);
+        encryption.AddTo(command);
         command.Validators.Add(result =>
         {
             if (result.GetResult(strict) is not null && result.GetResult(skip) is not null)
@@ -48,29 +56,50 @@ internal static class ReadCommand
         });
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
+            EncryptionKey? key = encryption.Load(parsed);
             using Ed25519Account account = payment.LoadAccount(parsed);
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
             ConsistencyCheck check = parsed.Has(strict) ? ConsistencyCheck.Strict
                 : parsed.Has(skip) ? ConsistencyCheck.Skip : ConsistencyCheck.Default;
-            CopyBlob copy = parsed.GetValue(genesis) is { } trusted
-                ? Verified(gateway, trusted, console)
-                : payment.Open(parsed, gateway, account, console, check).ReadAsync;
+            CopyBlob copy = payment.Open(parsed, gateway, account, console, check).ReadAsync;
+            if (parsed.GetValue(genesis) is not null || range.IsGiven(parsed))
+                copy = ThroughClient(gateway, parsed.GetValue(genesis), console, DecryptRangeAsync);
+            else if (key is not null)
+                copy = ThroughTemporaryFile(copy, DecryptRangeAsync);
             BlobId wanted = await gateway.Ledger.ResolveBlobAsync(parsed.GetValue(blob)!, cancellationToken);
             await ReadAsync(console, copy, wanted, parsed.GetValue(output), parsed.Has(SharedOptions.Json), cancellationToken);
+
+            async Task<long> DecryptRangeAsync(Stream stored, Stream destination, CancellationToken stop)
+            {
+                await using Stream content = key is null ? stored : await key.DecryptAsync(stored, stop);
+                return await range.CopyAsync(parsed, content, destination, stop);
+            }
         }));
         return command;
     }
 
     private static bool IsObjectId(string id) => !BlobId.TryParse(id, out _) && ObjectId.TryParse(id, out _);
 
-    private static CopyBlob Verified(Gateway gateway, string genesisFile, CommandConsole console) =>
+    /// <summary>Reads with the .NET client, which can seek, and which verifies the blob if it has a genesis.</summary>
+    private static CopyBlob ThroughClient(Gateway gateway, string? genesisFile, CommandConsole console, CopyContent copy) =>
         async (blob, destination, cancellationToken) =>
         {
-            byte[] genesis = BcsFormat.ToBytes(EvidenceFiles.ReadGenesis(genesisFile));
-            using WalrusClient walrus = new(gateway.Http, new() { TrustedGenesis = genesis, NodeHandler = console.Network });
-            await using Stream content = await walrus.OpenReadAsync(blob, cancellationToken);
-            await content.CopyToAsync(destination, cancellationToken);
-            return new ReadReceipt(content.Length, 0, 0, 0);
+            WalrusClientOptions options = genesisFile is null
+                ? new()
+                : new() { TrustedGenesis = BcsFormat.ToBytes(EvidenceFiles.ReadGenesis(genesisFile)), NodeHandler = console.Network };
+            using WalrusClient walrus = new(gateway.Http, options);
+            await using Stream stored = await walrus.OpenReadAsync(blob, cancellationToken);
+            return new ReadReceipt(await copy(stored, destination, cancellationToken), 0, 0, 0);
+        };
+
+    /// <summary>Downloads an encrypted blob first, because decryption needs a seekable stream.</summary>
+    private static CopyBlob ThroughTemporaryFile(CopyBlob download, CopyContent copy) =>
+        async (blob, destination, cancellationToken) =>
+        {
+            await using FileStream stored = TemporaryFile.Create();
+            ReadReceipt receipt = await download(blob, stored, cancellationToken);
+            stored.Position = 0;
+            return receipt with { Bytes = await copy(stored, destination, cancellationToken) };
         };
 
     private static async Task ReadAsync(

@@ -14,6 +14,8 @@ internal sealed class ReadPayment
         WalOption.Create("--pay-up-to", "Pay for reading, from the account of --wallet, up to this amount.");
     private readonly Option<string> _wallet = AccountKey.Option();
 
+    public Option Limit => _limit;
+
     public void AddTo(Command command)
     {
         command.Options.Add(_limit);

@@ -47,6 +47,16 @@ internal sealed class InputFiles : IDisposable
             NetworkBlobId.RequireFit(path, source, parameters);
     }
 
+    /// <summary>Replaces each file with an encrypted temporary copy.</summary>
+    public void Encrypt(EncryptionKey key, CancellationToken cancellationToken)
+    {
+        for (int i = 0; i < _files.Count; i++)
+        {
+            using BlobFile plain = _files[i];
+            _files[i] = plain.Encrypt(key, cancellationToken);
+        }
+    }
+
     /// <inheritdoc/>
     public void Dispose()
     {

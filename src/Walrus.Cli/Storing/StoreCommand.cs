@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Walrus.Cli.Blobs;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
@@ -22,13 +23,20 @@ internal static class StoreCommand
         }.AcceptFile();
         StoreArguments options = new();
         FileHeaderOptions headers = new();
+        EncryptionOption encryption = new("Encrypt with the key in this file, and keep the file's own name off the ledger.");
         Command command = new("store", "Stores files, each as a blob.") { files };
         command.Aliases.Add("write");
         options.AddTo(command);
         headers.AddTo(command, files);
+        encryption.AddTo(command);
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
-            using InputFiles open = options.Open(parsed, parsed.GetValue(files)!, console);
+            EncryptionKey? key = encryption.Load(parsed);
+            string[] paths = parsed.GetValue(files)!;
+            // Files with secrets are refused only if they would be stored in the clear.
+            using InputFiles open = key is null ? options.Open(parsed, paths, console) : new InputFiles(paths, console);
+            if (key is not null)
+                open.Encrypt(key, cancellationToken);
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             open.RequireFit(Gateway.ParametersOf(network.Info));
             if (options.IsDryRun(parsed))
@@ -43,11 +51,13 @@ internal static class StoreCommand
                 string label = stored == 0
                     ? "Storing"
                     : $"{HumanText.Size((ulong)stored)} of {HumanText.Size((ulong)open.Size)} stored. Storing";
-                StoreOrder named = order with { File = headers.Of(parsed, path) };
+                StoreOrder named = order with { File = headers.Of(parsed, path, isEncrypted: key is not null) };
                 outcomes.Add(await StoreAsync(store, path, source, label, named, cancellationToken));
                 stored += outcomes[^1].Failure is null ? source.Length : 0;
             }
 
+            if (key is not null && outcomes.Exists(static outcome => outcome.Failure is not null))
+                console.Error.WriteLine("Warning: each encrypted store creates a new blob, so a retry cannot reuse a payment.");
             return FileOutcome.Report(outcomes, network, options.PayerOf(parsed, store, owner), console, parsed.Has(SharedOptions.Json));
         });
     }
@@ -99,9 +109,9 @@ internal sealed class FileHeaderOptions
         });
     }
 
-    public FileHeaders Of(ParseResult parsed, string path)
+    public FileHeaders Of(ParseResult parsed, string path, bool isEncrypted)
     {
-        string? ownName = path == "-" || parsed.Has(_noName) ? null : Path.GetFileName(path);
+        string? ownName = isEncrypted || path == "-" || parsed.Has(_noName) ? null : Path.GetFileName(path);
         return FileHeaders.Guess(parsed.GetValue(_name) ?? ownName, parsed.GetValue(_contentType));
     }
 }

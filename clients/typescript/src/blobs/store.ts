@@ -1,5 +1,6 @@
 import { randomBytes, toHex, utf8 } from '../encoding/bytes.js';
 import { sha256Of } from '../encoding/hashes.js';
+import { encryptedSize } from '../encryption/format.js';
 import { afterPayment, WalrusError } from '../errors.js';
 import type { Network } from '../network.js';
 import type { CallOptions, Journal, LifetimeOptions, TransferProgress, TrustOptions } from '../options.js';
@@ -29,6 +30,7 @@ export interface WalrusBlob {
   readonly blobId: string;
   /** This copy's record on the ledger. Undefined if a permanent copy already lasts as long, so that nothing had to be stored. */
   readonly objectId: string | undefined;
+  /** The length in bytes, after encryption. */
   readonly size: number;
   /** It expires when this epoch begins. */
   readonly endEpoch: number;
@@ -45,14 +47,19 @@ export async function storeBlob(network: Network, content: Content, options: Sto
   if (options.idempotencyKey !== undefined && !/^[!-~]{1,255}$/.test(options.idempotencyKey)) {
     throw new TypeError('An idempotencyKey has 1 to 255 visible ASCII characters.');
   }
-  const source = sourceOf(content, 'The content');
-  const headers = headersOf(content, options);
+  const { encryption } = network.options;
+  const plain = sourceOf(content, 'The content');
+  // Names and types are public, so a client that encrypts stores only those that the caller sets.
+  const headers = encryption ? fileHeaders(options.name, options.contentType) : headersOf(content, options);
   const { calendar, shards } = await network.getState(signal);
   const epochs = calendar.epochsOf(options);
-  requireFit(source.size, shards);
+  requireFit(encryption ? encryptedSize(plain.size) : plain.size, shards);
 
-  const note = await openNote(source, [network.address, headers, permanent, options.epochs, options.expiresOn], options);
+  const settings = [network.address, headers, permanent, options.epochs, options.expiresOn];
+  if (encryption) settings.push(await encryption.getJournalSecret());
+  const note = await openNote(plain, settings, options);
   const idempotencyKey = options.idempotencyKey ?? note?.idempotencyKey ?? randomKey();
+  const source = encryption ? await encryption.encrypt(plain, idempotencyKey, signal) : plain;
   // An owner and a name need an object of their own, even where a permanent copy exists.
   const force = network.address !== undefined || Object.keys(headers).length > 0;
   try {

@@ -20,7 +20,9 @@ export class WalrusCollectionClient {
   }
 
   /** Stores files of any number and size. Repeating an interrupted call pays for nothing twice. */
-  publish(files: CollectionFiles, options: PublishOptions = {}): Promise<PublishedCollection> {
+  async publish(files: CollectionFiles, options: PublishOptions = {}): Promise<PublishedCollection> {
+    if (this.#network.options.encryption)
+      throw new TypeError('Collections are not encrypted. Publish with a client that has no encryption.');
     return publish(this.#network, files, options);
   }
 

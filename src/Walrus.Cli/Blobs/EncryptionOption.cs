@@ -1,0 +1,48 @@
+using System.Buffers.Text;
+using System.CommandLine;
+
+namespace Walrus.Cli.Blobs;
+
+/// <summary>The option that names an encryption key's file. The key is never an argument, which other users could see.</summary>
+internal sealed class EncryptionOption(string description)
+{
+    private const string Name = "--encryption-key-file";
+    private const int KeyBytes = 32, MaxFileBytes = 1024;
+    private const string Advice =
+        "Name a file with 32 random bytes: raw, in hex or in Base64. `openssl rand -hex 32` prints a new key. Do not use a password.";
+
+    private readonly Option<string> _file = new(Name) { Description = description, HelpName = "FILE" };
+
+    public void AddTo(Command command) => command.Options.Add(_file);
+
+    /// <summary>Returns the key, or null without the option. Errors omit the path, in case the user passed the key itself.</summary>
+    /// <exception cref="CommandFailedException">The file is missing or does not contain a key.</exception>
+    public EncryptionKey? Load(ParseResult parsed)
+    {
+        if (parsed.GetResult(_file) is null)
+            return null;
+        string? path = parsed.GetValue(_file);
+        if (!File.Exists(path))
+            throw new CommandFailedException($"The file of {Name} does not exist.", Advice);
+
+        // The file may be a pipe, whose length is unknown.
+        using FileStream file = File.OpenRead(path);
+        byte[] content = new byte[MaxFileBytes];
+        int length = file.ReadAtLeast(content, content.Length, throwOnEndOfStream: false);
+        byte[] key = Parse(content[..length]) ?? throw new CommandFailedException($"The file of {Name} does not contain a key.", Advice);
+        return new EncryptionKey(key);
+    }
+
+    private static byte[]? Parse(byte[] content)
+    {
+        // Random bytes are practically never all printable, so such a file holds a password or half of a key.
+        if (content.Length == KeyBytes)
+            return content.All(static value => (char)value is (>= ' ' and <= '~') or '\r' or '\n') ? null : content;
+
+        using StreamReader reader = new(new MemoryStream(content));
+        string text = reader.ReadToEnd().Trim();
+        if (text.Length == 2 * KeyBytes && text.All(char.IsAsciiHexDigit))
+            return Convert.FromHexString(text);
+        return Base64.IsValid(text, out int length) && length == KeyBytes ? Convert.FromBase64String(text) : null;
+    }
+}
