@@ -66,6 +66,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: Walrus__Memory
+              valueFrom:
+                resourceFieldRef:
+                  resource: requests.memory
             - name: Orleans__Endpoints__AdvertisedIPAddress
               valueFrom:
                 fieldRef:

@@ -1,3 +1,4 @@
+using Walrus.Core.Buffers;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Authentication;
 using Walrus.Ledger.Accounts;
@@ -13,7 +14,10 @@ public record GatewaySettings
     public long? MaxBodySize { get; init; }
 
     /// <summary>The maximum number of bytes that all uploads together may use for expanded slivers.</summary>
-    public long EncodeMemory { get; init; } = 2L << 30;
+    public long EncodeMemory { get => ConfiguredEncodeMemory ?? MemoryPlan.Current.EncodeBytes; init => ConfiguredEncodeMemory = value; }
+
+    /// <summary>The operator's choice of <see cref="EncodeMemory"/>, or null for a share of the process's memory.</summary>
+    internal long? ConfiguredEncodeMemory { get; init; }
 
     /// <summary>Limits on concurrent work.</summary>
     public GatewayLimits Limits { get; init; } = new();
@@ -95,6 +99,8 @@ public sealed record GatewayLimits
 /// <summary>Settings of the aggregator: which blobs it serves, and with which headers.</summary>
 public sealed record ReadingOptions
 {
+    private readonly long? _quiltMemory;
+
     /// <summary>The names of the attributes and tags that are returned as response headers.</summary>
     public IReadOnlyList<string> AllowedHeaders { get; init; } =
         ["content-type", "authorization", "content-disposition", "content-encoding", "content-language", "content-location", "link"];
@@ -112,5 +118,5 @@ public sealed record ReadingOptions
     public int Reads { get; init; } = 1000;
 
     /// <summary>The maximum number of bytes that all reads in the process may use for quilt columns while sending files.</summary>
-    public long QuiltMemory { get; init; } = 512 << 20;
+    public long QuiltMemory { get => _quiltMemory ?? MemoryPlan.Current.QuiltBytes; init => _quiltMemory = value; }
 }

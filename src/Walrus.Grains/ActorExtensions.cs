@@ -7,6 +7,7 @@ using Walrus.Client.Reading;
 using Walrus.Client.Recovery;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
+using Walrus.Core.Buffers;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Challenges;
@@ -97,7 +98,7 @@ public sealed record ActorParts
     public bool ReplayBeforeSigning { get; init; } = true;
 
     /// <summary>The memory limit for concurrent reads, in bytes. It covers sliver windows and blobs that must be decoded.</summary>
-    public long ReadMemory { get; init; } = 2L << 30;
+    public long ReadMemory { get; init; } = MemoryPlan.Current.ReadBytes;
 
     /// <summary>The folder where blobs are spooled while a node rebuilds its slivers.</summary>
     public required string SpoolFolder { get; init; }

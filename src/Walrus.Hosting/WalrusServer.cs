@@ -3,6 +3,7 @@ using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Walrus.Core.Buffers;
 using Walrus.Core.Platforms;
 using Walrus.Grains.Jobs;
 using Walrus.Hosting.Backups;
@@ -117,6 +118,7 @@ public static class WalrusServer
         log.Configure(builder.Logging, builder.Configuration);
         ServerOptions options = ServerOptions.From(builder.Configuration);
         FileDescriptors.Require(FileDescriptors.Limit, options.HostedNodes, Console.Error.WriteLine);
+        MemoryPlan.Current = MemoryOptions.Plan(options, MemoryPlan.AvailableBytes, Console.Error.WriteLine);
         Task warmHttp = Task.Run(() => WarmUp.HttpAsync(stop));
         Task warmSerializer = warmHttp.ContinueWith(static _ => WarmUp.ActorSerializer(), TaskScheduler.Default);
         await using ServerProcess process = await ServerProcess.OpenAsync(options, TimeProvider.System, stop.Token);

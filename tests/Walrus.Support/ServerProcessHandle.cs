@@ -17,9 +17,9 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
 
     private ServerProcessHandle(
         IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null,
-        string assembly = Server, int? maxFiles = null)
+        string assembly = Server, string? shellSetup = null)
     {
-        ProcessStartInfo start = maxFiles is null ? new("dotnet") : new("sh", ["-c", $"ulimit -n {maxFiles} && exec dotnet \"$@\"", "sh"]);
+        ProcessStartInfo start = shellSetup is null ? new("dotnet") : new("sh", ["-c", $"{shellSetup} && exec dotnet \"$@\"", "sh"]);
         start.RedirectStandardOutput = start.RedirectStandardError = true;
         // Optimize a method only after 2000 (0x7d0) calls. A short-lived server benefits from optimizing only its hottest code.
         start.Environment["DOTNET_TC_CallCountThreshold"] = "7d0";
@@ -72,9 +72,9 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
     /// <summary>Starts a server and waits for <c>ready</c>.</summary>
     public static async Task<ServerProcessHandle> StartAsync(
         IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment,
-        int? gatewayPort = null, string assembly = Server, int? maxFiles = null)
+        int? gatewayPort = null, string assembly = Server, int? maxFiles = null, string? shellSetup = null)
     {
-        ServerProcessHandle server = new(arguments, environment, assembly, maxFiles);
+        ServerProcessHandle server = new(arguments, environment, assembly, maxFiles is null ? shellSetup : $"ulimit -n {maxFiles}");
         if (gatewayPort is { } port)
             server.Gateway.BaseAddress = new Uri($"http://127.0.0.1:{port}");
         try

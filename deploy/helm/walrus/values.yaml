@@ -40,6 +40,7 @@ nodes:
     count: 0
     size: 1Ti
     className: ""
+  # The server's budgets follow the memory limit, or else the request. It needs at least 384Mi.
   resources:
     requests:
       cpu: 500m
@@ -54,6 +55,7 @@ gateways:
   storage:
     size: 100Gi
     className: ""
+  # The server's budgets follow the memory limit, or else the request. It needs at least 384Mi.
   resources:
     requests:
       cpu: 500m

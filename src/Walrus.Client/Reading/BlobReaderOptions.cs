@@ -1,3 +1,5 @@
+using Walrus.Core.Buffers;
+
 namespace Walrus.Client.Reading;
 
 /// <summary>Limits for reads from the storage nodes.</summary>
@@ -12,7 +14,7 @@ public sealed record BlobReaderOptions
     public TimeSpan RollCallPatience { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The maximum bytes to prefetch. One sliver is always fetched, and so is the last sliver if its padding is checked.</summary>
-    public int WindowBytes { get; init; } = 8 << 20;
+    public int WindowBytes { get; init; } = MemoryPlan.Current.ReadWindowBytes;
 
     /// <summary>The maximum number of slivers to prefetch.</summary>
     public int WindowSlivers { get; init; } = 512;

@@ -12,7 +12,7 @@ namespace Walrus.Client.Reading;
 /// is accepted without computing its Merkle root, which takes two hashes per shard even for short symbols. This class is thread-safe.
 /// </summary>
 /// <param name="capacity">The maximum size of the cache, in bytes.</param>
-internal sealed class KnownSlivers(long capacity = 16 << 20)
+internal sealed class KnownSlivers(long? capacity = null)
 {
     // Blobs with longer symbols are not cached. Their Merkle roots cost little more than digests, and a first read would compute both.
     private const int MaxSymbolSize = 64;
@@ -21,7 +21,7 @@ internal sealed class KnownSlivers(long capacity = 16 << 20)
     private const int BytesPerBlob = 256;
 
     // Holds a digest for each primary sliver that contains blob data. Unknown digests are zero.
-    private readonly LruCache<BlobId, Bytes32[]> _digests = new(capacity);
+    private readonly LruCache<BlobId, Bytes32[]> _digests = new(capacity ?? MemoryPlan.Current.Cache(16 << 20));
 
     /// <summary>Records the slivers from which the encoder computed this metadata.</summary>
     public void AddEncoded(VerifiedBlobMetadata metadata, ISliverMemory slivers)

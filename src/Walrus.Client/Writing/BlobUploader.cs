@@ -29,12 +29,16 @@ public sealed class BlobUploader(
     IMeterFactory? meters = null)
 {
     private const int RememberedBlobs = 1024;
+    private const int MaxSmallSourceBytes = 32 << 20;
+
+    private static readonly TimeSpan MaxAdmissionWait = TimeSpan.FromHours(1);
 
     private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(2);
 
     private readonly LruCache<BlobId, ConfirmationCertificate> _certified = new(RememberedBlobs);
     private readonly BlobUploaderOptions _options = options ?? new BlobUploaderOptions();
     private readonly BackgroundUploads _background = new(memory.TotalBytes / 4);
+    private readonly MemoryBudget _largeSources = new(memory.TotalBytes, time);
     private readonly Histogram<double>? _quorumTime =
         meters?.CreateDuration("walrus.quorum.duration", "Time from the start of an upload until a quorum has confirmed the blob.");
     private int _encodings;
@@ -56,14 +60,24 @@ public sealed class BlobUploader(
     public Task<PreparedBlob> PrepareAsync(RedStuffParameters parameters, IBlobSource source, CancellationToken cancellation) =>
         PrepareAsync(parameters, EncodingType.RS2, source, cancellation);
 
+    /// <summary>
+    /// Limits the total size of the large blobs in progress to that of the memory budget. Such a blob is read from its file once for each
+    /// batch, so more of them would evict each other from the page cache, and all miss their deadlines.
+    /// </summary>
+    internal ValueTask<MemoryLease> AdmitAsync(IBlobSource source, CancellationToken cancellationToken) =>
+        source.Length <= MaxSmallSourceBytes
+            ? new(MemoryLease.None)
+            : _largeSources.TakeAsync(Math.Min(source.Length, memory.TotalBytes), MaxAdmissionWait, cancellationToken);
+
     /// <summary>Prepares a blob in the given encoding. The upload of a compact blob succeeds only if every node confirms it.</summary>
     internal async Task<PreparedBlob> PrepareAsync(
         RedStuffParameters parameters, EncodingType type, IBlobSource source, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(parameters);
         ArgumentNullException.ThrowIfNull(source);
-        BlobEncoder encoder = new(parameters) { EncodingType = type, MaxParity = _options.ParityBytes };
         SliverBatch? slivers = await TryMakeRoomAsync(parameters, type, source.Length, cancellation).ConfigureAwait(false);
+        using MemoryLease? borrowed = slivers is null ? memory.TryTake(_options.BorrowedParityBytes) : null;
+        BlobEncoder encoder = new(parameters) { EncodingType = type, MaxParity = _options.ParityBytes + (borrowed?.Bytes ?? 0) };
         Interlocked.Increment(ref _encodings);
         try
         {

@@ -62,6 +62,9 @@ public sealed record BlobUploaderOptions
     /// <summary>The maximum bytes of parity data to hold while computing the metadata of a blob that needs several passes.</summary>
     public long ParityBytes { get; init; } = 64L << 20;
 
+    /// <summary>The bytes beyond <see cref="ParityBytes"/> that an encoding borrows from the memory budget, if they are free.</summary>
+    internal long BorrowedParityBytes { get; init; }
+
     /// <summary>
     /// The maximum size of a blob's encoded slivers for which the blob is encoded only once, together with its metadata. The slivers then
     /// stay in memory, including during registration.

@@ -23,8 +23,7 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
 
     private const int AdviseUnneeded = 4, AdviseHugePages = 14;
 
-    private static readonly NativePool Shared = new(
-        Math.Clamp(Environment.ProcessorCount * (184L << 20), 368L << 20, 2L << 30), TimeProvider.System);
+    private static readonly NativePool Shared = new(MemoryPlan.Current.PoolBytes, TimeProvider.System);
 
     private readonly Lock _gate = new();
 

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Walrus.Client.Buffers;
 using Walrus.Client.Collections;
 using Walrus.Client.Reading;
+using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
@@ -15,8 +16,10 @@ namespace Walrus.Gateway.Collections;
 /// </summary>
 internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = null)
 {
-    private const int CacheBytes = 64 << 20, MaxLoadBytes = 2 << 20, SliceBytes = 128 << 10;
+    private const int MaxLoadBytes = 2 << 20, SliceBytes = 128 << 10;
     private const int MinPieceBytes = 32 << 10, MaxPieceBytes = 1 << 20;
+
+    private static readonly int CacheBytes = Math.Max(MemoryPlan.Current.Cache(64 << 20), 4 * MaxLoadBytes);
 
     private readonly PieceCache _pieces = shared ?? new(CacheBytes);
     private readonly KeyedLock<PieceKey> _loads = new(64);
@@ -130,7 +133,7 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
         await read.CopyToAsync(destination, cancellationToken);
 
         // If the whole blob had to be rebuilt because many nodes are down, cache all of it to avoid decoding it again for each piece.
-        if (read.Rebuilt is { Length: <= CacheBytes / 2 } whole)
+        if (read.Rebuilt is { } whole && whole.Length <= CacheBytes / 2)
             Keep(metadata, offset: 0, whole.Slice(0, (int)whole.Length).Span);
         else
             Keep(metadata, range.Offset, bytes.Memory.Span);

@@ -17,9 +17,9 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
     // A parsed root or rule uses several times as much memory as its serialized form.
     private const int RootGrowth = 3, RuleGrowth = 32, EntryBytes = 512;
 
-    private readonly LruCache<BlobId, Manifest> _roots = new(RootBytes);
-    private readonly LruCache<BlobId, WebsiteRules> _rules = new(RuleBytes);
-    private readonly PageCache _pages = new(PageBytes);
+    private readonly LruCache<BlobId, Manifest> _roots = new(MemoryPlan.Current.Cache(RootBytes));
+    private readonly LruCache<BlobId, WebsiteRules> _rules = new(MemoryPlan.Current.Cache(RuleBytes));
+    private readonly PageCache _pages = new(MemoryPlan.Current.Cache(PageBytes));
     private readonly KeyedLock<BlobId> _loads = new(8);
 
     /// <summary>Opens a collection and returns its manifest.</summary>

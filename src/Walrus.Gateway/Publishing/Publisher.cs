@@ -56,6 +56,7 @@ internal sealed partial class Publisher(
         using (await limiter.AcquireAsync(1, cancellationToken))
         {
             source = await assemble();
+            using IDisposable admission = await uploader.AdmitAsync(source, cancellationToken);
             using PreparedBlob prepared = await uploader.PrepareAsync(Parameters, request.Encoding, source, cancellationToken);
             store = CreateTicket(prepared.Metadata, request, arrival);
             if (await store.JoinAsync(wait: false, cancellationToken) is { } shared)
@@ -114,6 +115,7 @@ internal sealed partial class Publisher(
         return await store.LeadAsync(async () =>
         {
             using RateLimitLease lease = await limiter.AcquireAsync(1, cancellationToken);
+            using IDisposable admission = await uploader.AdmitAsync(source, cancellationToken);
             using PreparedBlob withoutSlivers = new(store.Metadata, source);
             return await RunAsync(store, withoutSlivers, cancellationToken);
         });

@@ -42,6 +42,7 @@ internal sealed partial class UploadRelay(
     public async Task<ConfirmationCertificate> StoreAsync(IBlobSource source, RelayRequest request, CancellationToken cancellationToken)
     {
         using IDisposable lease = await limiter.AcquireAsync(1, cancellationToken);
+        using IDisposable admission = await uploader.AdmitAsync(source, cancellationToken);
         using PreparedBlob prepared = await uploader.PrepareAsync(committees.Current.Parameters, source, cancellationToken);
         if (prepared.Metadata.BlobId != request.Blob)
             throw RefusalException.Malformed($"the body is blob {prepared.Metadata.BlobId}, not {request.Blob}");

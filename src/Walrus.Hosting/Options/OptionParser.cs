@@ -36,6 +36,7 @@ internal sealed class OptionParser(IConfiguration configuration)
         {
             Roles = roles,
             DataFolder = folder,
+            Memory = Get(OptionTable.Memory),
             Nodes = Get(OptionTable.Nodes),
             Shards = Get(OptionTable.Shards),
             Epoch = Get(OptionTable.Epoch),
@@ -144,7 +145,7 @@ internal sealed class OptionParser(IConfiguration configuration)
     private GatewaySettings ReadGateway() => new()
     {
         MaxBodySize = Get(OptionTable.MaxBodySize),
-        EncodeMemory = Get(OptionTable.EncodeMemory),
+        ConfiguredEncodeMemory = Get(OptionTable.EncodeMemory),
         Limits = new GatewayLimits
         {
             Uploads = Get(OptionTable.MaxUploads),

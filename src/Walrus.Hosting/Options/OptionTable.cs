@@ -54,6 +54,8 @@ internal static class OptionTable
         ServerRoles.All, "what this process does");
     public static readonly TypedOption<string> Data = Add(
         "data", FilePath, "./data", "folder for everything that must survive a restart; 'memory' keeps nothing");
+    public static readonly TypedOption<long?> Memory = Optional(
+        "memory", Size(), "the container's limit, or the machine's memory", "total memory, from which all budgets and caches are sized");
     public static readonly TypedOption<ClusterSecret?> ClusterSecret = Optional(
         "cluster-secret", Secret, "none",
         "joins the cluster in ConnectionStrings:walrusdb, and derives all its keys; set Walrus__ClusterSecret, not the option").AsGuard();
@@ -151,8 +153,8 @@ internal static class OptionTable
         "account", Text, NetworkFounder.GatewayAccount, "the account that a gateway pays with: the key file <keys>/<name>.account.key");
     public static readonly TypedOption<long?> MaxBodySize = Optional(
         "max-body-size", Size(), "the blob limit", "largest body that PUT /v1/blobs accepts");
-    public static readonly TypedOption<long> EncodeMemory = Add(
-        "encode-memory", Size(), GatewayDefaults.EncodeMemory,
+    public static readonly TypedOption<long?> EncodeMemory = Optional(
+        "encode-memory", Size(), "a share of --memory, at most 2GiB",
         "memory for the slivers of running uploads; request bodies may use an eighth more");
     public static readonly TypedOption<int> MaxUploads = Add(
         "max-uploads", Number(1, 100_000), GatewayDefaults.Limits.Uploads, "uploads in progress or waiting; further ones get 429");

@@ -291,6 +291,9 @@ public sealed record ServerOptions
     /// <inheritdoc cref="GatewaySettings.MaxBodySize"/>
     public long? MaxBodySize { get => GatewaySettings.MaxBodySize; init => GatewaySettings = GatewaySettings with { MaxBodySize = value }; }
 
+    /// <summary>The total memory from which budgets are sized, or null to use the process's limit.</summary>
+    internal long? Memory { get; init; }
+
     /// <inheritdoc cref="GatewaySettings.EncodeMemory"/>
     public long EncodeMemory
     {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Walrus.Client.Founding;
+using Walrus.Core.Buffers;
 using Walrus.Core.Signatures;
 using Walrus.Grains.Nodes;
 using Walrus.Hosting.Disks;
@@ -58,7 +59,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         if (options.Dev || options.Slivers == StorageKind.Azure)
             return EndlessCapacity;
         if (options.Slivers == StorageKind.Memory)
-            return GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
+            return Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, MemoryPlan.Current.TotalBytes) / 2;
         Directory.CreateDirectory(options.DataFolder!);
         return new DriveInfo(options.DataFolder!).AvailableFreeSpace / 10 * 9;
     }

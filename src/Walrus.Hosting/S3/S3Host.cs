@@ -9,6 +9,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry.Metrics;
+using Walrus.Core.Buffers;
 using Walrus.Core.Files;
 using Walrus.Gateway.Development;
 using Walrus.Grains.Health;
@@ -118,7 +119,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
             sockets.MaxReadBufferSize = 256 << 10;
 
             // Allow two flushes, so that one can be decrypted while the other is sent. The default is 64 KiB.
-            sockets.MaxWriteBufferSize = 1 << 20;
+            sockets.MaxWriteBufferSize = MemoryPlan.Current.SendBufferBytes;
         });
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(ConnectionMemory.OfProcess);
         new SocketGatewayListener(endpoint) { Tls = services.GetService<ListenerTls>() }.Configure(builder.WebHost);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Connections;
+using Walrus.Core.Buffers;
 
 namespace Walrus.Hosting.Transport;
 
@@ -11,8 +12,8 @@ namespace Walrus.Hosting.Transport;
 internal sealed class ConnectionMemory : MemoryPool<byte>, IMemoryPoolFactory<byte>
 {
     private const int BlockBytes = 64 << 10;
-    private const int IdleBlocks = 512;
 
+    private readonly int _maxIdleBlocks = MemoryPlan.Current.Cache(32 << 20) / BlockBytes;
     private readonly ConcurrentQueue<Block> _idle = new();
 
     private ConnectionMemory() { }
@@ -39,7 +40,7 @@ internal sealed class ConnectionMemory : MemoryPool<byte>, IMemoryPoolFactory<by
     private void Return(Block block)
     {
         // Blocks beyond the pool's limit are left to the garbage collector.
-        if (_idle.Count < IdleBlocks)
+        if (_idle.Count < _maxIdleBlocks)
             _idle.Enqueue(block);
     }
 

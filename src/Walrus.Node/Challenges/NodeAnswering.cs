@@ -1,4 +1,5 @@
 using Walrus.Client.Work;
+using Walrus.Core.Buffers;
 using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
@@ -12,7 +13,7 @@ namespace Walrus.Node.Challenges;
 internal sealed class NodeAnswering(
     ChallengeQuestion question, IReadOnlyList<ShardIndex> shards, Func<BlobId, bool> isExcused, BlockReader reader, BoundedWork work)
 {
-    private const long MaxBatchBytes = 128 << 20;
+    private static readonly long MaxBatchBytes = Math.Clamp(MemoryPlan.Current.RepairBytes, 32 << 20, 128 << 20);
 
     private readonly List<SliverKey> _lacking = [];
     private readonly HashSet<ShardIndex> _leftOut = [];
@@ -43,7 +44,7 @@ internal sealed class NodeAnswering(
         int length = 0;
         foreach (ChallengedBlob blob in question.Blobs)
         {
-            if (length + blob.BlockLength > capacity)
+            if (batch.Count > 0 && length + blob.BlockLength > capacity)
             {
                 yield return batch;
                 (batch, length) = ([], 0);

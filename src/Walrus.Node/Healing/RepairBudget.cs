@@ -1,4 +1,5 @@
 using Walrus.Client.Work;
+using Walrus.Core.Buffers;
 
 namespace Walrus.Node.Healing;
 
@@ -8,11 +9,11 @@ namespace Walrus.Node.Healing;
 /// </summary>
 internal sealed class RepairBudget(Func<bool> isPaused, TimeProvider time) : IDisposable
 {
-    public const long MaxBytes = 256 << 20;
     public const int MaxBlobs = 100, MinBlobs = 4, BlobsBesideUsers = 16;
 
-    private const long BytesBesideUsers = MaxBytes / 4;
+    public static readonly long MaxBytes = MemoryPlan.Current.RepairBytes;
 
+    private static readonly long BytesBesideUsers = MaxBytes / 4;
     private static readonly TimeSpan UserMemory = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SlowStep = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Recheck = TimeSpan.FromMilliseconds(250);

@@ -72,7 +72,7 @@ public sealed class SymbolRecovery(SliverRecoverer recoverer, CommitteeDirectory
 /// </summary>
 internal sealed class OwnSymbols
 {
-    private const long ExpansionBytes = 64 << 20;
+    private static readonly long ExpansionBytes = RepairBudget.MaxBytes / 4;
 
     private readonly IReadOnlyList<SliverExpansion> _sources;
 

@@ -17,10 +17,10 @@ namespace Walrus.Grains.Nodes;
 /// </summary>
 public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, ReadingCommittees reading, string spoolFolder)
 {
-    private const long GroupBytes = 64 << 20;
+    private static readonly long GroupBytes = RepairBudget.MaxBytes / 4;
 
     // A larger blob is streamed into a file.
-    private const int MaxBlobInMemory = 64 << 20;
+    private static readonly int MaxBlobInMemory = (int)(RepairBudget.MaxBytes / 4);
 
     /// <summary>Rebuilds and stores the sliver pairs of the given shards.</summary>
     /// <exception cref="BlobUnavailableException">Too few other nodes respond.</exception>

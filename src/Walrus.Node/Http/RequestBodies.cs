@@ -103,7 +103,8 @@ internal sealed class RequestBodies(MemoryBudget budget, TimeSpan budgetWait)
     {
         try
         {
-            return await budget.TakeAsync(bytes, budgetWait, cancellationToken);
+            // A body that exceeds the whole budget is received alone.
+            return await budget.TakeAsync(Math.Min(bytes, budget.TotalBytes), budgetWait, cancellationToken);
         }
         catch (MemoryBudgetException)
         {

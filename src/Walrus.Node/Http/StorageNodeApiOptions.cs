@@ -1,3 +1,5 @@
+using Walrus.Core.Buffers;
+
 namespace Walrus.Node.Http;
 
 /// <summary>Limits of a storage node's HTTP API.</summary>
@@ -10,7 +12,7 @@ public sealed record StorageNodeApiOptions
     public int ConfirmationWaiters { get; init; } = 256;
 
     /// <summary>The maximum total size of the request bodies in memory, in bytes.</summary>
-    public long BodyMemory { get; init; } = 512L << 20;
+    public long BodyMemory { get; init; } = MemoryPlan.Current.NodeBufferBytes;
 
     /// <summary>The maximum time that a request waits for memory for its body before it is rejected with 429.</summary>
     public TimeSpan BodyMemoryWait { get; init; } = TimeSpan.FromSeconds(10);

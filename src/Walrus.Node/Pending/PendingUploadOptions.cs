@@ -1,8 +1,12 @@
+using Walrus.Core.Buffers;
+
 namespace Walrus.Node.Pending;
 
 /// <summary>Limits the uploads that a node buffers for blobs whose registration it has not seen yet.</summary>
 public sealed record PendingUploadOptions
 {
+    private readonly long? _bytes;
+
     /// <summary>
     /// How long the node waits for the registration. If zero, nothing is buffered and uploads of unregistered blobs are rejected.
     /// </summary>
@@ -18,5 +22,5 @@ public sealed record PendingUploadOptions
     public int LongestSliver { get; init; } = 4 << 20;
 
     /// <summary>The maximum total size of all buffered metadata and slivers, in bytes.</summary>
-    public long Bytes { get; init; } = 512 << 20;
+    public long Bytes { get => _bytes ?? MemoryPlan.Current.NodeBufferBytes; init => _bytes = value; }
 }

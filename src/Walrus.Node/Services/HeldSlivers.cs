@@ -1,6 +1,7 @@
 using System.Buffers;
 using Walrus.Client.Buffers;
 using Walrus.Client.StorageNodes;
+using Walrus.Core.Buffers;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Nodes;
@@ -14,10 +15,9 @@ namespace Walrus.Node.Services;
 /// </summary>
 internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFactory grains, TimeProvider time) : ISliverSource
 {
-    private const long AnswerBytes = 512L << 20;
     private static readonly TimeSpan AnswerWait = TimeSpan.FromSeconds(10);
 
-    private readonly MemoryBudget _answers = new(AnswerBytes, time);
+    private readonly MemoryBudget _answers = new(MemoryPlan.Current.NodeBufferBytes, time);
 
     /// <inheritdoc/>
     public bool Contains(SliverKey key) => node.Store.ContainsSliver(key);
@@ -202,7 +202,8 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
     {
         try
         {
-            return await _answers.TakeAsync(bytes, AnswerWait, cancellationToken);
+            // A response that exceeds the whole budget is sent alone.
+            return await _answers.TakeAsync(Math.Min(bytes, _answers.TotalBytes), AnswerWait, cancellationToken);
         }
         catch (MemoryBudgetException exhausted)
         {

@@ -6,6 +6,7 @@ using Walrus.Client.Buffers;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Watching;
 using Walrus.Client.Work;
+using Walrus.Core.Buffers;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
@@ -32,7 +33,7 @@ namespace Walrus.Node.Services;
 /// </summary>
 public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNode
 {
-    private const long ExpansionBytes = 64L << 20;
+    private static readonly long ExpansionBytes = Math.Min(MemoryPlan.Current.NodeBufferBytes, 64L << 20);
     private static readonly TimeSpan MaxRegistrationWait = TimeSpan.FromSeconds(5);
 
     private readonly LocalNode _node;

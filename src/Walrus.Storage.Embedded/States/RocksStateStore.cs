@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Walrus.Core.Buffers;
 using Walrus.Ledger.Stores;
 using Walrus.Storage.Slivers.Index;
 
@@ -15,7 +16,7 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
     /// The value of <see cref="UnflushedBytes"/> at which the caller should flush, which is half of a write buffer. RocksDB flushes by
     /// itself only after two buffers have filled, so the caller then controls which states reach the disk.
     /// </summary>
-    public const long FlushBytes = 16 << 20;
+    public static readonly long FlushBytes = Math.Max(MemoryPlan.Current.Cache(16 << 20), 4 << 20);
 
     private const string StallError = "Result incomplete";
     private const int FailuresPerStall = 2;
@@ -25,14 +26,16 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
     private const int EntryOverheadBytes = 32;
     private const int FirstPageEntries = 16, MaxPageEntries = 4096, MaxPageBytes = 1 << 20;
 
-    private const string Settings =
+    private static readonly int CacheBytes = MemoryPlan.Current.Cache(32 << 20);
+
+    private static readonly string Settings =
         "create_if_missing=true;paranoid_checks=true;compression=kNoCompression;allow_fallocate=false;"
         // All files stay open, so that a flood of connections cannot leave a read without a descriptor.
         + "max_open_files=-1;max_file_opening_threads=2;"
         // Indexes and filters are cached in small partitions. Their memory then does not grow with the store.
-        + "block_based_table_factory={block_cache=32M;cache_index_and_filter_blocks=true;filter_policy=bloomfilter:10;"
+        + $"block_based_table_factory={{block_cache={CacheBytes};cache_index_and_filter_blocks=true;filter_policy=bloomfilter:10;"
         + "index_type=kTwoLevelIndexSearch;partition_filters=true};"
-        + "allow_concurrent_memtable_write=false;write_buffer_size=32M;max_write_buffer_number=3;"
+        + $"allow_concurrent_memtable_write=false;write_buffer_size={2 * FlushBytes};max_write_buffer_number=3;"
         // Flush two buffers together, so that a ledger block that fills a buffer is persisted with the small write that follows it.
         + "min_write_buffer_number_to_merge=2;"
         // Writes are never throttled, and stop only when compactions are far behind. This allows a nearly full disk to be used completely.

@@ -152,6 +152,16 @@ env:
   {{- end }}
 {{- end }}
 
+{{/* A server detects a memory limit itself. Without one, it is told its request. The third element is the component's values. */}}
+{{- define "walrus.memory" -}}
+{{- $resources := (last .).resources | default dict }}
+{{- if and ($resources.requests).memory (not ($resources.limits).memory) (not ((first .).Values.settings).Walrus__Memory) -}}
+- name: Walrus__Memory
+  valueFrom:
+    resourceFieldRef: {resource: requests.memory}
+{{- end }}
+{{- end }}
+
 {{/* Takes HTTP or HTTPS. A start may replay blocks for an hour. */}}
 {{- define "walrus.probes" -}}
 startupProbe:

@@ -51,6 +51,7 @@ spec:
       {{- include "walrus.pod" $gateway | nindent 6 }}
       containers:
         - {{ include "walrus.server" . | indent 10 | trim }}
+            {{- include "walrus.memory" $gateway | nindent 12 }}
             # The gateways found the cluster, so that a change of nodes.count restarts no storage node.
             - name: Walrus__Nodes
               value: {{ quote .Values.nodes.count }}

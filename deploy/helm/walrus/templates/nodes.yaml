@@ -43,6 +43,7 @@ spec:
       {{- include "walrus.pod" $node | nindent 6 }}
       containers:
         - {{ include "walrus.server" . | indent 10 | trim }}
+            {{- include "walrus.memory" $node | nindent 12 }}
             - name: Walrus__NodeName
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}

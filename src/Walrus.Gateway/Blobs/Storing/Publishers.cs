@@ -7,6 +7,7 @@ using Walrus.Client.Reading;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Client.Writing;
+using Walrus.Core.Buffers;
 using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Publishing;
 using Walrus.Gateway.Relaying;
@@ -32,10 +33,15 @@ internal sealed class Publishers
         _time = Get<NetworkClock>().Underlying;
         _limiter = Limiters.Create(settings.Limits.Stores, waiting: int.MaxValue);
 
-        MemoryBudget memory = new(settings.EncodeMemory, _time) { WorkingBytes = Environment.ProcessorCount * (120L << 20) };
+        // With a working limit below the budget, a large upload waits for its turn instead of being encoded twice.
+        long workingBytes = Math.Min(Environment.ProcessorCount * (120L << 20), settings.EncodeMemory - settings.EncodeMemory / 16);
+        MemoryBudget memory = new(settings.EncodeMemory, _time) { WorkingBytes = workingBytes };
+        long parityBytes = MemoryPlan.Current.ParityBytes(Math.Min(Environment.ProcessorCount, settings.Limits.Stores));
         BlobUploaderOptions options = services.GetService<BlobUploaderOptions>() ?? new BlobUploaderOptions
         {
             BackgroundTimeout = TimeSpan.FromSeconds(30),
+            ParityBytes = parityBytes,
+            BorrowedParityBytes = Math.Min(MemoryPlan.MaxParityBytes - parityBytes, settings.EncodeMemory),
             WaitsForStoppedNodes = services.GetService<GatewayOptions>()?.Development is null,
         };
         _uploader = CreateUploader(memory, options);

@@ -1,3 +1,4 @@
+using Walrus.Core.Buffers;
 using Walrus.Ledger.Blocks;
 
 namespace Walrus.Grains.Ledger;
@@ -9,7 +10,7 @@ namespace Walrus.Grains.Ledger;
 /// </summary>
 internal sealed class CheckedSignatures
 {
-    private const long BytesMax = 64 << 20;
+    private static readonly long BytesMax = MemoryPlan.Current.Cache(64 << 20);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<ulong, Block> _blocks = [];

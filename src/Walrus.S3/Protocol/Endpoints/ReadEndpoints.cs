@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 using Walrus.Client.Reading;
 using Walrus.Client.S3;
+using Walrus.Core.Buffers;
 using Walrus.Core.Quilts;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
@@ -19,7 +20,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>GetObject, HeadObject and the other operations that read a single object.</summary>
 internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, ContentReader reader)
 {
-    private const int FlushBytes = 512 << 10;
+    private static readonly int FlushBytes = MemoryPlan.Current.SendBufferBytes / 2;
 
     private static readonly string[] Attributes = ["ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize"];
 

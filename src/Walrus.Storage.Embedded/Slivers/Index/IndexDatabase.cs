@@ -1,3 +1,5 @@
+using Walrus.Core.Buffers;
+
 namespace Walrus.Storage.Slivers.Index;
 
 /// <summary>The index cannot be read or written. All its contents derive from the segments, so it can be rebuilt from them.</summary>
@@ -20,11 +22,12 @@ internal delegate bool IndexVisitor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> v
 /// </summary>
 internal sealed unsafe class IndexDatabase : IDisposable
 {
-    private const int WriteBufferBytes = 64 << 20;
+    private static readonly int CacheBytes = MemoryPlan.Current.Cache(64 << 20);
+    private static readonly nint WriteBufferBytes = Math.Max(CacheBytes, 16 << 20);
 
-    private const string Settings =
+    private static readonly string Settings =
         "create_if_missing=true;paranoid_checks=true;compression=kNoCompression;max_open_files=256;"
-        + "block_based_table_factory={block_cache=64M;cache_index_and_filter_blocks=true;filter_policy=bloomfilter:10;"
+        + $"block_based_table_factory={{block_cache={CacheBytes};cache_index_and_filter_blocks=true;filter_policy=bloomfilter:10;"
         // Partition the filters. A large file's whole filter would not fit in a cache shard, and would be read for every lookup.
         + "index_type=kTwoLevelIndexSearch;partition_filters=true};"
         // The segments serve as the write-ahead log, so RocksDB's own log stays empty.

@@ -16,18 +16,18 @@ public sealed class RepairBudgetTests : IDisposable
     public void Dispose() => _budget.Dispose();
 
     [Theory]
-    [InlineData(1000, false, RepairBudget.MaxBlobs)]
-    [InlineData(1000, true, RepairBudget.BlobsBesideUsers)]
-    [InlineData(RepairBudget.MaxBytes / 8, false, 8)]
-    [InlineData(RepairBudget.MaxBytes / 8, true, 2)]
-    [InlineData(RepairBudget.MaxBytes * 2, true, 1)]
-    public async Task Memory_use_and_user_traffic_limit_repair_concurrency(long bytes, bool hasUsers, int expected)
+    [InlineData(0.0001, false, RepairBudget.MaxBlobs)]
+    [InlineData(0.0001, true, RepairBudget.BlobsBesideUsers)]
+    [InlineData(0.125, false, 8)]
+    [InlineData(0.125, true, 2)]
+    [InlineData(2.0, true, 1)]
+    public async Task Memory_use_and_user_traffic_limit_repair_concurrency(double shareOfBudget, bool hasUsers, int expected)
     {
         await RunStepsAsync(RepairBudget.MaxBlobs, TimeSpan.Zero);
         if (hasUsers)
             _budget.RecordUser();
 
-        Task all = StartMany(bytes);
+        Task all = StartMany((long)(shareOfBudget * RepairBudget.MaxBytes));
 
         Assert.Equal(expected, _started);
         _end.SetResult();

@@ -110,6 +110,7 @@ public sealed partial class HelmTests
             {
                 { SecretKeyRef: { Name: "walrus" } reference } => secret[reference.Key],
                 { FieldRef.FieldPath: "metadata.name" } => pod,
+                { ResourceFieldRef.Resource: "requests.memory" } => $"{container.Resources.Requests["memory"].ToInt64()}",
                 { FieldRef.FieldPath: "status.podIP" } => $"{host.Address}",
                 _ => Reference().Replace(variable.Value, match => environment[match.Groups[1].Value]),
             };

@@ -58,6 +58,7 @@ internal sealed class Pod
     private string Resolve(V1EnvVarSource source, Kustomization secrets, string folder) => source switch
     {
         { FieldRef.FieldPath: "metadata.name" } => Name,
+        { ResourceFieldRef.Resource: "requests.memory" } => $"{Container.Resources.Requests["memory"].ToInt64()}",
         { FieldRef.FieldPath: "status.podIP" } => "127.0.0.1",
         { SecretKeyRef: { } secret } => secrets.Find(secret.Name).Value(folder, secret.Key),
         _ => throw new NotSupportedException($"A pod of these tests does not know where {Name} gets a variable from."),
