@@ -119,6 +119,9 @@ internal static class BlobTable
         }
     }
 
+    public static Task<List<ObjectId>> ListLiveSnapshotBlobsAsync(this SqlSession db) =>
+        db.QueryAsync($"SELECT object_id FROM blob WHERE bucket = {NoBucket} AND live > 0 AND state = {Kept}", ReadObjectId);
+
     /// <summary>Finds the buckets that may have a task due, including deleted buckets whose blobs are still used by copies.</summary>
     public static Task<List<long>> FindBusyBucketsAsync(this SqlSession db, TimeSpan settling, TimeSpan grace) => db.QueryAsync(
         $"""

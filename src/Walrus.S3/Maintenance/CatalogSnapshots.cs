@@ -94,6 +94,7 @@ internal sealed partial class CatalogSnapshots(
     /// </summary>
     public async Task KeepAsync(TimeSpan retention, CancellationToken cancellationToken)
     {
+        List<ObjectId> seen = await catalog.QueryAsync(BlobTable.ListLiveSnapshotBlobsAsync);
         List<SnapshotLink> heads = await index.ListHeadsAsync(cancellationToken);
         SnapshotState state = await CheckAsync(heads.LastOrDefault());
         DateTimeOffset cutoff = clock.GetUtcNow() - retention;
@@ -105,7 +106,17 @@ internal sealed partial class CatalogSnapshots(
         // The next increment builds on the recorded head, which is not the newest after a crash.
         IEnumerable<SnapshotLink> links = policy.Choose(required: [heads.LastOrDefault(), index.Find(state.Head)], heads[first..]);
         Placement[] needed = [.. links.Select(static link => BlobNetwork.Place(link.Blob, (long)link.Blob.Size))];
-        await catalog.WriteAsync(db => db.KeepSnapshotsAsync(needed), cancellationToken);
+        seen.AddRange(needed.Select(static blob => blob.Location.Object));
+        await catalog.WriteAsync(
+            async db =>
+            {
+                // A concurrent call may have kept a newer snapshot, which this one must not release.
+                if ((await db.ListLiveSnapshotBlobsAsync()).Except(seen).Any())
+                    return;
+
+                await db.KeepSnapshotsAsync(needed);
+            },
+            cancellationToken);
     }
 
     /// <summary>Returns the newest snapshot if it is newer than the database, and otherwise null.</summary>

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.S3;
+using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
@@ -77,6 +78,29 @@ public sealed class SnapshotTests(Networks networks)
 
         async Task<StoredObject> FindAsync(S3Setup options) =>
             (await Open(options).ReadAsync(db => db.LookUpAsync("", bucket.Name, "key"))).Object!;
+    }
+
+    [Fact]
+    public async Task A_snapshot_that_a_concurrent_cleanup_has_just_kept_is_not_released()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        CatalogDatabase catalog = bucket.Service<CatalogDatabase>();
+        await bucket.PutAsync("key", [1]);
+        Placement newer = await bucket.Service<BlobNetwork>().StoreSnapshotAsync(new MemoryBlobSource(TestBucket.Bytes(100)), default);
+
+        // SQLite never yields, so the slower cleanup starts to read before this write commits.
+        Task slower = Task.CompletedTask;
+        await catalog.WriteAsync(
+            async db =>
+            {
+                slower = bucket.Service<CatalogSnapshots>().KeepAsync(TimeSpan.Zero, CancellationToken.None);
+                await db.KeepSnapshotsAsync([newer]);
+            },
+            CancellationToken.None);
+        await slower;
+
+        Assert.Contains(newer.Location.Object, await catalog.QueryAsync(BlobTable.ListLiveSnapshotBlobsAsync));
     }
 
     [Fact]
