@@ -122,6 +122,16 @@ internal static class BlobTable
     public static Task<List<ObjectId>> ListLiveSnapshotBlobsAsync(this SqlSession db) =>
         db.QueryAsync($"SELECT object_id FROM blob WHERE bucket = {NoBucket} AND live > 0 AND state = {Kept}", ReadObjectId);
 
+    /// <summary>Releases the blobs of superseded snapshots that were never marked as live, so that they can be deleted at once.</summary>
+    public static async Task ReleaseStraysAsync(this SqlSession db, IEnumerable<Placement> strays)
+    {
+        foreach (Placement stray in strays)
+        {
+            await db.RecordStrayBlobAsync(stray);
+            db.Execute("UPDATE blob SET released = 1 WHERE object_id = $1 AND live = 0", stray.Location.Object);
+        }
+    }
+
     /// <summary>Finds the buckets that may have a task due, including deleted buckets whose blobs are still used by copies.</summary>
     public static Task<List<long>> FindBusyBucketsAsync(this SqlSession db, TimeSpan settling, TimeSpan grace) => db.QueryAsync(
         $"""

@@ -107,6 +107,10 @@ internal sealed partial class CatalogSnapshots(
         IEnumerable<SnapshotLink> links = policy.Choose(required: [heads.LastOrDefault(), index.Find(state.Head)], heads[first..]);
         Placement[] needed = [.. links.Select(static link => BlobNetwork.Place(link.Blob, (long)link.Blob.Size))];
         seen.AddRange(needed.Select(static blob => blob.Location.Object));
+
+        // A snapshot that was superseded before any sweep saw it would otherwise keep its space for the grace period.
+        IEnumerable<Placement> strays = policy.ListBlobs([.. heads]).ExceptBy(seen, static link => link.Blob.Id)
+            .Select(static link => BlobNetwork.Place(link.Blob, bytes: 0));
         await catalog.WriteAsync(
             async db =>
             {
@@ -115,6 +119,8 @@ internal sealed partial class CatalogSnapshots(
                     return;
 
                 await db.KeepSnapshotsAsync(needed);
+                if (retention == TimeSpan.Zero)
+                    await db.ReleaseStraysAsync(strays);
             },
             cancellationToken);
     }

@@ -32,9 +32,8 @@ internal sealed class SnapshotRetention(SnapshotIndex index, long capacity, long
         return minimum;
     }
 
-    private static long SizeOf(List<SnapshotLink> links) => links.Sum(static link => (long)link.Blob.Storage.Size);
-
-    private List<SnapshotLink> ListBlobs(SnapshotLink?[] heads)
+    /// <summary>Lists the blobs of these snapshots and of those that they build on.</summary>
+    public List<SnapshotLink> ListBlobs(SnapshotLink?[] heads)
     {
         Dictionary<ObjectId, SnapshotLink> links = [];
         foreach (SnapshotLink? head in heads)
@@ -46,4 +45,6 @@ internal sealed class SnapshotRetention(SnapshotIndex index, long capacity, long
 
         return [.. links.Values];
     }
+
+    private static long SizeOf(List<SnapshotLink> links) => links.Sum(static link => (long)link.Blob.Storage.Size);
 }

@@ -104,6 +104,22 @@ public sealed class SnapshotTests(Networks networks)
     }
 
     [Fact]
+    public async Task Snapshots_that_were_superseded_since_the_last_sweep_give_way_to_an_upload()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        for (int round = 0; round < 3; round++)
+        {
+            await bucket.PutAsync("key", [1]);
+            await SnapshotAsync(bucket);
+        }
+
+        Assert.True(await bucket.Service<ISpaceReclaimer>().ReclaimAsync(forSnapshot: false, CancellationToken.None));
+
+        Assert.Single(bucket.OwnedBlobs(snapshots: true));
+    }
+
+    [Fact]
     public async Task An_unreadable_snapshot_is_skipped_only_on_request()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
