@@ -5,6 +5,7 @@ using Walrus.Client.Buffers;
 using Walrus.Client.Reading;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Challenges;
 using Walrus.Grains.Health;
 using Walrus.Grains.Time;
 using Walrus.Http;
@@ -314,7 +315,16 @@ internal sealed partial class CatalogSnapshots(
             increments.Sum(static link => link.Label.Length) < increments.Count * sizes.MetadataCost(BucketEncoding.Full);
         if (chain is [] || (chain[^1].Label.Increments < MaxIncrements && !areMostlyMetadata))
             return null;
-        return await TryAppendAsync(increments, file, cancellationToken) ? state.Head : null;
+
+        try
+        {
+            return await TryAppendAsync(increments, file, cancellationToken) ? state.Head : null;
+        }
+        catch (Exception busy) when (busy is MemoryBudgetException or ReadsPausedException)
+        {
+            // Downloads and challenges must not prevent a snapshot. A later one copies the increments.
+            return null;
+        }
     }
 
     private static int FindBase(List<SnapshotLink> chain) => chain.FindLastIndex(static link => link.Label.Increments == 0);
