@@ -7,7 +7,7 @@ namespace Walrus.S3.Catalog;
 internal sealed record Referrer(long Id, long Bucket, long[] Extents);
 
 /// <summary>An extent with the bucket whose encoding it follows. <c>Blob</c> is null while the extent is pending.</summary>
-internal sealed record OwnedExtent(long Id, long Owner, long References, long? Blob, bool IsWholeBlob);
+internal sealed record OwnedExtent(long Id, long Owner, long References, long? Blob, long? BlobOwner, bool IsWholeBlob);
 
 /// <summary>Reads which buckets refer to extents, and changes the buckets that own them.</summary>
 internal static class ExtentOwners
@@ -26,11 +26,12 @@ internal static class ExtentOwners
     /// <summary>Finds extents, except those in permanent blobs, which always stay full.</summary>
     public static Task<List<OwnedExtent>> FindOwnersAsync(this SqlSession db, IEnumerable<long> extents) => db.QueryAsync(
         $"""
-        SELECT e.id, e.bucket, e.refs, e.blob, e.first_column FROM extent e {ExtentTable.JoinBlob}
+        SELECT e.id, e.bucket, e.refs, e.blob, l.bucket AS blob_owner, e.first_column FROM extent e {ExtentTable.JoinBlob}
         WHERE e.id {db.InList} AND l.locked_epoch IS NULL
         """,
         static row => new OwnedExtent(
-            row.GetInt64("id"), row.GetInt64("bucket"), row.GetInt64("refs"), row["blob"] as long?, row.IsDBNull("first_column")),
+            row.GetInt64("id"), row.GetInt64("bucket"), row.GetInt64("refs"), row["blob"] as long?, row["blob_owner"] as long?,
+            row.IsDBNull("first_column")),
         extents.ToArray());
 
     /// <summary>Gives an extent to another bucket. A blob that it shares with other files is rewritten if its encoding is wrong.</summary>

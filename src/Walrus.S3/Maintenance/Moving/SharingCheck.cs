@@ -43,6 +43,9 @@ internal sealed class SharingCheck(CatalogDatabase catalog, ProgressTable saved,
         {
             (BucketEncoding.Full, BucketEncoding.Compact) => true,
             (BucketEncoding.Compact, BucketEncoding.Full) => encodings.HasPendingChange(bucket) && references == extent.References,
+
+            // A conversion finds only the bucket's own blobs, so its files in another bucket's pack are transferred again.
+            _ when bucket == extent.Owner => extent.BlobOwner is { } other && other != bucket,
             _ => encodings.IsCompactWithLock(bucket) && !encodings.IsCompactWithLock(extent.Owner),
         };
 

@@ -68,6 +68,25 @@ public sealed class ConversionTests(Networks networks)
     }
 
     [Fact]
+    public async Task A_bucket_with_locks_converts_its_copies_in_the_pack_of_another_bucket()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket first = await network.CreateBucketAsync("first", "compact");
+        TestBucket second = await network.CreateBucketAsync("second", "compact");
+        await first.PutSizesAsync(20_000, 20_001);
+        await first.WaitAsync(minutes: 5);
+        await second.PutAsync("20000", [], "x-amz-copy-source: first/20000");
+        await second.EnableLockAsync();
+        await second.WaitAsync(minutes: 5);
+
+        await second.SetEncodingAsync("full");
+        await second.WaitAsync(minutes: 10);
+
+        await second.AssertSizesAsync("full", 20_000);
+        await first.AssertSizesAsync("compact", 20_001);
+    }
+
+    [Fact]
     public async Task A_conversion_on_a_nearly_full_network_waits_for_a_hold_and_then_finishes()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 12_000_000);
