@@ -62,7 +62,7 @@ internal static class BucketTable
         settings = settings with { Revision = bucket.Settings.Revision + 1, HasExposedObjects = settings.HasExposedObjects || closes };
 
         // A lock moves compact bytes, so the bucket must own the extents that it shares with buckets that have no locks.
-        if (settings is { Encoding: BucketEncoding.Compact, HasLock: true } && !bucket.Settings.HasLock)
+        if (settings is { Encoding: BucketEncoding.Compact, HasLock: true } && !bucket.Settings.HasLock && await db.HasContentAsync(bucket))
             settings = settings with { EncodingChange = await db.NewIdAsync() };
         db.Execute(
             """
@@ -123,6 +123,13 @@ internal static class BucketTable
     }
 
     private static Bucket Read(DbDataReader row) => Reader.Read(row);
+
+    private static async Task<bool> HasContentAsync(this SqlSession db, Bucket bucket) => await db.NumberAsync(
+        """
+        SELECT id FROM object WHERE bucket = $1 UNION ALL SELECT id FROM object_version WHERE bucket = $1
+        UNION ALL SELECT id FROM upload WHERE bucket = $1 LIMIT 1
+        """,
+        bucket.Id) != 0;
 
     private static async Task<long> SumBytesAsync(this SqlSession db, Bucket bucket)
     {

@@ -87,6 +87,18 @@ public sealed class ConversionTests(Networks networks)
     }
 
     [Fact]
+    public async Task Enabling_locks_in_an_empty_bucket_starts_no_pass_over_all_names()
+    {
+        TestBucket other = await networks.CreateBucketAsync();
+        TestBucket bucket = await other.Network.CreateBucketAsync(networks.NewName(), "compact");
+
+        await bucket.EnableLockAsync();
+
+        Bucket saved = await bucket.Service<CatalogDatabase>().QueryAsync(db => db.GetBucketAsync(bucket.Name));
+        Assert.Null(saved.Settings.EncodingChange);
+    }
+
+    [Fact]
     public async Task A_conversion_on_a_nearly_full_network_waits_for_a_hold_and_then_finishes()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 12_000_000);
