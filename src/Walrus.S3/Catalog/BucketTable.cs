@@ -61,9 +61,15 @@ internal static class BucketTable
         bool closes = bucket.IsOpen && !(bucket with { Settings = settings }).IsOpen;
         settings = settings with { Revision = bucket.Settings.Revision + 1, HasExposedObjects = settings.HasExposedObjects || closes };
 
-        // A lock moves compact bytes, so the bucket must own the extents that it shares with buckets that have no locks.
+        // A lock moves compact bytes, which earlier backups do not cover. Only the operator may accept that, by setting the encoding.
         if (settings is { Encoding: BucketEncoding.Compact, HasLock: true } && !bucket.Settings.HasLock && await db.HasContentAsync(bucket))
-            settings = settings with { EncodingChange = await db.NewIdAsync() };
+        {
+            throw new S3Exception(
+                409, "InvalidBucketState",
+                "Object Lock would move this compact bucket's objects, and earlier backups would lose them. Have the operator run "
+                + $"'walrus s3 bucket set {bucket.Name} --encoding full', enable the lock, and then have the encoding set back.");
+        }
+
         db.Execute(
             """
             INSERT INTO bucket_setting (id, bucket, document, is_walked) VALUES ($1, $2, $3, $4)

@@ -143,6 +143,7 @@ internal static class CatalogSchema
         ALTER TABLE blob ADD COLUMN compact bigint NOT NULL DEFAULT 0;
         ALTER TABLE blob ADD COLUMN mergeable bigint NOT NULL DEFAULT 0;
         ALTER TABLE blob ADD COLUMN merges bigint NOT NULL DEFAULT 0;
+        ALTER TABLE blob ADD COLUMN moved bigint NOT NULL DEFAULT 0;
         {MovableBlobs.CreateIndexes};
         {SpaceTable.Create(engine)};
         {SpaceTable.Recount}

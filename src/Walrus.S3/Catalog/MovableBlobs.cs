@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using Walrus.Core.Identifiers;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
@@ -50,6 +51,14 @@ internal static class MovableBlobs
     /// <summary>Sends the blobs that still have files to the end of the queue, so that unreadable ones do not block the rest.</summary>
     public static void Postpone(this SqlSession db, long[] blobs) =>
         db.Execute($"UPDATE blob SET touched = $2 WHERE id {db.InList} AND live > 0", blobs, db.Now);
+
+    /// <summary>Records that files were converted or merged out of a blob. Earlier snapshots still need it for those files.</summary>
+    public static void MarkMoved(this SqlSession db, ObjectId blob) => db.Execute("UPDATE blob SET moved = 1 WHERE object_id = $1", blob);
+
+    /// <summary>Finds released blobs whose files have either moved, or all been deleted.</summary>
+    public static Task<List<long>> FindEmptiedBlobsAsync(this SqlSession db, bool haveMoved, int limit) => db.QueryAsync(
+        $"SELECT id FROM blob WHERE {BlobTable.IsDead} AND released = 1 AND moved = $1 LIMIT $2",
+        static row => row.GetInt64(0), haveMoved, limit);
 
     private static MovableBlob Read(DbDataReader row) =>
         new(row.GetInt64("id"), row.GetInt64("live"), (int)row.GetInt64("merges"), row.GetTime("touched"));

@@ -99,6 +99,11 @@ internal sealed partial class BlobMaintenance(
     public Task<int> DeleteReleasedAsync(bool evenInSnapshot, CancellationToken cancellationToken) =>
         DeleteAsync(db => db.FindReleasedBlobsAsync(evenInSnapshot, BlobsPerBatch), TimeSpan.Zero, cancellationToken);
 
+    /// <summary>Deletes released blobs even if the last snapshot names them, unless their files were converted or merged.</summary>
+    public Task<int> DeleteUnmovedAsync(CancellationToken cancellationToken) => catalog.IsUpgraded
+        ? DeleteAsync(static db => db.FindEmptiedBlobsAsync(haveMoved: false, BlobsPerBatch), TimeSpan.Zero, cancellationToken)
+        : DeleteReleasedAsync(evenInSnapshot: true, cancellationToken);
+
     /// <summary>Deletes a batch of blobs. The account keeps their reservations for later uploads.</summary>
     private async Task<int> DeleteAsync(Func<SqlSession, Task<List<long>>> find, TimeSpan grace, CancellationToken cancellationToken)
     {

@@ -136,6 +136,8 @@ internal sealed class DiskRelief(
     {
         await snapshots.KeepAsync(retention: TimeSpan.Zero, cancellationToken);
         int deleted = await DeleteUnnamedAsync(cancellationToken);
+        if (deleted == 0)
+            deleted = await maintenance.DeleteUnmovedAsync(cancellationToken);
         return deleted > 0 ? deleted : await maintenance.DeleteReleasedAsync(evenInSnapshot: true, cancellationToken);
     }
 

@@ -9,14 +9,14 @@ internal sealed class SpaceReclaimer(CatalogDatabase catalog, CatalogSnapshots s
     public async Task<bool> ReclaimAsync(bool forSnapshot, CancellationToken cancellationToken)
     {
         await snapshots.RequireCurrentAsync(cancellationToken);
-        if (await DeleteAsync(evenInSnapshot: false))
+        if (await DeleteAsync())
             return true;
 
         bool hasReleased = await catalog.QueryAsync(static db => db.FindReleasedBlobsAsync(evenInSnapshot: true, limit: 1)) is [_];
         if (hasReleased && !forSnapshot)
         {
             await snapshots.TakeAsync(cancellationToken);
-            if (await DeleteAsync(evenInSnapshot: false))
+            if (await DeleteAsync())
                 return true;
         }
 
@@ -24,8 +24,8 @@ internal sealed class SpaceReclaimer(CatalogDatabase catalog, CatalogSnapshots s
         await snapshots.KeepAsync(retention: TimeSpan.Zero, cancellationToken);
 
         // Blobs are normally deleted only after a snapshot, so a snapshot that waited for space would wait forever.
-        return await DeleteAsync(evenInSnapshot: false) || (forSnapshot && await DeleteAsync(evenInSnapshot: true));
+        return await DeleteAsync() || (forSnapshot && await maintenance.DeleteUnmovedAsync(cancellationToken) > 0);
 
-        async Task<bool> DeleteAsync(bool evenInSnapshot) => await maintenance.DeleteReleasedAsync(evenInSnapshot, cancellationToken) > 0;
+        async Task<bool> DeleteAsync() => await maintenance.DeleteReleasedAsync(evenInSnapshot: false, cancellationToken) > 0;
     }
 }

@@ -50,26 +50,35 @@ internal sealed partial class BlobMerger(
 
     public async Task MergeIfSpaceIsShortAsync(long encodedBytes, BucketEncoding encoding, CancellationToken cancellationToken)
     {
-        if (!IsSpaceShort(encodedBytes, encoding))
+        // The margin is for concurrent uploads.
+        long withMargin = encodedBytes + (long)(BucketConverter.UploadShare * account.Capacity);
+        if (!catalog.IsUpgraded || !IsSpaceShort(withMargin, encoding))
             return;
 
         using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
-        foreach (SpaceRow group in await ListGroupsAsync(cancellationToken))
+        try
         {
-            try
-            {
-                bool hasProgress = true;
-                while (hasProgress && IsSpaceShort(encodedBytes, encoding) && await IsDueAsync(group, isUrgent: true))
-                {
-                    hasProgress = await reclaimer.ReclaimAsync(forSnapshot: false, cancellationToken)
-                        || await MergeBatchAsync(group, isUrgent: true, cancellationToken) > 0;
-                }
-            }
-            catch (Exception failure) when (failure is S3Exception || ContentReader.IsUnreadable(failure))
-            {
-                // The upload may still fit. Maintenance repeats the merge, and reports it if it fails again.
-                LogNotMerged(failure.Message);
-            }
+            foreach (SpaceRow group in await ListGroupsAsync(cancellationToken))
+                await MergeWhileShortAsync(group, encodedBytes, encoding, cancellationToken);
+
+            // Only a snapshot frees the blobs whose files have moved, so it is taken while it still fits.
+            if (await catalog.QueryAsync(static db => db.FindEmptiedBlobsAsync(haveMoved: true, limit: 1)) is [_])
+                await reclaimer.ReclaimAsync(forSnapshot: false, cancellationToken);
+        }
+        catch (Exception failure) when (failure is S3Exception || ContentReader.IsUnreadable(failure))
+        {
+            // The upload may still fit. Maintenance repeats the merge, and reports it if it fails again.
+            LogNotMerged(failure.Message);
+        }
+    }
+
+    private async Task MergeWhileShortAsync(SpaceRow group, long encodedBytes, BucketEncoding encoding, CancellationToken cancellationToken)
+    {
+        bool hasProgress = true;
+        while (hasProgress && IsSpaceShort(encodedBytes, encoding) && await IsDueAsync(group, isUrgent: true))
+        {
+            hasProgress = await reclaimer.ReclaimAsync(forSnapshot: false, cancellationToken)
+                || await MergeBatchAsync(group, isUrgent: true, cancellationToken) > 0;
         }
     }
 

@@ -14,8 +14,8 @@ internal sealed class BucketConverter(
 {
     private const int MaxBlobs = 64;
 
-    // The share of the network's capacity that a conversion leaves for uploads.
-    private const double UploadShare = 0.03;
+    /// <summary>The share of the network's capacity that a conversion leaves for uploads.</summary>
+    public const double UploadShare = 0.03;
 
     public async Task<IEnumerable<long>> FindBusyBucketsAsync()
     {

@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Walrus.Core.Identifiers;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
@@ -120,16 +121,18 @@ internal sealed class ExtentMover(CatalogDatabase catalog, BlobNetwork network, 
         plan = plan with { IsEncrypted = download.Extents.All(IsEncrypted) };
         Placement[] placements = await network.StoreAsync(download.Contents, plan, cancellationToken);
         foreach ((Extent, Placement)[] copies in download.Extents.Zip(placements).Chunk(FilesPerWrite))
-        {
-            await catalog.WriteAsync(
-                async db =>
-                {
-                    foreach ((Extent extent, Placement placement) in copies)
-                        await db.MoveExtentAsync(bucket, extent, placement);
-                },
-                cancellationToken);
-        }
-
+            await catalog.WriteAsync(db => SwitchAsync(db, bucket, copies, plan.Purpose), cancellationToken);
         return placements.Length;
+    }
+
+    private static async Task SwitchAsync(SqlSession db, long bucket, (Extent Extent, Placement Placement)[] copies, StorePurpose purpose)
+    {
+        foreach ((Extent extent, Placement placement) in copies)
+            await db.MoveExtentAsync(bucket, extent, placement);
+        if (purpose != StorePurpose.Optimization)
+            return;
+
+        foreach (ObjectId source in copies.Select(static copy => copy.Extent.Location!.Object).Distinct())
+            db.MarkMoved(source);
     }
 }

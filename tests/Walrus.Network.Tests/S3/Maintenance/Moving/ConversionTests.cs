@@ -68,7 +68,7 @@ public sealed class ConversionTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_bucket_with_locks_converts_its_copies_in_the_pack_of_another_bucket()
+    public async Task A_compact_bucket_with_copies_gets_locks_only_with_the_operators_help_and_still_converts()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket first = await network.CreateBucketAsync("first", "compact");
@@ -76,7 +76,14 @@ public sealed class ConversionTests(Networks networks)
         await first.PutSizesAsync(20_000, 20_001);
         await first.WaitAsync(minutes: 5);
         await second.PutAsync("20000", [], "x-amz-copy-source: first/20000");
+        await second.SetAsync("?versioning", "VersioningConfiguration", "<Status>Enabled</Status>");
+        const string Enabled = "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>";
+        Reply refusal = (await second.SendAsync("PUT ?object-lock", Enabled.ToUtf8())).Is("409 InvalidBucketState");
+        Assert.Contains("--encoding full", refusal.Text, StringComparison.Ordinal);
+
+        await second.SetEncodingAsync("full");
         await second.EnableLockAsync();
+        await second.SetEncodingAsync("compact");
         await second.WaitAsync(minutes: 5);
 
         await second.SetEncodingAsync("full");
@@ -119,6 +126,25 @@ public sealed class ConversionTests(Networks networks)
         await bucket.WaitAsync(minutes: 10);
         await bucket.AssertSizesAsync("compact", sizes);
         Assert.Empty(bucket.Problems());
+    }
+
+    [Fact]
+    public async Task A_converted_blob_that_the_last_snapshot_names_is_not_deleted_to_make_room_for_the_next()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutSizesAsync(100_000);
+        (await bucket.SendAsync("POST /_walrus/snapshot")).Is("200");
+        await bucket.SetEncodingAsync("compact");
+        await bucket.WaitAsync(minutes: 1);
+        await bucket.AssertSizesAsync("compact", 100_000);
+
+        for (int attempt = 0; attempt < 3; attempt++)
+            await bucket.Service<ISpaceReclaimer>().ReclaimAsync(forSnapshot: true, CancellationToken.None);
+
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+        (await bucket.SendAsync("POST /_walrus/restore")).Is("200");
+        await bucket.AssertSizesAsync("full", 100_000);
     }
 
     [Fact]
