@@ -13,7 +13,7 @@ public sealed class MergeTests(Networks networks, ITestOutputHelper output)
 
     [Theory]
     [Suite(Suite.Scale)]
-    [InlineData("full", 100_000, 320)]
+    [InlineData("full", 100_000, 1024)]
     [InlineData("full", 2_000_000, 512)]
     [InlineData("full", 100_000_000, 1024)]
     [InlineData("compact", 100_000, 96)]
