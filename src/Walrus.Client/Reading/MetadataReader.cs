@@ -24,14 +24,14 @@ internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation 
         return answers?[0] ?? throw new BlobUnavailableException(blob, "no node returned its metadata", gathering.Failures);
     }
 
-    /// <summary>Rotates the nodes by blob id to spread the load. Nodes that failed recently come last.</summary>
+    /// <summary>Rotates the nodes by blob id to spread the load. Nodes that failed recently and former members come last.</summary>
     private IEnumerable<CommitteeMember> InOrder(BlobId blob, CommitteeSnapshot committee)
     {
         int first = blob.RotationOffset(committee.Members.Length);
         IEnumerable<CommitteeMember> members = committee.Members.Skip(first).Concat(committee.Members.Take(first));
         if (committee.Fallback is { } fallback)
             members = members.Concat(fallback.Members.Where(member => committee.IndexOf(member.NodeId) is null));
-        return members.OrderBy(reputation.IsSuspect);
+        return members.OrderBy(reputation.IsSuspect).UnionBy(committee.FormerMembers, static member => member.NodeId);
     }
 
     private async Task<VerifiedBlobMetadata> ReadAsync(

@@ -23,7 +23,7 @@ internal static class AzureJobs
 
 /// <summary>Deletes and rewrites the bundles of this process's nodes, and notices when another process takes a store over.</summary>
 internal sealed class BundleMaintenance(
-    LocalNodes nodes, NodeMaintenanceRegistry maintainers, LedgerReplica replica, CommitteeDirectory committees) : IJob
+    LocalNodes nodes, NodeMaintenanceRegistry maintainers, NodeHealers healers, LedgerReplica replica, CommitteeDirectory committees) : IJob
 {
     // Each store is maintained by its own task, so that an outage of one account does not delay the other nodes.
     private readonly Dictionary<AzureBundleStore, Task> _rounds = [];
@@ -40,7 +40,10 @@ internal sealed class BundleMaintenance(
         foreach (LocalNode node in nodes.All)
         {
             if (node.Store is AzureBundleStore store && (!_rounds.TryGetValue(store, out Task? round) || ended.Contains(round)))
-                _rounds[store] = RunRoundAsync(store, new OwedEntries(maintainers.For(node), replica, committees), cancellationToken);
+            {
+                OwedEntries owed = new(maintainers.For(node), healers.For(node).Handover, replica, committees);
+                _rounds[store] = RunRoundAsync(store, owed, cancellationToken);
+            }
         }
 
         await Task.WhenAll(ended);

@@ -2,7 +2,7 @@ using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
+using Walrus.Grains.Nodes.Shards;
 using Walrus.Node.Expiry;
 using Walrus.Storage.Slivers.Bundles;
 
@@ -11,7 +11,8 @@ namespace Walrus.Hosting.Cloud;
 /// <summary>
 /// Tells a node's store which entries the ledger still requires, once the node has verified that its slivers belong to this ledger.
 /// </summary>
-internal sealed class OwedEntries(NodeMaintenance maintenance, LedgerReplica replica, CommitteeDirectory committees) : IOwedEntries
+internal sealed class OwedEntries(
+    NodeMaintenance maintenance, ColumnHandover handover, LedgerReplica replica, CommitteeDirectory committees) : IOwedEntries
 {
     public async Task<bool> TryCatchUpAsync(CancellationToken cancellationToken)
     {
@@ -37,8 +38,8 @@ internal sealed class OwedEntries(NodeMaintenance maintenance, LedgerReplica rep
     /// </summary>
     public bool IsOwed(ShardIndex shard)
     {
-        // An attestation does not release compact blobs, so the shard is owed until the node has deleted it.
-        if (replica.Read(StoredEncodings.HasCompactBlobs) && maintenance.Node.Store.HoldsAnyOf(shard))
+        // An attestation does not release compact blobs. A restart forgets confirmations, so pending garbage is then handed over again.
+        if (replica.Read(StoredEncodings.HasCompactBlobs) && !handover.IsConfirmed(shard))
             return true;
         CommitteeSnapshot current = committees.Current;
         CommitteeSnapshot[] recent = current.Previous is { } previous ? [current, previous] : [current];

@@ -97,7 +97,7 @@ internal sealed partial class NodeFollower(
         ShardIndex[] held = await Task.Run(ListHeldShards);
         _isEntering = true;
         _epoch = replica.Read(machine => NodeEpoch.Of(machine, node.Name, held));
-        healer.Handover.Track(_epoch.Plan.Old, replica.Read(static machine => machine.NextEventPosition));
+        healer.Handover.Track(_epoch.Plan, replica.Read(static machine => machine.NextEventPosition));
         if (_cursors.Stores.HasChanged)
             await maintenance.RecheckAsync();
         StoreContinuity continuity = RecognizeStore(out Guid store);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Nodes;
 
 namespace Walrus.Grains.Nodes.Shards;
 
@@ -17,12 +18,19 @@ internal sealed class ColumnHandover
     /// <summary>A sentence that says what the handover is waiting for, or null.</summary>
     public string? Obstacle { get; set; }
 
-    /// <summary>Sets the former shards for a new epoch. A shard that has returned to the node loses its progress.</summary>
-    public void Track(IReadOnlySet<ShardIndex> shards, ulong nextEventPosition)
+    /// <summary>
+    /// Sets the former shards for a new epoch. A confirmation lasts until the shard returns to the node, because a store may free the bytes
+    /// long after the deletion.
+    /// </summary>
+    public void Track(ShardPlan plan, ulong nextEventPosition)
     {
-        foreach (ShardIndex gone in _shards.Keys.Where(shard => !shards.Contains(shard)))
-            _shards.TryRemove(gone, out _);
-        foreach (ShardIndex shard in shards)
+        foreach (ShardIndex shard in _shards.Keys.Except(plan.Old))
+        {
+            if (!IsConfirmed(shard) || plan.Owned.Contains(shard) || plan.Lost.Contains(shard))
+                _shards.TryRemove(shard, out _);
+        }
+
+        foreach (ShardIndex shard in plan.Old)
             _shards.TryAdd(shard, new FormerShard(shard, nextEventPosition));
     }
 

@@ -104,8 +104,10 @@ internal sealed class NetworkSurvey(
             DiskTolerance = status.DiskTolerance is { } disks ? Discount(disks) : null,
         };
 
-        ToleranceBody Discount(ToleranceBody tolerance) =>
-            tolerance with { Reads = -1, FullReads = areCompact || tolerance.FullReads is null ? tolerance.FullReads : -1 };
+        // The examples cannot show that full blobs are intact. A positive tolerance does, because it counts only nodes without repairs.
+        ToleranceBody Discount(ToleranceBody tolerance) => tolerance.FullReads is null || (areCompact && tolerance.FullReads > 0)
+            ? tolerance with { Reads = -1 }
+            : tolerance with { Reads = -1, FullReads = -1 };
     }
 
     private static NetworkStatusBody AddDiskTolerance(NetworkStatusBody status)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Grains.Health;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
 
@@ -82,7 +83,7 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
         new(committee.Epoch, parameters, committee.Members.Select(member => Describe(machine, member)))
         {
             Previous = previous,
-            FormerMembers = ListFormerMembers(machine),
+            FormerMembers = machine.HasCompactBlobs() ? ListFormerMembers(machine) : [],
         };
 
     // The ledger accepts any host name. A node with an invalid URL is treated as unreachable.

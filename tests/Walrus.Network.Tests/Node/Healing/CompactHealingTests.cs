@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
+using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Contents;
 using Walrus.Gateway.Administration;
@@ -113,6 +114,16 @@ public sealed class CompactHealingTests : IAsyncLifetime
 
         await _network.Nodes[9].StartAsync();
         await AssertHealsAsync(0, 1, 2);
+    }
+
+    [Fact]
+    public async Task A_request_for_recovery_symbols_is_refused_and_drops_no_column()
+    {
+        SymbolFilter filter = new SymbolFilter.Target(Axis.Secondary, new SliverIndex(0), ProofAxis: null);
+        StorageNodeRefusedException refused = await Assert.ThrowsAsync<StorageNodeRefusedException>(
+            () => NodeMonitor.Client(_network, 0).GetRecoverySymbolsAsync(_compact[^1].Id, filter, symbolSize: 1024, Test));
+        Assert.Contains("is compact", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(0, StoreOf(0).Count(nameof(ISliverStore.DeleteSliverAsync)));
     }
 
     private GatedStore StoreOf(int node) => (GatedStore)_network.Nodes[node].Store;

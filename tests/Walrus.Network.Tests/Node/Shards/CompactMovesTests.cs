@@ -3,6 +3,7 @@ using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Tests.Networks;
+using Walrus.Ledger.Nodes;
 using Walrus.Node.Healing;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
@@ -13,6 +14,19 @@ namespace Walrus.Node.Tests.Shards;
 public sealed class CompactMovesTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public void A_confirmation_outlasts_the_deletion_of_a_shard_but_not_its_return()
+    {
+        ShardIndex shard = new(3);
+        ColumnHandover handover = new();
+        handover.Track(ShardPlan.Of(previous: [], current: [], stored: [shard]), nextEventPosition: 1);
+        handover.Confirm(handover.Unconfirmed);
+        handover.Track(ShardPlan.Of(previous: [], current: [], stored: []), nextEventPosition: 2);
+        Assert.True(handover.IsConfirmed(shard));
+        handover.Track(ShardPlan.Of(previous: [], current: [shard], stored: []), nextEventPosition: 3);
+        Assert.False(handover.IsConfirmed(shard));
+    }
 
     [Fact]
     public async Task Columns_move_by_transfer_and_former_owners_keep_them_until_all_attest_and_the_new_owner_confirms()
