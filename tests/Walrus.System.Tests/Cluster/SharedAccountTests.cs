@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json;
 using Npgsql;
 using Walrus.Client.Ledger;
+using Walrus.Cluster.Tests.Upgrades;
 using Walrus.Support.Servers;
 
 namespace Walrus.Cluster.Tests;
@@ -33,6 +34,35 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
     }
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Gateways_of_this_release_and_of_release_1_2_use_each_others_blob_grains()
+    {
+        ClusterPlan plan = new(Membership.Postgres, Nodes: 2, Shards: 10)
+        {
+            Server = await ReleasedServer.BuildAsync(ReleasedServer.Release12),
+            SharesAccount = true,
+            HasLinks = true,
+            Epoch = TimeSpan.FromDays(1),
+        };
+        await using ServerCluster cluster = _cluster = await ServerCluster.StartAsync(plan, postgres, redis);
+        cluster.Server = ClusterPlan.PresentServer;
+        await cluster.StopGatewayAsync(1);
+        await cluster.StartGatewayAsync(1);
+        foreach (int host in Enumerable.Range(0, 2))
+        {
+            // The first store activates the grain at its own gateway. The second store then leads through that grain.
+            byte[] blob = NewBlob();
+            Created(await new Put(cluster.Gateway(host), blob).Answer);
+            Created(await new Put(cluster.Gateway(1 - host), blob).Answer);
+
+            cluster.SetLinks(LinkState.Silent);
+            Put[] puts = await SendAsync(blob, count: 10, static index => index % 2);
+            cluster.SetLinks(LinkState.Open);
+            string[] responses = await Task.WhenAll(puts.Select(static put => put.Answer));
+            Created(Assert.Single(responses.Distinct()));
+        }
+    }
 
     [Fact]
     public async Task Identical_uploads_are_charged_once_when_the_leading_gateway_is_killed_at_any_step()
