@@ -84,9 +84,21 @@ internal sealed partial class StoreTransactions(
         return await TryPayAsync(transaction, step) is { } effects ? CostOf(effects) : null;
     }
 
-    /// <summary>Deletes a registration, which returns its reservation to the account.</summary>
-    public Task DeleteAsync(BlobRegistration registration) =>
-        submitter.SubmitOnceAsync(new TransactionBuilder().Add(new DeleteBlob(registration.Object)), ledger.SubmitAsync);
+    /// <summary>
+    /// Deletes a registration, which returns its reservation to the account. A failure is only logged, so that the store can still fall
+    /// back to a full blob.
+    /// </summary>
+    public async Task DeleteAsync(BlobRegistration registration)
+    {
+        try
+        {
+            await submitter.SubmitOnceAsync(new TransactionBuilder().Add(new DeleteBlob(registration.Object)), ledger.SubmitAsync);
+        }
+        catch (Exception kept) when (kept is LedgerRefusedException or LedgerSilentException)
+        {
+            LogNotDeleted(logger, registration.Object, kept.Message);
+        }
+    }
 
     /// <summary>Burns the blob object. The blob remains stored even if the ledger rejects this transaction.</summary>
     public async Task BurnAsync(ObjectId blob)
@@ -116,4 +128,7 @@ internal sealed partial class StoreTransactions(
 
     [LoggerMessage(2, LogLevel.Warning, "Blob object {Blob} could not be burned after its store: {Cause}")]
     private static partial void LogNotBurned(ILogger logger, ObjectId blob, string cause);
+
+    [LoggerMessage(4, LogLevel.Warning, "Blob object {Blob} of an abandoned compact store could not be deleted: {Cause}")]
+    private static partial void LogNotDeleted(ILogger logger, ObjectId blob, string cause);
 }

@@ -113,6 +113,23 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
     }
 
     [Fact]
+    public async Task A_store_falls_back_even_if_its_registration_cannot_be_deleted()
+    {
+        BlobId compact = Encoder.ComputeMetadata(new MemoryBlobSource(new byte[] { 14 })).BlobId;
+        Lazy<Task> deletion = new(() => new TestPublisher(Network).SubmitAsync(
+            new DeleteBlob(Network.Ledger.Read(machine => machine.FindBlob(compact)!.Objects.Keys.Single()))));
+        TestPublisher gateway = new(Network, async request =>
+        {
+            await deletion.Value;
+            return request.RequestUri!.AbsolutePath.Contains($"{compact}", StringComparison.Ordinal) ? WatchedConnector.Unwritable() : null;
+        });
+
+        FallbackOutcome store = await StoreOrFallBackAsync(gateway, [14]);
+
+        Assert.Equal([14], await Network.Client.ReadAsync(store.Outcome.BlobId));
+    }
+
+    [Fact]
     public async Task A_store_that_can_fall_back_never_takes_over_another_registration()
     {
         TestPublisher gateway = new(Network);
