@@ -53,6 +53,9 @@ internal sealed record NetworkSettings
     /// <summary>The name of the connection string for S3's PostgreSQL database. If null, there is no database and S3 is disabled.</summary>
     public string? S3Database { get; init; }
 
+    /// <summary>The encoding of new buckets, or null for the server's default.</summary>
+    public string? S3Encoding { get; init; }
+
     /// <summary>The port of storage node 0.</summary>
     public required int NodeBasePort { get; init; }
 
@@ -115,6 +118,7 @@ internal sealed record NetworkSettings
                 ? null
                 : Number(section, "S3Port", 31417, 1, 65535),
             S3Database = topology == Topology.Operators ? null : hasS3Database ? "s3db" : topology == Topology.Postgres ? "walrusdb" : null,
+            S3Encoding = EncodingOf(section),
             NodeBasePort = Number(section, "NodeBasePort", 9185, 1, 65535 - 150),
             Bind = AddressOf(section, isPublished ? "0.0.0.0" : "127.0.0.1"),
             // The image's user owns this folder, and therefore also owns a new volume that is mounted there.
@@ -135,6 +139,12 @@ internal sealed record NetworkSettings
     private static string AddressOf(IConfigurationSection section, string usual) => section["Bind"] is not { } text
         ? usual
         : IPAddress.TryParse(text, out _) ? text : throw Invalid("Bind", text, "an IP address of this machine");
+
+    private static string? EncodingOf(IConfigurationSection section) => section["S3Encoding"] switch
+    {
+        (null or "compact" or "full") and var valid => valid,
+        var other => throw Invalid("S3Encoding", other, "compact or full"),
+    };
 
     private static TimeSpan? EpochOf(IConfigurationSection section)
     {

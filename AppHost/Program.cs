@@ -82,6 +82,8 @@ if (network.S3Database is { } names)
     gateway.WithHttpEndpoint(network.S3Port, network.S3Port, "s3", "Walrus__S3Port", isProxied: false)
         .WithEndpoint("s3", endpoint => endpoint.IsExternal = network.IsPublished)
         .WithUrlForEndpoint("s3", static url => url.DisplayText = "S3");
+    if (network.S3Encoding is { } encoding)
+        gateway.WithEnvironment("Walrus__S3Encoding", encoding);
     if (!shared.Connections.Any(connection => connection.Resource.Name == names))
     {
         // Published nodes register themselves in this database, because it is the only one available.

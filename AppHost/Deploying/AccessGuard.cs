@@ -14,7 +14,7 @@ internal static class AccessGuard
         if (ListKeys(deployedValues).Except(ListKeys(nextValues)).ToArray() is [_, ..] dropped)
         {
             throw new DistributedApplicationException($"The release has values that this would reset: {string.Join(", ", dropped)}. "
-                + "Pass your values file with Walrus:Values. 'helm get values' shows the current ones.");
+                + "Pass the same settings as before, and your values file with Walrus:Values. 'helm get values' shows the current ones.");
         }
     }
 

@@ -118,14 +118,18 @@ internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesS
     private string WriteValues(string? s3Type)
     {
         (string repository, string tag) = Split(settings.Registry is null ? network.Image : $"{settings.Registry}/{network.Image}");
-        return new SerializerBuilder().WithQuotingNecessaryStrings(quoteYaml1_1Strings: true).Build().Serialize(new
+        ISerializer yaml = new SerializerBuilder()
+            .WithQuotingNecessaryStrings(quoteYaml1_1Strings: true)
+            .ConfigureDefaultValuesHandling(DefaultValuesHandling.OmitNull)
+            .Build();
+        return yaml.Serialize(new
         {
             image = new { repository, tag },
             network = new { shards = network.Shards, epoch = network.Epoch is { } epoch ? $"{(long)epoch.TotalMilliseconds}ms" : "1d" },
             nodes = new { count = network.Nodes },
             gateways = new { tokenSecretName = network.HasOpenGateway ? "" : AccessSecret },
             dashboard = new { enabled = true, tokenSecretName = AccessSecret },
-            s3 = new { serviceType = s3Type ?? "LoadBalancer" },
+            s3 = new { serviceType = s3Type ?? "LoadBalancer", encoding = network.S3Encoding },
             serviceAccount = new { create = true },
             database = new { external = settings.Database is not null },
         });

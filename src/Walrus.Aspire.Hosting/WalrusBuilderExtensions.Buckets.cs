@@ -46,6 +46,28 @@ public static partial class WalrusBuilderExtensions
         WithSetting(builder, ReferenceExpression.Create($"+versioning"));
 
     /// <summary>
+    /// Sets the bucket's encoding. An existing bucket with another encoding is converted in the background. Its objects then get new blob
+    /// ids, and earlier backups no longer cover them.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">Another resource gives the same bucket a different encoding.</exception>
+    public static IResourceBuilder<WalrusBucketResource> WithEncoding(
+        this IResourceBuilder<WalrusBucketResource> builder, WalrusBucketEncoding encoding)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        if (!Enum.IsDefined(encoding))
+            throw new ArgumentOutOfRangeException(nameof(encoding), encoding, "Expected Full or Compact.");
+
+        WalrusBucketResource bucket = builder.Resource;
+        WalrusBucketResource? conflict = bucket.Parent.Buckets.Find(
+            other => other != bucket && other.BucketName == bucket.BucketName && other.Encoding is { } given && given != encoding);
+        if (conflict is not null)
+            throw new InvalidOperationException($"The resource '{conflict.Name}' gives the bucket '{bucket.BucketName}' another encoding.");
+
+        bucket.Encoding = encoding;
+        return builder;
+    }
+
+    /// <summary>
     /// Allows cross-origin requests to the bucket from an origin. Call this once for each origin. All other origins are then rejected.
     /// </summary>
     /// <param name="origin">An origin such as <c>https://app.example</c> or <c>https://*.example</c>, or <c>*</c> for all.</param>
@@ -83,6 +105,8 @@ public static partial class WalrusBuilderExtensions
             text.AppendLiteral(text.IsEmpty ? bucket.Key : $",{bucket.Key}");
             foreach (ReferenceExpression setting in bucket.SelectMany(static resource => resource.Settings))
                 text.Append($"{setting}");
+            if (bucket.FirstOrDefault(static resource => resource.Encoding is not null)?.Encoding is { } encoding)
+                text.AppendLiteral(encoding == WalrusBucketEncoding.Compact ? "+encoding=compact" : "+encoding=full");
         }
 
         return text.Build();

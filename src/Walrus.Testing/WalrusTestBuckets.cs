@@ -62,9 +62,21 @@ public sealed class WalrusTestBuckets
     /// <param name="versioning">Whether overwritten and deleted objects are kept as versions.</param>
     /// <param name="corsOrigins">The origins that may call the bucket from a browser, such as <c>https://app.example</c>.</param>
     /// <exception cref="ArgumentException">The name or an origin is invalid.</exception>
-    public async Task CreateBucketAsync(
+    public Task CreateBucketAsync(
         string name, bool publicReads = false, bool versioning = false, IEnumerable<string>? corsOrigins = null,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) =>
+        DeclareAsync(name, publicReads, versioning, corsOrigins, encoding: null, cancellationToken);
+
+    /// <summary>Creates a bucket that stores compact blobs. An existing bucket is converted as the network's clock advances.</summary>
+    /// <inheritdoc cref="CreateBucketAsync"/>
+    public Task CreateCompactBucketAsync(
+        string name, bool publicReads = false, bool versioning = false, IEnumerable<string>? corsOrigins = null,
+        CancellationToken cancellationToken = default) =>
+        DeclareAsync(name, publicReads, versioning, corsOrigins, BucketEncoding.Compact, cancellationToken);
+
+    private async Task DeclareAsync(
+        string name, bool publicReads, bool versioning, IEnumerable<string>? corsOrigins, BucketEncoding? encoding,
+        CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(name);
         if (!Bucket.IsValidName(name))
@@ -76,7 +88,7 @@ public sealed class WalrusTestBuckets
         string[] origins = [.. (corsOrigins ?? []).Select(text => DeclaredBucket.TryParseOrigin(text)
             ?? throw new ArgumentException($"Invalid origin '{text}': expected one such as https://app.example.", nameof(corsOrigins)))];
         DeclaredBuckets buckets = ActivatorUtilities.CreateInstance<DeclaredBuckets>(_network.Services(0));
-        await buckets.ApplyAsync(new DeclaredBucket(name, publicReads, versioning, origins), cancellationToken);
+        await buckets.ApplyAsync(new DeclaredBucket(name, publicReads, versioning, origins) { Encoding = encoding }, cancellationToken);
     }
 
     internal async Task<Uri> ListenAsync()

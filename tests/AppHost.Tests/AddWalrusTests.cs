@@ -69,10 +69,13 @@ public sealed class AddWalrusTests : IDisposable
             storage.AddBucket("photos").WithPublicReads().WithCors("https://*.example").WithCors(web);
             storage.AddBucket("backups");
             storage.AddBucket("again", "photos").WithVersioning();
+            storage.AddBucket("logs").WithEncoding(WalrusBucketEncoding.Full).WithEncoding(WalrusBucketEncoding.Compact);
+            var sameLogs = storage.AddBucket("same-logs", "logs").WithEncoding(WalrusBucketEncoding.Compact);
+            Assert.Throws<InvalidOperationException>(() => sameLogs.WithEncoding(WalrusBucketEncoding.Full));
         });
 
         Assert.Equal(
-            "photos+public+cors=https://*.example+cors={web.bindings.http.url}+versioning,backups",
+            "photos+public+cors=https://*.example+cors={web.bindings.http.url}+versioning,backups,logs+encoding=compact",
             (string?)resources["storage"]!["env"]!["Walrus__S3Buckets"]);
     }
 

@@ -36,7 +36,9 @@ public sealed class ProgramTests
 
         using DataFolder folder = new();
         string open = Path.Combine(folder.Path, "open.json");
-        Assert.Equal((0, ""), await RunAsync("--publisher", "manifest", "--output-path", open, "--Walrus:OpenGateway=true"));
+        string[] settings = ["--Walrus:OpenGateway=true", "--Walrus:S3Encoding=compact"];
+        Assert.Equal((0, ""), await RunAsync(["--publisher", "manifest", "--output-path", open, .. settings]));
+        Assert.Contains("\"Walrus__S3Encoding\": \"compact\"", await File.ReadAllTextAsync(open), StringComparison.Ordinal);
         Assert.DoesNotContain("token-secret", await File.ReadAllTextAsync(open), StringComparison.Ordinal);
     }
 
@@ -60,6 +62,7 @@ public sealed class ProgramTests
     [InlineData("Topology", "ring")]
     [InlineData("GatewayPort", "0")]
     [InlineData("Bind", "everywhere")]
+    [InlineData("S3Encoding", "small")]
     public async Task An_invalid_setting_produces_a_one_line_error_with_its_name(string setting, string value)
     {
         (int exitCode, string errors) = await RunAsync($"--Walrus:{setting}={value}");

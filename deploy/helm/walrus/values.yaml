@@ -73,7 +73,10 @@ s3:
   serviceType: ClusterIP
   # For its Service, such as those that make a load balancer internal.
   annotations: {}
-  # Private buckets that are created if they are missing.
+  # The encoding of new buckets: compact or full. Empty: full.
+  encoding: ""
+  # Private buckets that are created if they are missing, such as [photos, backups+encoding=compact]. Giving an existing bucket another
+  # encoding converts it, and earlier backups then no longer cover it.
   buckets: []
 
 tls:

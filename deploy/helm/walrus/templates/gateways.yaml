@@ -59,6 +59,10 @@ spec:
               value: {{ quote .Values.network.shards }}
             - name: Walrus__Epoch
               value: {{ quote .Values.network.epoch }}
+            {{- with .Values.s3.encoding }}
+            - name: Walrus__S3Encoding
+              value: {{ quote . }}
+            {{- end }}
             {{- with .Values.s3.buckets }}
             - name: Walrus__S3Buckets
               value: {{ join "," . | quote }}
