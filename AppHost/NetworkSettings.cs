@@ -155,7 +155,7 @@ internal sealed record NetworkSettings
             : throw Invalid("Epoch", text, "a duration of at least 500ms, such as 60s or 1h");
     }
 
-    private static bool Flag(IConfigurationSection section, string name) =>
+    public static bool Flag(IConfigurationSection section, string name) =>
         bool.TryParse(section[name] ?? "false", out bool isSet) ? isSet : throw Invalid(name, section[name]!, "true or false");
 
     private static int Number(IConfigurationSection section, string name, int usual, int min, int max)

@@ -24,8 +24,11 @@ internal sealed class ClusterClient(string context, string @namespace, Cancellat
     public static bool IsReady(V1Pod pod) =>
         pod.Status?.Conditions?.Any(static condition => condition is { Type: "Ready", Status: "True" }) == true;
 
-    public Task RequireReachableAsync() =>
-        _kubectl.RunAsync($"Cannot reach the cluster of context '{context}'.", ["get", "--raw=/version"]);
+    public async Task<string> GetVersionAsync()
+    {
+        string version = await _kubectl.RunAsync($"Cannot reach the cluster of context '{context}'.", ["get", "--raw=/version"]);
+        return (string)JsonNode.Parse(version)!["gitVersion"]!;
+    }
 
     /// <summary>Lists the release's objects of one kind.</summary>
     public async Task<T[]> ListAsync<T>(string kind)

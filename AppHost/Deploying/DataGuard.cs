@@ -32,6 +32,27 @@ internal sealed partial class DataGuard(V1StatefulSet[] wanted, V1StatefulSet[] 
             CheckRemovedNodes(count, await findNodesInUse());
     }
 
+    /// <summary>
+    /// Rejects a rollout while a node is down, because Kubernetes would stop another one regardless. If no node has started, there is
+    /// nothing to interrupt.
+    /// </summary>
+    public void CheckNodesAreReady(V1Pod[] pods)
+    {
+        if (!pods.Any(static pod => OrdinalOf(pod.Name()) is not null && HasStarted(pod)))
+            return;
+
+        int kept = Math.Min(CountNodes(deployed), CountNodes(wanted));
+        IEnumerable<string> ready = pods.Where(IsReady).Select(static pod => pod.Name());
+        string[] down = [.. Enumerable.Range(0, kept).Select(static ordinal => $"{Nodes}-{ordinal}").Except(ready)];
+        if (down is not [])
+        {
+            throw Refuse($"These storage nodes are not ready: {string.Join(", ", down)}. Restarting another one could stop all stores and "
+                + "make compact blobs unreadable. Wait for them, or deploy anyway with --Walrus:Force=true.");
+        }
+
+        static bool HasStarted(V1Pod pod) => IsReady(pod) || pod.Status?.ContainerStatuses?.All(static it => it.Started == true) == true;
+    }
+
     private void CheckDatabase()
     {
         bool hasOwn = deployed.Length > 0 ? Find(deployed, Database) is not null : claims.Contains($"data-{Database}-0");

@@ -60,10 +60,11 @@ internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesS
         string[] overrides = settings.ValuesFile is null ? [] : ["--values", settings.ValuesFile];
         string[] release = [Release, settings.ChartFolder, "--values=-", .. overrides];
 
-        await cluster.RequireReachableAsync();
+        // Without the version, Helm assumes the one that it was built for, which the chart may reject.
+        string[] template = ["template", .. release, $"--kube-version={await cluster.GetVersionAsync()}"];
         V1Service? s3 = await cluster.FindAsync<V1Service>("service", $"{Release}-s3");
         string values = WriteValues(s3?.Spec.Type);
-        string rendered = await helm.RunAsync("The chart's values are invalid.", ["template", .. release], values);
+        string rendered = await helm.RunAsync("The chart's values are invalid.", template, values);
         V1StatefulSet[] workloads = [.. KubernetesYaml.LoadAllFromString(rendered).OfType<V1StatefulSet>()];
         List<V1Secret> secrets = await CheckAsync(cluster, workloads);
         if (s3 is not null && settings.ValuesFile is null)
@@ -111,6 +112,8 @@ internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesS
         AccessGuard.CheckTokens(workloads.Single(static set => set.Name() == Gateways));
         DataGuard guard = new(workloads, deployed, [.. claims.Select(static claim => claim.Name())]);
         await guard.CheckAsync(cluster.FindNodesInUseAsync);
+        if (!settings.Force)
+            guard.CheckNodesAreReady(await cluster.ListAsync<V1Pod>("pods"));
         return await new SecretPlanner(cluster, settings.Database, guard.HasData).PlanAsync(workloads);
     }
 

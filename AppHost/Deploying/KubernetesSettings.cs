@@ -34,6 +34,9 @@ internal sealed partial record KubernetesSettings
     /// <summary>How long to wait for the pods.</summary>
     public required TimeSpan Timeout { get; init; }
 
+    /// <summary>Whether to deploy even if a storage node is not ready.</summary>
+    public required bool Force { get; init; }
+
     /// <summary>Reads the settings, or returns null if the target is Compose.</summary>
     /// <exception cref="SettingException">A value is invalid.</exception>
     public static KubernetesSettings? Read(IDistributedApplicationBuilder builder, NetworkSettings network)
@@ -64,6 +67,7 @@ internal sealed partial record KubernetesSettings
                 "" => throw new SettingException("ConnectionStrings:walrusdb is empty. Remove it to use the chart's PostgreSQL."),
                 var connection => connection,
             },
+            Force = NetworkSettings.Flag(section, "Force"),
             Timeout = Quantity.TryParseDuration(timeout, out TimeSpan parsed)
                 ? parsed
                 : throw NetworkSettings.Invalid("Timeout", timeout, "a duration such as 15m"),

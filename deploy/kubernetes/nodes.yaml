@@ -33,6 +33,7 @@ spec:
   replicas: 4
   # Nodes wait for each other: the network begins with a quorum.
   podManagementPolicy: Parallel
+  minReadySeconds: 30
   selector:
     matchLabels:
       app: node
@@ -102,7 +103,7 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet:
-              path: /health
+              path: /health/ready
               port: http
             timeoutSeconds: 5
           resources:

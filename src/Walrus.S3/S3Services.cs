@@ -46,7 +46,7 @@ internal static class S3Services
 
         services.AddSingleton<Authenticator>().AddSingleton<BucketEndpoints>().AddSingleton<ListEndpoints>().AddSingleton<ReadEndpoints>();
         services.AddSingleton<PartReceiver>().AddSingleton<WriteEndpoints>().AddSingleton<MultipartEndpoints>();
-        services.AddSingleton<DeleteEndpoints>().AddSingleton<FormEndpoint>().AddSingleton<CrossOrigin>();
+        services.AddSingleton<DeleteEndpoints>().AddSingleton<FormEndpoint>().AddSingleton<CrossOrigin>().AddSingleton<MinioProbes>();
         services.AddSingleton<BucketSettingEndpoints>().AddSingleton<ObjectSettingEndpoints>().AddSingleton<LockEndpoints>();
         services.AddSingleton<ManagementEndpoints>().AddSingleton<RequestBudget>().AddSingleton<RequestAccess>();
         services.AddSingleton<StatusEndpoint>().AddSingleton<WebsiteEndpoint>().AddSingleton<S3Routes>().AddSingleton<S3Api>();

@@ -108,6 +108,7 @@ database:
       memory: 1Gi
 
 # Any other server option, as a variable of every process: Walrus__ScrubRate: 16MiB
+# These replace the chart's own variables. Pods with IPv6 addresses need Walrus__Bind: "::"
 settings: {}
 # The name of a Secret with more such variables.
 settingsSecretName: ""

@@ -149,6 +149,8 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         application.Use(next => http => _waitsToJoin && NeedsCluster(http.Request) ? RefuseUntilJoinedAsync(http) : next(http));
         application.Use(Faults.InvokeAsync);
         application.MapDefaultEndpoints();
+        NodeReadiness readiness = new(service, services.GetRequiredService<HealthRegistry>(), () => _waitsToJoin);
+        application.MapGet(NodeReadiness.Path, readiness.RespondAsync);
         application.MapStorageNodeApi(service);
         application.MapCheckpointApi(services.GetRequiredService<IGrainFactory>().GetGrain<INodeGrain>(hosted.Node.Name));
         application.MapChallengeApi(CreateDesk());

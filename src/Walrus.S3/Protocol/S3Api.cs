@@ -18,6 +18,7 @@ using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Documents;
+using Walrus.S3.Protocol.Endpoints;
 using Walrus.S3.Protocol.Requests;
 using Walrus.Storage.Spooling;
 
@@ -28,7 +29,7 @@ namespace Walrus.S3.Protocol;
 /// </summary>
 internal sealed partial class S3Api(
     S3Setup setup, Authenticator authenticator, S3Routes routes, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Metrics metrics,
-    RequestAccess access, RequestBudget budget, NetworkClock clock, ILogger<S3Api> logger)
+    RequestAccess access, RequestBudget budget, MinioProbes probes, NetworkClock clock, ILogger<S3Api> logger)
 {
     public async Task HandleAsync(HttpContext http)
     {
@@ -42,7 +43,7 @@ internal sealed partial class S3Api(
             request = new S3Request(http, setup, clock.Underlying.GetUtcNow());
             if (!HttpMethods.IsOptions(http.Request.Method))
                 http.Response.OnStarting(static state => CrossOrigin.AllowAsync((S3Request)state), request);
-            S3Operation operation = routes.Find(request);
+            S3Operation operation = await probes.FindAsync(request) ?? routes.Find(request);
             name = operation.Name;
             await RunAsync(request, operation);
             status = http.Response.StatusCode;

@@ -1,5 +1,4 @@
 using Aspire.Hosting;
-using k8s;
 using k8s.Models;
 using Walrus.AppHost.Deploying;
 
@@ -44,13 +43,36 @@ public sealed class DataGuardTests
     [Theory]
     [InlineData("gateways", "Walrus__JwtDecodeSecret")]
     [InlineData("dashboard", "Walrus__OidcAuthority")]
-    public async Task A_generated_token_cannot_override_the_operators_authentication_settings(string section, string variable)
+    public async Task A_generated_token_cannot_override_authentication_settings_from_a_Secret(string section, string variable)
     {
-        string own = $"dashboard.enabled=true,settings.{variable}=own";
-        AccessGuard.CheckTokens((await RenderAsync(own))[0]);
-        V1StatefulSet both = (await RenderAsync($"{own},{section}.tokenSecretName=generated"))[0];
-        var refusal = Assert.Throws<DistributedApplicationException>(() => AccessGuard.CheckTokens(both));
+        await CheckAsync("dashboard.enabled=true");
+        var refusal = await Assert.ThrowsAsync<DistributedApplicationException>(
+            () => CheckAsync($"dashboard.enabled=true,{section}.tokenSecretName=generated"));
         Assert.Contains($"{section}.tokenSecretName", refusal.Message, StringComparison.Ordinal);
+
+        async Task CheckAsync(string values)
+        {
+            V1StatefulSet gateways = (await RenderAsync(values))[0];
+            gateways.Spec.Template.Spec.Containers[0].Env.Insert(0, new() { Name = variable });
+            AccessGuard.CheckTokens(gateways);
+        }
+    }
+
+    [Fact]
+    public async Task A_rollout_is_refused_while_a_node_is_down()
+    {
+        DataGuard guard = new(await RenderAsync("nodes.count=5"), await RenderAsync(""), claims: []);
+        guard.CheckNodesAreReady(CreatePods(true, true, true, true));
+        guard.CheckNodesAreReady(CreatePods(false, false, false, false));
+
+        var refusal = Assert.Throws<DistributedApplicationException>(() => guard.CheckNodesAreReady(CreatePods(true, false, true)));
+        Assert.Matches("not ready: walrus-node-1, walrus-node-3[.].*Walrus:Force", refusal.Message);
+
+        static V1Pod[] CreatePods(params bool[] readiness) => [.. readiness.Select(static (isReady, ordinal) => new V1Pod
+        {
+            Metadata = new() { Name = $"walrus-node-{ordinal}" },
+            Status = new() { Conditions = [new() { Type = "Ready", Status = $"{isReady}" }] },
+        })];
     }
 
     private static async Task<string?> FindRefusalAsync(string before, string after, bool isInstalled = true)
@@ -67,12 +89,5 @@ public sealed class DataGuardTests
         return refusal is null ? null : Assert.IsType<DistributedApplicationException>(refusal).Message;
     }
 
-    private static async Task<V1StatefulSet[]> RenderAsync(string values)
-    {
-        string installed = Path.Combine(Repository.Root, "artifacts", "helm", "bin", "helm");
-        ExternalTool helm = new(File.Exists(installed) ? installed : "helm", ["--kubeconfig=/dev/null"], CancellationToken.None);
-        string chart = Path.Combine(Repository.Root, "deploy", "helm", "walrus");
-        string rendered = await helm.RunAsync("Invalid values.", ["template", "walrus", chart, $"--set={values}"]);
-        return [.. KubernetesYaml.LoadAllFromString(rendered, strict: true).OfType<V1StatefulSet>()];
-    }
+    private static Task<V1StatefulSet[]> RenderAsync(string values) => Chart.RenderAsync<V1StatefulSet>(values);
 }

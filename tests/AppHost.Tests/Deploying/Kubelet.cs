@@ -92,6 +92,7 @@ internal sealed partial class Kubelet(HostNetwork network, TestCluster cluster) 
             {
                 { SecretKeyRef: { } secret } => await ReadSecretAsync(secret.Name, secret.Key),
                 { FieldRef.FieldPath: "metadata.name" } => pod.Name(),
+                { ResourceFieldRef.Resource: "requests.memory" } => $"{container.Resources.Requests["memory"].ToInt64()}",
                 { FieldRef.FieldPath: "status.podIP" } => $"{host.Address}",
                 _ => Reference().Replace(variable.Value, match => variables[match.Groups[1].Value]),
             };
@@ -115,7 +116,8 @@ internal sealed partial class Kubelet(HostNetwork network, TestCluster cluster) 
             : $"{string.Join(' ', container.ReadinessProbe.Exec.Command)} --port {PortOf("postgres")}";
         if ((await process.Host.TryRunAsync(command)).ExitCode != 0)
             return;
-        var status = new { phase = "Running", podIP = address, conditions = new[] { new { type = "Ready", status = "True" } } };
+        var ready = new { type = "Ready", status = "True", lastTransitionTime = DateTime.UtcNow };
+        var status = new { phase = "Running", podIP = address, conditions = new[] { ready } };
         using JsonContent patch = JsonContent.Create(new { status }, new MediaTypeHeaderValue("application/merge-patch+json"));
         using HttpResponseMessage response = await _api.PatchAsync($"pods/{pod.Name()}/status", patch);
         Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());

@@ -113,7 +113,7 @@ tolerations: {{ toJson . }}
 {{- end }}
 {{- end }}
 
-{{/* Takes the root context. It ends inside the list of variables, so that the caller can add its own. */}}
+{{/* Takes the root context. */}}
 {{- define "walrus.server" -}}
 name: walrus
 image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
@@ -123,56 +123,68 @@ envFrom:
   - secretRef:
       name: {{ quote . }}
 {{- end }}
-env:
-  - name: Walrus__ClusterSecret
-    valueFrom:
-      secretKeyRef: {name: {{ quote .Values.secretName }}, key: cluster-secret}
-  {{- if .Values.database.external }}
-  - name: ConnectionStrings__walrusdb
-    valueFrom:
-      secretKeyRef: {name: {{ quote .Values.secretName }}, key: database-connection}
-  {{- else }}
-  # The driver reads this variable, so the password may contain any character.
-  - name: PGPASSWORD
-    valueFrom:
-      secretKeyRef: {name: {{ quote .Values.secretName }}, key: database-password}
-  - name: ConnectionStrings__walrusdb
-    value: Host={{ include "walrus.name" (list . "postgres") }};Username=walrus;Database=walrus
-  {{- end }}
-  - name: Orleans__Endpoints__AdvertisedIPAddress
-    valueFrom:
-      fieldRef: {fieldPath: status.podIP}
-  - name: Walrus__Bind
-    value: 0.0.0.0
-  - name: Walrus__Data
-    value: /data
-  {{- range $name, $value := .Values.settings }}
-  - name: {{ quote $name }}
-    value: {{ quote $value }}
-  {{- end }}
 {{- end }}
 
-{{/* A server detects a memory limit itself. Without one, it is told its request. The third element is the component's values. */}}
+{{/* Takes the root context. */}}
+{{- define "walrus.commonVariables" -}}
+- name: Walrus__ClusterSecret
+  valueFrom:
+    secretKeyRef: {name: {{ quote .Values.secretName }}, key: cluster-secret}
+{{- if .Values.database.external }}
+- name: ConnectionStrings__walrusdb
+  valueFrom:
+    secretKeyRef: {name: {{ quote .Values.secretName }}, key: database-connection}
+{{- else }}
+# The driver reads this variable, so the password may contain any character.
+- name: PGPASSWORD
+  valueFrom:
+    secretKeyRef: {name: {{ quote .Values.secretName }}, key: database-password}
+- name: ConnectionStrings__walrusdb
+  value: Host={{ include "walrus.name" (list . "postgres") }};Username=walrus;Database=walrus
+{{- end }}
+- name: Orleans__Endpoints__AdvertisedIPAddress
+  valueFrom:
+    fieldRef: {fieldPath: status.podIP}
+- name: Walrus__Bind
+  value: 0.0.0.0
+- name: Walrus__Data
+  value: /data
+{{- end }}
+
+{{/* A server's variables. A setting replaces the variable of the same name in its place, because later ones may refer to it. */}}
+{{- define "walrus.variables" -}}
+{{- $settings := (first .).Values.settings | default dict }}
+{{- $variables := list }}
+{{- range include (printf "walrus.%sVariables" (index . 1)) (first .) | fromYamlArray }}
+{{- $variables = append $variables (hasKey $settings .name | ternary (dict "name" .name "value" (get $settings .name)) .) }}
+{{- $settings = omit $settings .name }}
+{{- end }}
+{{- range $name, $value := $settings }}
+{{- $variables = append $variables (dict "name" $name "value" $value) }}
+{{- end }}
+{{- toYaml $variables }}
+{{- end }}
+
+{{/* A server detects a memory limit itself. Without one, it is told its request. Takes the component's values. */}}
 {{- define "walrus.memory" -}}
-{{- $resources := (last .).resources | default dict }}
-{{- if and ($resources.requests).memory (not ($resources.limits).memory) (not ((first .).Values.settings).Walrus__Memory) -}}
+{{- if and ((.resources).requests).memory (not ((.resources).limits).memory) -}}
 - name: Walrus__Memory
   valueFrom:
     resourceFieldRef: {resource: requests.memory}
 {{- end }}
 {{- end }}
 
-{{/* Takes HTTP or HTTPS. A start may replay blocks for an hour. */}}
+{{/* Takes a list: HTTP or HTTPS, then the path for readiness. A start may replay blocks for an hour. */}}
 {{- define "walrus.probes" -}}
 startupProbe:
-  httpGet: {path: /alive, port: http, scheme: {{ . }}}
+  httpGet: {path: /alive, port: http, scheme: {{ first . }}}
   periodSeconds: 5
   failureThreshold: 720
 livenessProbe:
-  httpGet: {path: /alive, port: http, scheme: {{ . }}}
+  httpGet: {path: /alive, port: http, scheme: {{ first . }}}
   timeoutSeconds: 5
   failureThreshold: 6
 readinessProbe:
-  httpGet: {path: /health, port: http, scheme: {{ . }}}
+  httpGet: {path: {{ last . }}, port: http, scheme: {{ first . }}}
   timeoutSeconds: 5
 {{- end }}

@@ -18,9 +18,9 @@ apiVersion: v1
 kind: Service
 metadata:
   {{- include "walrus.metadata" (list . "s3") | nindent 2 }}
-  {{- with .Values.s3.annotations }}
-  annotations: {{ toJson . }}
-  {{- end }}
+  # Because of appProtocol, Azure's load balancer would otherwise probe GET /, which S3 refuses.
+  {{- $probe := dict "service.beta.kubernetes.io/azure-load-balancer-health-probe-request-path" "/_walrus/health" }}
+  annotations: {{ mergeOverwrite $probe (.Values.s3.annotations | default dict) | toJson }}
 spec:
   type: {{ .Values.s3.serviceType }}
   selector:
@@ -51,52 +51,8 @@ spec:
       {{- include "walrus.pod" $gateway | nindent 6 }}
       containers:
         - {{ include "walrus.server" . | indent 10 | trim }}
-            {{- include "walrus.memory" $gateway | nindent 12 }}
-            # The gateways found the cluster, so that a change of nodes.count restarts no storage node.
-            - name: Walrus__Nodes
-              value: {{ quote .Values.nodes.count }}
-            - name: Walrus__Shards
-              value: {{ quote .Values.network.shards }}
-            - name: Walrus__Epoch
-              value: {{ quote .Values.network.epoch }}
-            {{- with .Values.s3.encoding }}
-            - name: Walrus__S3Encoding
-              value: {{ quote . }}
-            {{- end }}
-            {{- with .Values.s3.buckets }}
-            - name: Walrus__S3Buckets
-              value: {{ join "," . | quote }}
-            {{- end }}
-            {{- with .Values.ingress.s3Host }}
-            - name: Walrus__S3Url
-              value: {{ $.Values.ingress.tlsSecretName | empty | ternary "http" "https" }}://{{ . }}
-            {{- end }}
-            {{- with .Values.ingress.trustedProxies }}
-            - name: Walrus__TrustedProxies
-              value: {{ join "," . | quote }}
-            {{- end }}
-            {{- if .Values.tls.secretName }}
-            - name: Walrus__TlsCert
-              value: /tls/tls.crt
-            - name: Walrus__TlsKey
-              value: /tls/tls.key
-            {{- end }}
-            {{- with .Values.gateways.tokenSecretName }}
-            - name: Walrus__JwtDecodeSecret
-              valueFrom:
-                secretKeyRef: {name: {{ quote . }}, key: token-secret}
-            {{- end }}
-            {{- if (.Values.dashboard).enabled }}
-            - name: Walrus__DashboardPort
-              value: "31416"
-            - name: Walrus__DashboardSignIn
-              value: "true"
-            {{- with .Values.dashboard.tokenSecretName }}
-            - name: Walrus__DashboardToken
-              valueFrom:
-                secretKeyRef: {name: {{ quote . }}, key: dashboard-token}
-            {{- end }}
-            {{- end }}
+          env:
+            {{- include "walrus.variables" $gateway | nindent 12 }}
           args: ["--roles", {{ quote $roles }}, "--gateway-port", "31415", "--s3-port", "31417"]
           ports:
             - name: http
@@ -109,7 +65,7 @@ spec:
             preStop:
               sleep:
                 seconds: 5
-          {{- include "walrus.probes" (upper $scheme) | nindent 10 }}
+          {{- include "walrus.probes" (list (upper $scheme) "/health") | nindent 10 }}
           resources: {{ toJson .Values.gateways.resources }}
           volumeMounts:
             - name: data
@@ -127,3 +83,53 @@ spec:
       {{- end }}
   volumeClaimTemplates:
     {{- include "walrus.claim" (list "data" .Values.gateways.storage) | nindent 4 }}
+
+{{- define "walrus.gatewayVariables" -}}
+{{ include "walrus.commonVariables" . }}
+{{ include "walrus.memory" .Values.gateways }}
+# The gateways found the cluster, so that a change of nodes.count restarts no storage node.
+- name: Walrus__Nodes
+  value: {{ quote .Values.nodes.count }}
+- name: Walrus__Shards
+  value: {{ quote .Values.network.shards }}
+- name: Walrus__Epoch
+  value: {{ quote .Values.network.epoch }}
+{{- with .Values.s3.encoding }}
+- name: Walrus__S3Encoding
+  value: {{ quote . }}
+{{- end }}
+{{- with .Values.s3.buckets }}
+- name: Walrus__S3Buckets
+  value: {{ join "," . | quote }}
+{{- end }}
+{{- with .Values.ingress.s3Host }}
+- name: Walrus__S3Url
+  value: {{ $.Values.ingress.tlsSecretName | empty | ternary "http" "https" }}://{{ . }}
+{{- end }}
+{{- with .Values.ingress.trustedProxies }}
+- name: Walrus__TrustedProxies
+  value: {{ join "," . | quote }}
+{{- end }}
+{{- if .Values.tls.secretName }}
+- name: Walrus__TlsCert
+  value: /tls/tls.crt
+- name: Walrus__TlsKey
+  value: /tls/tls.key
+{{- end }}
+{{- with .Values.gateways.tokenSecretName }}
+- name: Walrus__JwtDecodeSecret
+  valueFrom:
+    secretKeyRef: {name: {{ quote . }}, key: token-secret}
+{{- end }}
+{{- if (.Values.dashboard).enabled }}
+- name: Walrus__DashboardPort
+  value: "31416"
+- name: Walrus__DashboardSignIn
+  value: "true"
+{{- with .Values.dashboard.tokenSecretName }}
+- name: Walrus__DashboardToken
+  valueFrom:
+    secretKeyRef: {name: {{ quote . }}, key: dashboard-token}
+{{- end }}
+{{- end }}
+{{- end }}

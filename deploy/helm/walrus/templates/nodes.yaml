@@ -32,6 +32,8 @@ spec:
   replicas: {{ .Values.nodes.count }}
   # No node is ready before all of them have started and founded the cluster.
   podManagementPolicy: Parallel
+  # A rollout waits this long after each node, because some problems are reported only after 15 seconds.
+  minReadySeconds: 30
   selector:
     matchLabels:
       {{- include "walrus.selector" $node | nindent 6 }}
@@ -43,27 +45,15 @@ spec:
       {{- include "walrus.pod" $node | nindent 6 }}
       containers:
         - {{ include "walrus.server" . | indent 10 | trim }}
-            {{- include "walrus.memory" $node | nindent 12 }}
-            - name: Walrus__NodeName
-              valueFrom:
-                fieldRef: {fieldPath: metadata.name}
-            - name: Walrus__PublicUrl
-              value: https://$(Walrus__NodeName).{{ $name }}.{{ .Release.Namespace }}.svc:9185
-            {{- with .Values.nodes.capacity }}
-            - name: Walrus__Capacity
-              value: {{ quote . }}
-            {{- end }}
-            {{- with $disks }}
-            - name: Walrus__Disks
-              value: {{ join "," . }}
-            {{- end }}
+          env:
+            {{- include "walrus.variables" $node | nindent 12 }}
           args: ["--roles", "node"]
           ports:
             - name: http
               containerPort: 9185
             - name: silo
               containerPort: 11111
-          {{- include "walrus.probes" "HTTPS" | nindent 10 }}
+          {{- include "walrus.probes" (list "HTTPS" "/health/ready") | nindent 10 }}
           resources: {{ toJson .Values.nodes.resources }}
           volumeMounts:
             - name: data
@@ -77,3 +67,21 @@ spec:
     {{- range $disks }}
     {{- include "walrus.claim" (list (base .) $.Values.nodes.disks) | nindent 4 }}
     {{- end }}
+
+{{- define "walrus.nodeVariables" -}}
+{{ include "walrus.commonVariables" . }}
+{{ include "walrus.memory" .Values.nodes }}
+- name: Walrus__NodeName
+  valueFrom:
+    fieldRef: {fieldPath: metadata.name}
+- name: Walrus__PublicUrl
+  value: https://$(Walrus__NodeName).{{ include "walrus.name" (list . "node") }}.{{ .Release.Namespace }}.svc:9185
+{{- with .Values.nodes.capacity }}
+- name: Walrus__Capacity
+  value: {{ quote . }}
+{{- end }}
+{{- with until (int (.Values.nodes.disks).count) }}
+- name: Walrus__Disks
+  value: /disk-{{ join ",/disk-" . }}
+{{- end }}
+{{- end }}

@@ -56,6 +56,38 @@ public sealed partial class HelmTests
     }
 
     [Fact]
+    [Suite(Suite.Deployments)]
+    [Needs(Tool.Kubernetes)]
+    public async Task The_documented_steps_enlarge_the_volumes_without_replacing_a_pod()
+    {
+        const string ListPods = "kubectl -n walrus get pods -o jsonpath='{.items[*].metadata.uid}'";
+        await using HostNetwork network = await HostNetwork.CreateAsync();
+        TestHost host = await network.AddHostAsync("kubernetes");
+        await StartApiServerAsync(host);
+        host.Start(
+        [
+            $"{Tools}/kube-controller-manager", $"--kubeconfig={host.Folder}/kubeconfig",
+            "--controllers=statefulset,serviceaccount,garbagecollector", "--leader-elect=false", "--secure-port=0",
+        ]);
+        await RunAsync(host, $$$"""
+            echo '{"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": {"name": "growing"},
+                "provisioner": "test", "allowVolumeExpansion": true}' | kubectl create -f -
+            helm install walrus {{{Chart}}} -n walrus --create-namespace --set nodes.storage.className=growing
+            timeout 120 sh -c 'until [ $(kubectl -n walrus get pods -o name | wc -l) = 7 ]; do sleep 1; done'
+            kubectl -n walrus patch $(kubectl -n walrus get pvc -o name) --subresource=status -p '{"status": {"phase": "Bound"}}'
+            """);
+        string pods = await RunAsync(host, ListPods);
+
+        await RunAsync(host, ManualPage.Commands("run/containers.md", "Enlarge the volumes"));
+
+        await RunAsync(host, "kubectl -n walrus wait statefulset walrus-node --for=jsonpath='{.status.updatedReplicas}'=4 --timeout=2m");
+        string sizes = await RunAsync(
+            host, "kubectl -n walrus get pvc,statefulsets -l app.kubernetes.io/component=node -o jsonpath='{..requests.storage}'");
+        Assert.Equal("2Ti 2Ti 2Ti 2Ti 2Ti", sizes);
+        Assert.Equal(pods, await RunAsync(host, ListPods));
+    }
+
+    [Fact]
     [Needs(Tool.Postgres, Tool.S3Clients)]
     public async Task The_pods_create_a_cluster_from_empty_volumes_and_serve_a_bucket_over_TLS()
     {

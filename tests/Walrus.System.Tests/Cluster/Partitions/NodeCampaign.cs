@@ -27,6 +27,7 @@ public sealed class NodeCampaign
         await trial.UntilAsync("it serves again", async () => await trial.GetAsync(sliver) == (HttpStatusCode.OK, held));
 
         Assert.Contains("cluster_not_joined", await trial.HealthOfAsync(node), StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await trial.GetAsync(new Uri(cluster.UrlOf(node), "/health/ready"))).Status);
         Uri confirmation = new(cluster.UrlOf(node), $"/v1/blobs/{blob}/confirmation/permanent");
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await trial.GetAsync(confirmation)).Status);
         await Trial.HoldAsync(

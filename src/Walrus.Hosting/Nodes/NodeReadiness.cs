@@ -1,0 +1,38 @@
+using Microsoft.AspNetCore.Http;
+using Walrus.Client.StorageNodes;
+using Walrus.Grains.Health;
+using Walrus.Node.Services;
+
+namespace Walrus.Hosting.Nodes;
+
+/// <summary>
+/// Tells a rollout whether this node protects its share of the data, so that the next node may stop. A node's <c>/health</c> is not enough
+/// for that, because it succeeds as long as the node responds.
+/// </summary>
+internal sealed class NodeReadiness(StorageNodeService node, HealthRegistry health, Func<bool> waitsToJoin)
+{
+    public const string Path = "/health/ready";
+
+    private static readonly string[] Blockers = ["disk_failed", "disk_hung", "disk_missing", "node_foreign_data", "node_stalled"];
+
+    public async Task RespondAsync(HttpContext http)
+    {
+        string? obstacle = await FindObstacleAsync(http.RequestAborted);
+        http.Response.Headers.CacheControl = "no-store";
+        IResult result = obstacle is null
+            ? Results.Text("Ready")
+            : Results.Text($"Not ready: {obstacle}", statusCode: StatusCodes.Status503ServiceUnavailable);
+        await result.ExecuteAsync(http);
+    }
+
+    private async Task<string?> FindObstacleAsync(CancellationToken cancellationToken)
+    {
+        if (waitsToJoin())
+            return "cluster_not_joined";
+        if (health.Check().FirstOrDefault(static active => Blockers.Contains(active.Problem.Name)) is { } blocker)
+            return blocker.Problem.Name;
+
+        ShardStatusSummary shards = (await node.HealthAsync(detailed: false, cancellationToken)).ShardSummary;
+        return shards.Ready < shards.Owned ? $"{shards.Owned - shards.Ready} of {shards.Owned} shards are incomplete" : null;
+    }
+}

@@ -1,0 +1,51 @@
+using Aspire.Hosting;
+using k8s.Models;
+
+namespace Walrus.AppHost.Tests.Deploying;
+
+[Needs(Tool.Helm)]
+public sealed class ChartTests
+{
+    [Fact]
+    public async Task Encodings_are_validated_and_passed_to_the_gateways()
+    {
+        V1StatefulSet gateways = await RenderAsync("walrus-gateway", "s3.encoding=compact,s3.buckets={photos,site+encoding=full}");
+
+        Assert.Equal("compact", ValueOf(gateways, "Walrus__S3Encoding"));
+        Assert.Equal("photos,site+encoding=full", ValueOf(gateways, "Walrus__S3Buckets"));
+        await Assert.ThrowsAsync<DistributedApplicationException>(() => RenderAsync("walrus-gateway", "s3.encoding=small"));
+    }
+
+    [Theory]
+    [InlineData("walrus-node", "Walrus__Bind", "::")]
+    [InlineData("walrus-node", "Walrus__PublicUrl", "https://$(Walrus__NodeName).example")]
+    [InlineData("walrus-gateway", "Walrus__Bind", "::")]
+    [InlineData("walrus-gateway", "Walrus__JwtDecodeSecret", "own")]
+    public async Task A_setting_replaces_the_variable_of_the_chart(string name, string variable, string value) =>
+        Assert.Equal(value, ValueOf(await RenderAsync(name, $"gateways.tokenSecretName=tokens,settings.{variable}={value}"), variable));
+
+    [Fact]
+    public async Task A_rollout_waits_until_each_node_has_stayed_ready()
+    {
+        V1StatefulSet nodes = await RenderAsync("walrus-node", "");
+
+        Assert.Equal("/health/ready", nodes.Spec.Template.Spec.Containers[0].ReadinessProbe.HttpGet.Path);
+        Assert.True(nodes.Spec.MinReadySeconds > 15);
+    }
+
+    [Fact]
+    public async Task The_Azure_load_balancer_probes_a_path_that_needs_no_key()
+    {
+        V1Service[] services = await Chart.RenderAsync<V1Service>("s3.annotations.own=kept");
+        V1Service s3 = services.Single(static service => service.Name() == "walrus-s3");
+
+        Assert.Equal("/_walrus/health", s3.GetAnnotation("service.beta.kubernetes.io/azure-load-balancer-health-probe-request-path"));
+        Assert.Equal("kept", s3.GetAnnotation("own"));
+    }
+
+    private static async Task<V1StatefulSet> RenderAsync(string name, string values) =>
+        (await Chart.RenderAsync<V1StatefulSet>(values)).Single(set => set.Name() == name);
+
+    private static string ValueOf(V1StatefulSet set, string name) =>
+        Assert.Single(set.Spec.Template.Spec.Containers[0].Env, variable => variable.Name == name).Value;
+}
