@@ -25,6 +25,10 @@ internal static class PostgresSignIn
     public static NpgsqlDataSourceBuilder CreateBuilder(NpgsqlConnectionStringBuilder settings)
     {
         NpgsqlDataSourceBuilder builder = new(settings.ConnectionString);
+
+        // By default Npgsql tries Kerberos first, whose library is missing from the container image.
+        if (!settings.ShouldSerialize("GSS Encryption Mode") && Environment.GetEnvironmentVariable("PGGSSENCMODE") is null)
+            builder.ConnectionStringBuilder.GssEncryptionMode = GssEncryptionMode.Disable;
         if (HasPassword(settings) || !Logins.TryGetValue((settings.Host, settings.Port, settings.Username), out PostgresTokens? tokens))
             return builder;
 
