@@ -25,7 +25,8 @@ internal sealed class Packages(Checkout checkout)
         Checkout old = new(feed + "-source");
         Export(checkout, old.PathOf());
         Packages packages = new(old);
-        packages.Build();
+        // The baseline treats security advisories as errors, and its dependencies cannot be updated.
+        old.Dotnet("build", packages._solution, "-p:NuGetAudit=false");
         old.Dotnet("pack", packages._solution, "--no-build", "--output", old.PathOf("feed"), "-p:PackageVersion=0.0.0-0");
         Directory.Move(old.PathOf("feed"), feed);
         return feed;

@@ -49,6 +49,17 @@ jobs:
           $up.Kill($true)
           if ((Get-FileHash LICENSE).Hash -ne (Get-FileHash artifacts/read).Hash) { throw 'The blob differs from the file.' }
 
+  advisories:
+    name: Security advisories
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          dotnet-version: 10.0.x
+      - run: dotnet restore Walrus.Cloud.sln -p:FailOnAdvisories=true
+
   gate:
     name: All tests
     runs-on: ubuntu-latest
@@ -74,7 +85,7 @@ jobs:
 
   release:
     if: github.ref_type == 'tag'
-    needs: [sdk, gate]
+    needs: [sdk, advisories, gate]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     permissions:

@@ -41,8 +41,9 @@ internal static class ReleasedServer
         return program;
     }
 
-    private static Task CompileAsync(string commit, string project) =>
-        RunAsync($"{commit} does not build.", "dotnet", "build", project, "-c", "Release", "--nologo", "-v", "q", "-p:RunAnalyzers=false");
+    private static Task CompileAsync(string commit, string project) => RunAsync(
+        $"{commit} does not build.",
+        "dotnet", "build", project, "-c", "Release", "--nologo", "-v", "q", "-p:RunAnalyzers=false", "-p:NuGetAudit=false");
 
     private static async Task RunAsync(string failure, string program, params string[] arguments)
     {
