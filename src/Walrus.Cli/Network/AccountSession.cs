@@ -2,6 +2,7 @@ using Walrus.Client.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cli.Network;
@@ -19,19 +20,32 @@ internal sealed class AccountSession(Gateway gateway, Ed25519Account account, ul
     public OwnedObjects Owned { get; } = new(gateway.Ledger, account.Address);
 
     /// <summary>Executes commands on the ledger in one atomic transaction.</summary>
-    public Task<TransactionEffects> SubmitAsync(IEnumerable<Command> commands, CancellationToken cancellationToken)
-    {
-        TransactionBuilder transaction = new();
-        foreach (Command command in commands)
-            transaction.Add(command);
-        return SubmitAsync(transaction, cancellationToken);
-    }
+    public Task<TransactionEffects> SubmitAsync(IEnumerable<Command> commands, CancellationToken cancellationToken) =>
+        SubmitAsync(Combine(commands), cancellationToken);
 
     /// <inheritdoc cref="SubmitAsync(IEnumerable{Command}, CancellationToken)"/>
     public Task<TransactionEffects> SubmitAsync(TransactionBuilder transaction, CancellationToken cancellationToken)
     {
         transaction.MaxFee = maxFee;
         return _client.SubmitAsync(transaction, cancellationToken);
+    }
+
+    /// <summary>Returns the effects that the commands would have, or throws the error that they would cause.</summary>
+    public async Task<TransactionEffects> SimulateAsync(IEnumerable<Command> commands, CancellationToken cancellationToken)
+    {
+        LedgerInfo info = await gateway.Ledger.GetInfoAsync(cancellationToken);
+        ulong nonce = (await gateway.Ledger.GetAccountAsync(account.Address, limit: 1, cancellation: cancellationToken)).Nonce;
+        Transaction unsigned = Combine(commands).Build(new NetworkId(info.NetworkId), account.Address, nonce, info.Epoch.Plus(1));
+        TransactionEffects effects = await gateway.Ledger.SimulateAsync(unsigned, cancellationToken);
+        return effects.Status.AbortReason is { } abort ? throw new TransactionAbortedException(abort) : effects;
+    }
+
+    private TransactionBuilder Combine(IEnumerable<Command> commands)
+    {
+        TransactionBuilder transaction = new() { MaxFee = maxFee };
+        foreach (Command command in commands)
+            transaction.Add(command);
+        return transaction;
     }
 }
 

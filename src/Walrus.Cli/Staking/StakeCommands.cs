@@ -62,11 +62,16 @@ internal static class StakeCommands
     public static Command CreateRequest(CommandConsole console)
     {
         StakeSelection stakes = new(startsWithNode: true);
-        return stakes.AddTo(new Command("request-withdraw-stake", "Requests the withdrawal of stakes."))
+        Option<string> dryRun = Flag.Create("--dry-run", "Only check the request, and show when the stakes would leave.");
+        return stakes.AddTo(new Command("request-withdraw-stake", "Requests the withdrawal of stakes.") { dryRun })
             .Signs(console, async (session, parsed, cancellationToken) =>
             {
                 ObjectId[] ids = await stakes.FindAsync(parsed, session, cancellationToken);
-                await session.SubmitAsync(ids.Select(static id => new RequestWithdrawal(id)), cancellationToken);
+                IEnumerable<RequestWithdrawal> requests = ids.Select(static id => new RequestWithdrawal(id));
+                if (parsed.Has(dryRun))
+                    DescribeDryRun(await session.SimulateAsync(requests, cancellationToken), console.Error);
+                else
+                    await session.SubmitAsync(requests, cancellationToken);
                 return await ReportAsync(session.Gateway.Ledger, ids, cancellationToken);
             });
     }
@@ -87,16 +92,33 @@ internal static class StakeCommands
             });
     }
 
-    public static Command CreateList(CommandConsole console) =>
-        new Command("list-staked-wal", "Lists the stakes of the account.").Signs(console, async (session, _, cancellationToken) =>
+    public static Command CreateList(CommandConsole console)
+    {
+        Option<string> stakedOnly = Flag.Create("--staked-only", "Only stakes whose withdrawal has not been requested.");
+        Option<string> withdrawingOnly = Flag.Create("--withdrawing-only", "Only stakes whose withdrawal has been requested.");
+        Command command = new("list-staked-wal", "Lists the stakes of the account.") { stakedOnly, withdrawingOnly };
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(stakedOnly) is not null && result.GetResult(withdrawingOnly) is not null)
+                result.AddError($"Give either {stakedOnly.Name} or {withdrawingOnly.Name}.");
+        });
+        return command.Signs(console, async (session, parsed, cancellationToken) =>
         {
             List<JsonElement> stakes = [];
             await foreach (LedgerObjectAnswer stake in session.Owned.GetAsync(StakeSelection.StakeType, cancellationToken))
                 stakes.Add(stake.Fields);
             if (stakes.Count == 0)
                 console.Error.WriteLine($"Note: account {session.Account.Address} has no stakes.");
+            stakes.RemoveAll(stake => parsed.Has(Leaves(stake) is "" ? withdrawingOnly : stakedOnly));
             return ToReport(stakes);
         });
+    }
+
+    private static void DescribeDryRun(TransactionEffects effects, TextWriter output)
+    {
+        foreach (WithdrawalRequested request in effects.Events.Select(static item => item.Body).OfType<WithdrawalRequested>())
+            output.WriteLine($"Dry run: stake {request.ObjectId} would leave at epoch {request.Leaves}.");
+    }
 
     /// <summary>
     /// Describes the shards that the new stakes earn. Shards are assigned in proportion to the total stake, so a small stake earns none.

@@ -38,6 +38,33 @@ public sealed class StakeCommandTests(LiveNetwork network)
     }
 
     [Fact]
+    public async Task Stakes_are_filtered_by_state_and_a_dry_run_changes_nothing()
+    {
+        await using LiveNetwork own = new();
+        WalrusNetwork live = await own.GetAsync();
+        string wallet = await own.CreateWalletAsync();
+        string[] nodes = [live.Nodes[0].Id.ToString(), live.Nodes[1].Id.ToString()];
+        string[] request = ["request-withdraw-stake", nodes[0], "--wallet", wallet];
+        (await own.RunAsync("stake", "--node-ids", nodes[0], nodes[1], "--wallet", wallet)).AssertDone();
+        (await own.RunAsync([.. request, "--dry-run"])).AssertFails(1, "(EWithdrawDirectly)");
+        await live.Clock.AdvanceEpochsAsync(2);
+
+        Assert.Matches("would leave at epoch [0-9]+[.]", (await own.RunAsync([.. request, "--dry-run"])).Error);
+        Assert.Empty(await ListNodesAsync("--withdrawing-only"));
+
+        (await own.RunAsync(request)).AssertDone();
+        Assert.Equal([nodes[0]], await ListNodesAsync("--withdrawing-only"));
+        Assert.Equal([nodes[1]], await ListNodesAsync("--staked-only"));
+        (await own.RunAsync("list-staked-wal", "--staked-only", "--withdrawing-only")).AssertFails(2, "Give either");
+
+        async Task<IEnumerable<string?>> ListNodesAsync(string filter)
+        {
+            CliRun list = await own.RunAsync("list-staked-wal", filter, "--wallet", wallet, "--json");
+            return list.Json().EnumerateArray().Select(static stake => stake.GetProperty("node").GetString());
+        }
+    }
+
+    [Fact]
     public async Task Invalid_stakes_produce_helpful_errors()
     {
         string node = (await network.GetAsync()).Nodes[0].Id.ToString();
