@@ -47,6 +47,8 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
     /// <summary>The operating system's process id.</summary>
     public int Id => _process.Id;
 
+    public bool HasExited => _process.HasExited;
+
     /// <summary>All lines that the process wrote to standard output and standard error.</summary>
     public IReadOnlyCollection<string> Output => _output;
 

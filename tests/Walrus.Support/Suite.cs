@@ -61,6 +61,9 @@ public enum Suite
     /// <summary>Tests of S3 while processes are killed, and over many epochs.</summary>
     S3Faults,
 
+    /// <summary>Tests of compact buckets through conversions, restarts and the upgrade from release 1.2.</summary>
+    Compact,
+
     /// <summary>Tests that restore a backup after data loss or an intrusion.</summary>
     Backups,
 

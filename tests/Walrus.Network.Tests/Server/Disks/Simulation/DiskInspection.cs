@@ -11,24 +11,26 @@ namespace Walrus.Server.Tests.Disks.Simulation;
 /// </summary>
 internal static class DiskInspection
 {
-    private static readonly int NeededShards = new RedStuffParameters(SimulatedSite.Shards).PrimarySymbols;
+    private static readonly RedStuffParameters Parameters = new(SimulatedSite.Shards);
 
     /// <summary>
     /// Returns the largest N for which every blob survives the loss of any N disks, or -1 if a blob is already unreadable.
     /// </summary>
-    public static async Task<int> FindToleranceAsync(IEnumerable<SimulatedDisk> disks, IEnumerable<BlobId> blobs)
+    public static async Task<int> FindToleranceAsync(IEnumerable<SimulatedDisk> disks, IEnumerable<(BlobId Id, bool IsCompact)> blobs)
     {
         ILookup<BlobId, ShardIndex>[] contents = await Task.WhenAll(disks.Select(ReadPrimarySliversAsync));
         int tolerance = contents.Length - 1;
         for (int lost = 0; lost < 1 << contents.Length; lost++)
         {
             ILookup<BlobId, ShardIndex>[] left = [.. contents.Where((_, disk) => (lost >> disk & 1) == 0)];
-            if (blobs.Any(blob => left.SelectMany(disk => disk[blob]).Distinct().Count() < NeededShards))
+            if (blobs.Any(blob => left.SelectMany(disk => disk[blob.Id]).Distinct().Count() < NeededShards(blob.IsCompact)))
                 tolerance = Math.Min(tolerance, int.PopCount(lost) - 1);
         }
 
         return tolerance;
     }
+
+    private static int NeededShards(bool isCompact) => isCompact ? Parameters.SecondarySymbols : Parameters.PrimarySymbols;
 
     private static async Task<ILookup<BlobId, ShardIndex>> ReadPrimarySliversAsync(SimulatedDisk disk)
     {

@@ -10,6 +10,9 @@ public enum Accident
     Outage, Errors, Hang, Full, ReadOnly, Unplug, ToleratedLoss, Swap, Clone, Replace,
     Blank, OlderCopy, AllBlank, AllOlder, Kill, Backup, Time,
 
+    /// <summary>A full and a compact bucket swap their encodings. A simulation with this scenario stores both from the start.</summary>
+    Convert,
+
     /// <summary>All disks are lost, which ends the simulation.</summary>
     TotalLoss,
 }
@@ -35,18 +38,20 @@ internal sealed class DiskSimulation : IAsyncDisposable
     private int _tolerance;
     private bool _hasBackup;
 
-    private DiskSimulation(int seed)
+    private DiskSimulation(int seed, bool usesBothEncodings)
     {
         _random = new Random(seed);
-        _site = new SimulatedSite(disks: Pick(4, 4, 2, 6));
-        _users = new Workload(_site, seed);
+
+        // S3 does not store compact blobs on two disks, because they would not survive the loss of either.
+        _site = new SimulatedSite(disks: usesBothEncodings ? Pick(4, 4, 6) : Pick(4, 4, 2, 6));
+        _users = new Workload(_site, seed, usesBothEncodings);
         _story.Add($"Seed {seed}, with {_site.Listed.Count} disks");
     }
 
     /// <summary>Runs the scenarios in order. A failure message lists all steps up to that point.</summary>
-    public static async Task RunAsync(int seed, IEnumerable<Accident> accidents)
+    public static async Task RunAsync(int seed, Accident[] accidents)
     {
-        await using DiskSimulation simulation = new(seed);
+        await using DiskSimulation simulation = new(seed, usesBothEncodings: accidents.Contains(Accident.Convert));
         try
         {
             await simulation.RunAsync(accidents);
@@ -99,6 +104,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         Accident.Kill => KillAsync(),
         Accident.TotalLoss => LoseEverythingAsync(),
         Accident.Backup => _hasBackup ? RestoreAsync() : BackUpAsync(),
+        Accident.Convert => ConvertAsync(),
         _ => PassTimeAsync(),
     };
 
@@ -237,6 +243,14 @@ internal sealed class DiskSimulation : IAsyncDisposable
         _hasBackup = true;
     }
 
+    /// <summary>Starts conversions, which the next scenarios interrupt. An earlier backup would no longer cover the buckets.</summary>
+    private async Task ConvertAsync()
+    {
+        if (_hasBackup)
+            await RestoreAsync();
+        await _users.SwapEncodingsAsync();
+    }
+
     private async Task RestoreAsync()
     {
         Tell("restored");
@@ -248,8 +262,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
     }
 
     /// <summary>
-    /// Advances the clock, so that S3 packs and deletes files and blobs expire. This is skipped while a backup is waiting to be restored,
-    /// because the backup would then refer to deleted blobs.
+    /// Advances the clock, so that S3 packs, converts and deletes files and blobs expire. A waiting backup is restored first, because it
+    /// would then refer to deleted blobs.
     /// </summary>
     private async Task PassTimeAsync()
     {
@@ -258,6 +272,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         using HttpResponseMessage moved = await _site.Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds = 3600 });
         Assert.True(moved.IsSuccessStatusCode, await moved.Content.ReadAsStringAsync());
         await DevelopmentControls.AdvanceAsync(_site.Gateway, epochs: 1);
+        await _users.WaitForConversionsAsync();
     }
 
     /// <summary>

@@ -12,6 +12,16 @@ public sealed class DiskSimulationTests
     [InlineData(3, Accident.Unplug, Accident.Swap, Accident.Blank)]
     public Task Failures_lose_no_data_and_the_status_stays_accurate(int seed, params Accident[] accidents) =>
         DiskSimulation.RunAsync(seed, accidents);
+
+    [Theory]
+    [Suite(Suite.Compact)]
+    [InlineData(4, Accident.Kill, Accident.Blank, Accident.Outage, Accident.ToleratedLoss)]
+    [InlineData(5, Accident.Backup, Accident.Unplug, Accident.Full, Accident.Swap)]
+    [InlineData(6, Accident.Hang, Accident.OlderCopy, Accident.AllBlank, Accident.Clone)]
+    [InlineData(7, Accident.Errors, Accident.Replace, Accident.ReadOnly, Accident.AllOlder)]
+    public Task Failures_during_conversions_lose_no_data_in_either_encoding(int seed, params Accident[] accidents) =>
+        DiskSimulation.RunAsync(
+            seed, [.. accidents.SelectMany(static accident => new[] { Accident.Convert, accident }), Accident.Time, Accident.TotalLoss]);
 }
 
 /// <summary>

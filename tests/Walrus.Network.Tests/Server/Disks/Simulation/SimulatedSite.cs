@@ -91,8 +91,8 @@ internal sealed class SimulatedSite : IAsyncDisposable
 
     public Task RestoreAsync() => RunAsync("restore", "--replace");
 
-    public IReadOnlyList<BlobId> ListCertifiedBlobs() => Services.GetRequiredService<LedgerReplica>()
-        .Read(static machine => machine.CertifiedBlobs(after: (BlobId?)null, 100_000));
+    public (BlobId Id, bool IsCompact)[] ListCertifiedBlobs() => Services.GetRequiredService<LedgerReplica>().Read(
+        static machine => machine.CertifiedBlobs(after: (BlobId?)null, 100_000).Select(blob => (blob, machine.IsCompact(blob))).ToArray());
 
     public async ValueTask DisposeAsync()
     {

@@ -10,23 +10,47 @@ namespace Walrus.Server.Tests.Disks.Simulation;
 /// Simulates the users of a <see cref="SimulatedSite"/>. It stores, reads and deletes objects over HTTP and S3, and records the
 /// acknowledged changes. A request may fail, but it must never return wrong bytes, or "not found" for an acknowledged object.
 /// </summary>
-internal sealed class Workload(SimulatedSite site, int seed) : IDisposable
+internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodings = false) : IDisposable
 {
-    private const string Blobs = "/v1/blobs", Bucket = "/bucket";
+    private const string Blobs = "/v1/blobs", Bucket = "/bucket", SecondBucket = "/bucket-2";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2), Hopeless = TimeSpan.FromMinutes(1);
 
     private readonly Random _random = new(seed);
     private readonly HttpClient _http = new();
+    private readonly SocketsHttpHandler _connections = new();
     private Dictionary<string, byte[]> _acknowledged = [];
     private Dictionary<string, byte[]>? _backedUp;
 
-    private enum Request { StoreBlob, StoreExpiringBlob, PutLargeObject, PutSmallObject, Delete, Read }
+    private enum Request { StoreBlob, StoreExpiringBlob, PutLargeObject, PutSmallObject, Delete, Read, StoreCompactBlob, PutInSecondBucket }
 
     public int Count => _acknowledged.Count;
 
-    public async Task CreateBucketAsync() =>
-        Assert.Equal(HttpStatusCode.OK, (await SendAsync(HttpMethod.Put, Bucket, body: null, Hopeless)).Status);
+    public async Task CreateBucketAsync()
+    {
+        await Connect().CreateBucketAsync(Bucket[1..], isPublic: false, CancellationToken.None);
+        if (usesBothEncodings)
+            await Connect().CreateBucketAsync(SecondBucket[1..], isPublic: false, CancellationToken.None, "compact");
+    }
+
+    /// <summary>Starts a conversion in each direction, and does not wait for them.</summary>
+    public async Task SwapEncodingsAsync()
+    {
+        foreach (S3BucketBody bucket in await ListBucketsAsync())
+            await Connect().SetEncodingAsync(bucket.Name, bucket.Encoding == "full" ? "compact" : "full", CancellationToken.None);
+    }
+
+    public async Task WaitForConversionsAsync()
+    {
+        S3BucketBody[] buckets = [];
+        await Until(
+            "every blob has its bucket's encoding",
+            async () => (buckets = await ListBucketsAsync()).All(IsConverted),
+            () => string.Join<S3BucketBody>('\n', buckets));
+
+        static bool IsConverted(S3BucketBody bucket) =>
+            bucket is { Encoding: "full", Space.CompactBytes: 0 } or { Encoding: "compact", Space.FullBytes: 0 };
+    }
 
     /// <summary>Sends each kind of request once, in a random order. All must succeed.</summary>
     public async Task RunAsync()
@@ -64,11 +88,23 @@ internal sealed class Workload(SimulatedSite site, int seed) : IDisposable
     /// <summary>Discards the recorded writes since the backup, because the restore has undone them.</summary>
     public void RecordRestore() => (_acknowledged, _backedUp) = (_backedUp!, null);
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _http.Dispose();
+        _connections.Dispose();
+    }
+
+    private S3Client Connect()
+    {
+        Dictionary<string, string> s3 = new S3Probe(site.Data).Variables;
+        return new(_connections, new(s3["AWS_ENDPOINT_URL"]), s3["AWS_ACCESS_KEY_ID"], s3["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
+    }
+
+    private async Task<S3BucketBody[]> ListBucketsAsync() => (await Connect().GetStatusAsync(CancellationToken.None)).Buckets;
 
     private Request[] Draw()
     {
-        Request[] requests = Enum.GetValues<Request>();
+        Request[] requests = [.. Enum.GetValues<Request>().Where(request => usesBothEncodings || request < Request.StoreCompactBlob)];
         _random.Shuffle(requests);
         return requests;
     }
@@ -90,14 +126,18 @@ internal sealed class Workload(SimulatedSite site, int seed) : IDisposable
                 return await PutObjectAsync($"{Bucket}/{number}", Bytes.Random(number, 100_000), timeout);
             case Request.PutSmallObject:
                 return await PutObjectAsync($"{Bucket}/{number}", Bytes.Random(number, 1000), timeout);
+            case Request.PutInSecondBucket:
+                return await PutObjectAsync($"{SecondBucket}/{number}", Bytes.Random(number, 100_000), timeout);
+            case Request.StoreCompactBlob:
+                return await StoreBlobAsync(Bytes.Random(number, 1 + number % 50_000), timeout, "&encoding_type=compact");
             default:
                 return await StoreBlobAsync(Bytes.Random(number, 1 + number % 50_000), timeout);
         }
     }
 
-    private async Task<Response> StoreBlobAsync(byte[] content, TimeSpan timeout)
+    private async Task<Response> StoreBlobAsync(byte[] content, TimeSpan timeout, string options = "")
     {
-        Response response = await SendAsync(HttpMethod.Put, $"{Blobs}?epochs=50", content, timeout);
+        Response response = await SendAsync(HttpMethod.Put, $"{Blobs}?epochs=50{options}", content, timeout);
         if (!response.IsSuccess)
             return response;
         using JsonDocument json = JsonDocument.Parse(response.Body);

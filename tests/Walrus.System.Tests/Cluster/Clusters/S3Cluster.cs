@@ -1,0 +1,89 @@
+using System.Net;
+using Walrus.Client.S3;
+using Walrus.Cluster.Tests.Deployments;
+using Walrus.Cluster.Tests.Security;
+
+namespace Walrus.Cluster.Tests;
+
+/// <summary>
+/// Runs nodes and S3 gateways as the chart does, but on loopback: founded from one secret, with TLS between them, and without development
+/// controls. The nodes are the first processes, and the gateways follow.
+/// </summary>
+internal sealed class S3Cluster(string database, int nodes, int gateways) : IAsyncDisposable
+{
+    private readonly DataFolder _folder = new();
+    private readonly int _firstPort = FreePorts.Take(3 * (nodes + gateways));
+    private readonly string _secret = SecretCluster.NewSecret();
+    private readonly ServerProcessHandle?[] _processes = new ServerProcessHandle?[nodes + gateways];
+    private readonly SocketsHttpHandler _connections = new();
+
+    public string Epoch { get; init; } = "1d";
+
+    public IPAddress Bind { get; init; } = IPAddress.Loopback;
+
+    public IPAddress Address { get; init; } = IPAddress.Loopback;
+
+    private Dictionary<string, string> Credentials =>
+        new() { ["Walrus__ClusterSecret"] = _secret, ["ConnectionStrings__walrusdb"] = database };
+
+    public ServerProcessHandle this[int process] => _processes[process]!;
+
+    public S3Client ConnectS3(int gateway)
+    {
+        Dictionary<string, string> key = new S3Probe(FolderOf(nodes + gateway)).Variables;
+        Uri url = new($"http://{new IPEndPoint(Address, PortOf(nodes + gateway) + 1)}");
+        return new S3Client(_connections, url, key["AWS_ACCESS_KEY_ID"], key["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
+    }
+
+    public Task StartAllAsync(string assembly = ClusterPlan.PresentServer) =>
+        Task.WhenAll(Enumerable.Range(0, _processes.Length).Select(process => StartAsync(process, assembly)));
+
+    /// <summary>Replaces a process with one of this release, and waits for its readiness probe.</summary>
+    public async Task RestartAsync(int process)
+    {
+        if (!this[process].HasExited)
+            Assert.Equal(0, await this[process].TerminateAsync());
+        await Interlocked.Exchange(ref _processes[process], null)!.DisposeAsync();
+        await StartAsync(process, ClusterPlan.PresentServer);
+        await Until($"process {process} is ready", () => IsReadyAsync(process));
+    }
+
+    /// <summary>Probes a process. Like the kubelet, this does not verify a node's certificate.</summary>
+    public async Task<bool> IsReadyAsync(int process)
+    {
+        string url = UrlOf(process) + (process < nodes ? "/health/ready" : "/health");
+        return (await ToolRun.OfAsync("curl", "-fsk", "--noproxy", "*", "--max-time", "5", url)).ExitCode == 0;
+    }
+
+    /// <summary>Runs <c>walrus</c> against the first gateway, with the cluster's secret.</summary>
+    public Task<CommandRun> RunAsync(params string[] arguments) => CommandRun.OfAsync(Credentials, [.. arguments, "--url", UrlOf(nodes)]);
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (ServerProcessHandle process in _processes.OfType<ServerProcessHandle>())
+            await process.DisposeAsync();
+        _connections.Dispose();
+        _folder.Dispose();
+    }
+
+    private async Task StartAsync(int process, string assembly)
+    {
+        int port = PortOf(process);
+        string[] role = process < nodes
+            ? ["--roles", "node", "--node-name", $"node-{process}", "--node-port", $"{port}"]
+            : ["--roles", "gateway,s3", "--gateway-port", $"{port}", "--s3-port", $"{port + 1}", "--nodes", $"{nodes}", "--epoch", Epoch];
+        Dictionary<string, string> environment = new(Credentials)
+        {
+            ["Orleans__Endpoints__AdvertisedIPAddress"] = $"{Address}",
+            ["Orleans__Endpoints__SiloPort"] = $"{port + 2}",
+        };
+        string[] arguments = ["--data", FolderOf(process), "--bind", $"{Bind}", .. role];
+        _processes[process] = await ServerProcessHandle.StartAsync(arguments, environment, assembly: assembly);
+    }
+
+    private int PortOf(int process) => _firstPort + 3 * process;
+
+    private string UrlOf(int process) => $"{(process < nodes ? "https" : "http")}://{new IPEndPoint(Address, PortOf(process))}";
+
+    private string FolderOf(int process) => Path.Combine(_folder.Path, $"{process}");
+}

@@ -1,0 +1,27 @@
+using System.Net;
+using Walrus.Cluster.Tests.Compact;
+using Walrus.Support.Servers;
+
+namespace Walrus.Cluster.Tests.Deployments;
+
+[Suite(Suite.Deployments)]
+[Needs(Tool.Postgres)]
+public sealed class IPv6Tests(PostgresServer postgres, ITestOutputHelper output)
+{
+    [Fact]
+    public async Task Processes_with_IPv6_addresses_found_a_cluster_and_become_ready()
+    {
+        await using S3Cluster cluster = new(await postgres.CreateDatabaseAsync("ipv6"), nodes: 1, gateways: 1)
+        {
+            Bind = IPAddress.IPv6Any,
+            Address = IPAddress.IPv6Loopback,
+        };
+        await cluster.StartAllAsync();
+        await Until("both processes are ready", async () => await cluster.IsReadyAsync(0) && await cluster.IsReadyAsync(1));
+
+        TrackedBucket bucket = new("photos", cluster.ConnectS3(0), output);
+        await bucket.CreateAsync();
+        await bucket.PutAsync(100_000);
+        await bucket.AssertIntactAsync();
+    }
+}
