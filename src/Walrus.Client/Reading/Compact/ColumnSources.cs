@@ -20,7 +20,7 @@ internal sealed class ColumnSources(BlobId blob, CommitteeSnapshot committee, No
     public List<SliverSource> InOrder(SliverIndex[] columns)
     {
         (List<SliverSource> reliable, List<SliverSource> unreliable) = Partition(columns);
-        return [.. reliable, .. unreliable.OrderBy(_distrusted.Contains)];
+        return [.. reliable, .. unreliable.OrderBy(_distrusted.Contains).ThenBy(source => reputation.IsSuspect(source.Node))];
     }
 
     /// <summary>Lists only the sources whose nodes have not failed recently.</summary>

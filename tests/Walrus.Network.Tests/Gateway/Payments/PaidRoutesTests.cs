@@ -2,6 +2,7 @@ using System.Net;
 using Walrus.Client.Http;
 using Walrus.Client.Payments;
 using Walrus.Core.Identifiers;
+using Walrus.Gateway.Tests.Aggregating;
 using Walrus.Gateway.Tests.Publishing;
 
 namespace Walrus.Gateway.Tests.Payments;
@@ -18,6 +19,8 @@ public sealed class PaidRoutesTests(PaidFixture fixture)
     [InlineData("/v1/blobs/{blob}/byte-range?start=10&length=700", 700)]
     [InlineData("/v1alpha/blobs/{blob}/stream", 3_000)]
     [InlineData("/v1alpha/blobs/concat?ids={blob},{blob}", 6_000)]
+    [InlineData("/v1/blobs/{compact}", 30_000)]
+    [InlineData("/v1/blobs/{compact}/byte-range?start=10&length=700", 700)]
     [InlineData("/v1/blobs/by-quilt-patch-id/{patch}", 500)]
     [InlineData("/v1/blobs/by-quilt-id/{quilt}/a", 500)]
     public async Task Every_read_route_requires_payment(string route, int bytes)
@@ -77,6 +80,12 @@ public sealed class PaidRoutesTests(PaidFixture fixture)
             StoredQuilt quilt = await StoredQuilt.StoreAsync(Http, [("a", new byte[500]), ("b", new byte[9])], query: "?epochs=20");
             return route.Replace("{quilt}", quilt.Id, StringComparison.Ordinal)
                 .Replace("{patch}", quilt.Patches["a"], StringComparison.Ordinal);
+        }
+
+        if (route.Contains("{compact}", StringComparison.Ordinal))
+        {
+            (BlobId compact, _) = await CompactBlobReadTests.StoreAsync(fixture.Network, GatewayFixture.Bytes(route.Length, 30_000));
+            return route.Replace("{compact}", $"{compact}", StringComparison.Ordinal);
         }
 
         Testing.StoredBlob blob = await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(route.Length, 3_000), epochs: 20);

@@ -202,6 +202,10 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
         }
     }
 
+    [Theory, InlineData("0"), InlineData("-2"), InlineData("65536"), InlineData("65534")]
+    public async Task An_invalid_or_excessive_symbol_size_is_rejected(string size) =>
+        Assert.Equal(400, (await ReadSymbolsAsync(fixture.Old, $"{Pairs(fixture.Old)[0]}", $"0&symbol_size={size}")).Code);
+
     private static string Path(TestBlob blob) => $"/v1/blobs/{blob.Id}/slivers/bundle";
 
     private Task<NodeAnswer> ReadAsync(TestBlob blob, params SliverPairIndex[] pairs) =>
