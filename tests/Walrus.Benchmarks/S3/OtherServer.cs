@@ -15,13 +15,13 @@ internal static class OtherServer
     // Small objects come last, because they are packed in the background a minute later.
     private static readonly Load[] Loads =
     [
-        new("put-200k", 200 * Kilobyte, Count: 100, InFlight: 1, Goal: 3),
-        new("put-1m", Megabyte, Count: 60, InFlight: 1, Goal: 2.5),
-        new("get-1m", Megabyte, Count: 60, InFlight: 1, Goal: 1) { Passes = 5 },
-        new("put-200k-x16", 200 * Kilobyte, Count: 256, InFlight: 16, Goal: 1.3),
-        new("put-8m-x8", 8 * Mebibyte, Count: 24, InFlight: 8, Goal: 0.45),
+        new("put-200k", 200 * Kilobyte, Count: 100, InFlight: 1, Goal: 3, CompactGoal: 2),
+        new("put-1m", Megabyte, Count: 60, InFlight: 1, Goal: 2.5, CompactGoal: 1.5),
+        new("get-1m", Megabyte, Count: 60, InFlight: 1, Goal: 1, CompactGoal: 1.1) { Passes = 5 },
+        new("put-200k-x16", 200 * Kilobyte, Count: 256, InFlight: 16, Goal: 1.3, CompactGoal: 2),
+        new("put-8m-x8", 8 * Mebibyte, Count: 24, InFlight: 8, Goal: 0.45, CompactGoal: 0.8),
         new("get-8m-x8", 8 * Mebibyte, Count: 24, InFlight: 8, Goal: 0.9) { Passes = 4 },
-        new("put-100m", 100 * Megabyte, Count: 3, InFlight: 1, Goal: 2),
+        new("put-100m", 100 * Megabyte, Count: 3, InFlight: 1, Goal: 2, CompactGoal: 1.1),
         new("put-1k-x32", Kilobyte, Count: 1000, InFlight: 32, Goal: 1),
         new("get-1k-x32", Kilobyte, Count: 1000, InFlight: 32, Goal: 1) { Passes = 4 },
     ];
@@ -48,7 +48,9 @@ internal static class OtherServer
             foreach (Side side in sides)
                 await side.WarmUpAsync();
             foreach (Load load in Loads.Where(load => options.Loads.Contains(load.Name)))
-                await CompareAsync(load, sides);
+                await CompareAsync(options.IsCompact ? load with { Goal = load.CompactGoal ?? load.Goal } : load, sides);
+            if (options.IsCompact)
+                await s3.RequireCompactAsync("bench");
         }
         finally
         {
@@ -79,7 +81,7 @@ internal static class OtherServer
             $"{(load.IsRate ? '≥' : '≤')} {load.Goal} times", load.IsRate ? ratio >= load.Goal : ratio <= load.Goal);
     }
 
-    private sealed record Load(string Name, int Bytes, int Count, int InFlight, double Goal)
+    private sealed record Load(string Name, int Bytes, int Count, int InFlight, double Goal, double? CompactGoal = null)
     {
         /// <summary>The number of times that each object is read in a round.</summary>
         public int Passes { get; init; } = 1;

@@ -9,9 +9,11 @@ namespace Walrus.Benchmarks.S3;
 /// Measures reads from disk with zero, three and six of ten nodes down, and while a replaced node heals. The measurements alternate with
 /// those of MinIO under equivalent drive failures. The content is random, and all reads are verified.
 /// </summary>
-internal sealed class Outages(OutageSide ours, OutageSide minio)
+internal sealed class Outages(OutageSide ours, OutageSide minio, S3BenchmarkOptions options)
 {
     private const int Rounds = 3, Megabyte = 1_000_000, Mebibyte = 1 << 20;
+    private const double CompactHealingFloor = 0.5;
+    private const string Heal = "heal", HealInUse = "heal-in-use";
 
     // The first two rounds are not counted, because a node's second read fills the page cache. Later reads behave like the first.
     private const int UncountedRounds = 2;
@@ -23,23 +25,28 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
 
     private static readonly Load[] Loads =
     [
-        new("get 1 MB", Unit.Median, Whole(Small), InFlight: 1, Floor: 1.2, FloorWithThreeGone: 1.5),
-        new("get 8 MiB × 8", Unit.Rate, Whole(Parts), InFlight: 8, Floor: 0.9, FloorWithThreeGone: 0.6),
-        new("get 100 MB", Unit.Median, Whole(Large), InFlight: 1, Floor: 1.4, FloorWithThreeGone: 1.5),
-        new("64 KiB of 100 MB", Unit.Processor, Ranges(64 << 10, every: 3 * Megabyte), InFlight: 1, FloorWithThreeGone: 2.5),
-        new("download tool, ranges of 8 MiB × 10", Unit.Rate, Ranges(8 * Mebibyte, every: 8 * Mebibyte), InFlight: 10),
-        new("video player, ranges of 1 MiB in order", Unit.Rate, Ranges(Mebibyte, every: Mebibyte), InFlight: 1),
+        new("get-1m", Unit.Median, Whole(Small), InFlight: 1, Full: new(1.2, 1.5), Compact: new(1.1, null)),
+        new("get-8m-x8", Unit.Rate, Whole(Parts), InFlight: 8, Full: new(0.9, 0.6)),
+        new("get-100m", Unit.Median, Whole(Large), InFlight: 1, Full: new(1.4, 1.5), Compact: new(1.1, 1.5)),
+        new("range-64k", Unit.Processor, Ranges(64 << 10, every: 3 * Megabyte), InFlight: 1, Full: new(null, 2.5)),
+        new("range-8m-x10", Unit.Rate, Ranges(8 * Mebibyte, every: 8 * Mebibyte), InFlight: 10),
+        new("range-1m-in-order", Unit.Rate, Ranges(Mebibyte, every: Mebibyte), InFlight: 1),
     ];
 
     private readonly ConcurrentQueue<string> _minioPaths = [];
 
     private enum Unit { Median, Rate, Processor }
 
+    public static IEnumerable<string> LoadNames => [.. Loads.Select(static load => load.Name), Heal, HealInUse];
+
+    private IEnumerable<Load> ChosenLoads => Loads.Where(load => options.Loads.Contains(load.Name));
+
     public static async Task MeasureAsync(S3UnderTest s3)
     {
         S3BenchmarkOptions options = s3.Options;
         using ThinS3Client client = new(options.Other!, OtherServer.Credentials!.Value.KeyId, OtherServer.Credentials.Value.Secret);
-        await new Outages(new WalrusSide(s3), new MinioSide(client, options.OtherProcess!.Value, options.OtherDrives!)).RunAsync(s3.Server);
+        MinioSide minio = new(client, options.OtherProcess!.Value, options.OtherDrives!);
+        await new Outages(new WalrusSide(s3), minio, options).RunAsync(s3);
     }
 
     private static Read[] Whole(ObjectSet set) => [.. Enumerable.Range(0, set.Count).Select(index => new Read(set, index, Part: null))];
@@ -51,23 +58,29 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
         select new Read(Large, index, start..Math.Min(start + length, Large.Bytes)),
     ];
 
-    private async Task RunAsync(ServerUnderTest server)
+    private async Task RunAsync(S3UnderTest s3)
     {
         await minio.Client.PutAsync($"/{minio.Bucket}");
         try
         {
             foreach (ObjectSet set in (ObjectSet[])[Small, Parts, Large])
                 await StoreAsync(set);
-            server.ResetPeakMemory();
-            await CompareAsync("", static load => load.Floor);
+            if (options.IsCompact)
+                await s3.RequireCompactAsync(ours.Bucket);
+            s3.Server.ResetPeakMemory();
+            await CompareAsync("", static floors => floors.NoneGone);
             await WithoutAsync(ours, Downloads.Failing[..3], async () =>
             {
                 await WithoutAsync(
-                    minio, Downloads.Failing[..3], () => CompareAsync("three gone: ", static load => load.FloorWithThreeGone));
-                await WithoutAsync(ours, Downloads.Failing[3..], MeasureWithSixGoneAsync);
+                    minio, Downloads.Failing[..3], () => CompareAsync("three gone: ", static floors => floors.ThreeGone));
+                if (!options.IsCompact)
+                    await WithoutAsync(ours, Downloads.Failing[3..], MeasureWithSixGoneAsync);
             });
-            S3Benchmark.Print("peak memory during the reads", $"{server.PeakMemory() / Megabyte} MB", "", "", isMet: true);
-            await CompareHealingAsync();
+            S3Benchmark.Print("peak memory during the reads", $"{s3.Server.PeakMemory() / Megabyte} MB", "", "", isMet: true);
+            if (options.Loads.Contains(Heal))
+                await CompareHealingAsync();
+            if (options.Loads.Contains(HealInUse))
+                await CompareUseWhileHealingAsync();
         }
         finally
         {
@@ -78,8 +91,9 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
 
     private async Task StoreAsync(ObjectSet set)
     {
+        byte[][] contents = set.Contents;
         foreach (OutageSide side in (OutageSide[])[ours, minio])
-            await Ratios.RepeatAsync(set.Count, set.InFlight, index => PutAsync(side, set.KeyOf(index), set.Contents[index]));
+            await Ratios.RepeatAsync(set.Count, set.InFlight, index => PutAsync(side, set.KeyOf(index), contents[index]));
     }
 
     private Task PutAsync(OutageSide side, string key, byte[] content)
@@ -104,13 +118,13 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
         }
     }
 
-    private async Task CompareAsync(string state, Func<Load, double?> floorOf)
+    private async Task CompareAsync(string state, Func<Floors, double?> floorOf)
     {
-        foreach (Load load in Loads)
+        foreach (Load load in ChosenLoads)
         {
             Figure[] medians = await MeasureInTurnsAsync(load, ours, minio);
             double ratio = medians[0].Value / medians[1].Value;
-            double? floor = floorOf(load);
+            double? floor = floorOf(options.IsCompact ? load.Compact : load.Full);
             string goal = floor is null ? "" : $"{(load.Unit == Unit.Rate ? '≥' : '≤')} {floor} times";
             bool isMet = floor is null || (load.Unit == Unit.Rate ? ratio >= floor : ratio <= floor);
             S3Benchmark.Print($"{state}{load}", $"{medians[0]}, {ratio:F2} times", $"MinIO: {medians[1]}", goal, isMet);
@@ -119,7 +133,7 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
 
     private async Task MeasureWithSixGoneAsync()
     {
-        foreach (Load load in Loads)
+        foreach (Load load in ChosenLoads)
             S3Benchmark.Print($"six gone: {load}", $"{(await MeasureInTurnsAsync(load, ours))[0]}", "MinIO cannot read", "", isMet: true);
     }
 
@@ -157,13 +171,25 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
         async Task TimeAsync(int index) => times[index] = await S3UnderTest.TimeAsync(() => load.Reads[index].SendAsync(side));
     }
 
-    /// <summary>Measures healing on an idle server, and then while a client alternates between writing and reading 1 MB.</summary>
     private async Task CompareHealingAsync()
     {
         double megabytes = new[] { Small, Parts, Large }.Sum(static set => (double)set.Bytes * set.Count) / Megabyte;
-        double rate = megabytes / (await HealAsync(ours, 0, null)).TotalSeconds;
-        double minioRate = megabytes / (await HealAsync(minio, 0, null)).TotalSeconds;
-        S3Benchmark.Print("healing, MB of objects a second", $"{rate:F0}, {rate / minioRate:F2} times", $"MinIO: {minioRate:F0}", "", true);
+        List<TimeSpan> times = [], minioTimes = [];
+        foreach (int index in (int[])[0, 5, 7])
+        {
+            times.Add(await HealAsync(ours, index, null));
+            minioTimes.Add(await HealAsync(minio, index, null));
+        }
+
+        double rate = 1000 * megabytes / S3Benchmark.MedianMs(times), minioRate = 1000 * megabytes / S3Benchmark.MedianMs(minioTimes);
+        S3Benchmark.Print(
+            "healing, MB of objects a second", $"{rate:F0}, {rate / minioRate:F2} times", $"MinIO: {minioRate:F0}",
+            options.IsCompact ? $"≥ {CompactHealingFloor} times" : "", rate >= CompactHealingFloor * minioRate);
+    }
+
+    /// <summary>Measures a client that alternates between writing and reading 1 MB while a node heals.</summary>
+    private async Task CompareUseWhileHealingAsync()
+    {
         S3Benchmark.Print("put and get 1 MB while healing, median ms", await UseAsync(ours), $"MinIO: {await UseAsync(minio)}", "", true);
 
         async Task<string> UseAsync(OutageSide side)
@@ -188,7 +214,7 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
     private static async Task<TimeSpan> HealAsync(OutageSide side, int index, Func<Task>? meanwhile)
     {
         using CancellationTokenSource limit = new(TimeSpan.FromSeconds(90));
-        using PeriodicTimer tick = new(TimeSpan.FromMilliseconds(100));
+        using PeriodicTimer tick = new(TimeSpan.FromMilliseconds(meanwhile is null ? 25 : 100));
         side.Uncache();
         await side.ReplaceAsync(index);
         while (!await side.IsHealingAsync(index))
@@ -201,7 +227,7 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
 
     private sealed record ObjectSet(int Bytes, int Count, int InFlight)
     {
-        public byte[][] Contents { get; } = [.. Enumerable.Range(0, Count).Select(_ => RandomNumberGenerator.GetBytes(Bytes))];
+        public byte[][] Contents => field ??= [.. Enumerable.Range(0, Count).Select(_ => RandomNumberGenerator.GetBytes(Bytes))];
 
         public string KeyOf(int index) => $"{Bytes}-{index}";
     }
@@ -211,7 +237,10 @@ internal sealed class Outages(OutageSide ours, OutageSide minio)
         public Task SendAsync(OutageSide side) => side.Client.ReadAsync($"/{side.Bucket}/{Set.KeyOf(Index)}", Set.Contents[Index], Part);
     }
 
-    private sealed record Load(string Name, Unit Unit, Read[] Reads, int InFlight, double? Floor = null, double? FloorWithThreeGone = null)
+    /// <summary>The goals as ratios to MinIO.</summary>
+    private readonly record struct Floors(double? NoneGone, double? ThreeGone);
+
+    private sealed record Load(string Name, Unit Unit, Read[] Reads, int InFlight, Floors Full = default, Floors Compact = default)
     {
         public override string ToString() =>
             $"{Name}, {Unit switch { Unit.Median => "median ms", Unit.Rate => "a second", _ => "processor ms" }}";

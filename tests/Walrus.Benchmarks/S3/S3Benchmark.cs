@@ -19,6 +19,7 @@ internal static class S3Benchmark
         ["baseline"] = Ratios.MeasureBaselineAsync,
         ["other"] = OtherServer.MeasureAsync,
         ["outages"] = Outages.MeasureAsync,
+        ["short"] = ShortReads.MeasureAsync,
         ["healing"] = Healing.MeasureLargeAsync,
         ["distant"] = Healing.MeasureDistantAsync,
         ["downloads"] = Downloads.CompareAsync,

@@ -20,7 +20,10 @@ internal sealed record S3BenchmarkOptions
 
     public int? OtherProcess { get; private init; }
 
-    public string[] Loads { get; private init; } = OtherServer.LoadNames;
+    public string[] Loads { get; private init; } = AllLoads;
+
+    /// <summary>Whether the bucket is compact. The goals are then those for MinIO with three parity drives.</summary>
+    public bool IsCompact { get; init; }
 
     public string Server { get; private init; } = Path.Combine(AppContext.BaseDirectory, "Walrus.Server.dll");
 
@@ -35,6 +38,8 @@ internal sealed record S3BenchmarkOptions
     public int UploadGigabytes { get; private init; } = 3;
 
     public int Port { get; private init; } = 20_000 + Environment.ProcessId % 500 * 20;
+
+    private static string[] AllLoads => [.. OtherServer.LoadNames.Union(Outages.LoadNames)];
 
     public static S3BenchmarkOptions Parse(string[] args)
     {
@@ -56,7 +61,8 @@ internal sealed record S3BenchmarkOptions
     private static S3BenchmarkOptions Apply(S3BenchmarkOptions options, string[] pair) => pair switch
     {
         ["--rows", string rows] => options with { Rows = Choose(rows, S3Benchmark.Rows.Keys) },
-        ["--loads", string loads] => options with { Loads = Choose(loads, OtherServer.LoadNames) },
+        ["--loads", string loads] => options with { Loads = Choose(loads, AllLoads) },
+        ["--encoding", string encoding] => options with { IsCompact = Choose(encoding, ["compact", "full"]) is ["compact"] },
         ["--other", string url] => options with { Other = Url(url) },
         ["--other-drives", string folder] => options with { OtherDrives = folder },
         ["--other-pid", string number] => options with { OtherProcess = Number(number) },
@@ -70,7 +76,7 @@ internal sealed record S3BenchmarkOptions
         _ => throw new ArgumentException(
             $"Unknown option '{string.Join(' ', pair)}'. These take a value each: "
             + "--rows, --other, --other-drives, --other-pid, --loads, --server, --baseline, --aws, "
-            + "--folder, --shards, --upload-gb, --port."),
+            + "--encoding, --folder, --shards, --upload-gb, --port."),
     };
 
     private static int Number(string text) =>

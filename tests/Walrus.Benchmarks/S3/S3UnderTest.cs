@@ -24,7 +24,7 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
         try
         {
             S3UnderTest s3 = new(server, options, ReadVariables(folder));
-            await s3.PutAsync("/bench");
+            await s3.CreateBucketAsync("bench", options.IsCompact ? "compact" : "full");
 
             // Take the first catalog snapshot now, so that it does not run during the measurement.
             (await s3.SendAsync(HttpMethod.Post, "/_walrus/snapshot")).Dispose();
@@ -43,7 +43,15 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
 
     /// <summary>Starts a second server with the release that <c>--baseline</c> specifies.</summary>
     public Task<S3UnderTest> StartBaselineAsync() =>
-        StartAsync(Options.Baseline!, Path.Combine(Server.Folder, "baseline"), Options.Port + 15, Options);
+        StartAsync(Options.Baseline!, Path.Combine(Server.Folder, "baseline"), Options.Port + 15, Options with { IsCompact = false });
+
+    /// <summary>Throws if any put has fallen back to a full blob, because the figures would then not describe compact blobs.</summary>
+    public async Task RequireCompactAsync(string bucket)
+    {
+        S3StatusBody status = await GetStatusAsync();
+        if (status.Buckets.Single(found => found.Name == bucket).Space is not { FullBytes: 0, CompactBytes: > 0 })
+            throw new InvalidOperationException($"The bucket '{bucket}' does not consist of compact blobs. {status.Fallback}");
+    }
 
     /// <summary>Stores 1 KB objects under new keys, or under the specified key. Returns the duration of each request.</summary>
     public async Task<TimeSpan[]> StoreSmallAsync(int count, int inFlight, string? key = null)
@@ -80,9 +88,10 @@ internal class ThinS3Client(Uri endpoint, string keyId, string secret) : IDispos
 
     /// <summary>Sends a request and returns as soon as the response headers arrive. Throws if the status is not successful.</summary>
     public async Task<HttpResponseMessage> SendAsync(
-        HttpMethod method, string path, HttpContent? body = null, Dictionary<string, string>? query = null, Range? part = null)
+        HttpMethod method, string path, HttpContent? body = null, Dictionary<string, string>? query = null, Range? part = null,
+        Dictionary<string, string>? headers = null)
     {
-        Dictionary<string, string> headers = new() { ["x-amz-content-sha256"] = SignatureV4.UnsignedPayload };
+        headers = new(headers ?? []) { ["x-amz-content-sha256"] = SignatureV4.UnsignedPayload };
         if (part is { } range)
             headers["range"] = $"bytes={range.Start.Value}-{range.End.Value - 1}";
         using HttpRequestMessage request = _signer.CreateRequest(method, path, query, headers);
@@ -94,6 +103,9 @@ internal class ThinS3Client(Uri endpoint, string keyId, string secret) : IDispos
     }
 
     public async Task PutAsync(string path, HttpContent? body = null) => (await SendAsync(HttpMethod.Put, path, body)).Dispose();
+
+    public async Task CreateBucketAsync(string name, string encoding) =>
+        (await SendAsync(HttpMethod.Put, $"/{name}", headers: new() { ["x-walrus-encoding"] = encoding })).Dispose();
 
     public async Task ReadAsync(string path, byte[] content, Range? part = null)
     {
