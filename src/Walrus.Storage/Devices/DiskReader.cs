@@ -29,6 +29,9 @@ internal sealed class DiskReader
     // The maximum number of concurrent reads on the disk. Each read occupies a thread.
     private const int MaxUnderWay = 8;
 
+    // Tiny pieces are read as a batch if there are this many, and they are this far apart on average.
+    private const int MinSparsePieces = 8, MinSparseDistance = 16 << 10;
+
     private static readonly int Page = Environment.SystemPageSize;
 
     private readonly SemaphoreSlim _slots = new(MaxUnderWay);
@@ -50,15 +53,25 @@ internal sealed class DiskReader
     /// <inheritdoc cref="IStorageFile.TryReadScatteredAsync"/>
     public async ValueTask<bool> TryReadScatteredAsync(SafeFileHandle file, IReadOnlyList<(long Offset, Memory<byte> Target)> pieces)
     {
-        // A direct read transfers whole pages, which is wasteful for tiny pieces.
-        int length = pieces.Sum(static piece => piece.Target.Length);
-        if (length <= MaxShortRead || length < (long)pieces.Count * Page)
+        if (!IsWorthBatching(pieces))
             return false;
 
         // The pieces of one read enter the cache together, so checking the first is enough.
         return SystemCalls.IsCached(file, pieces[0].Offset, pieces[0].Target.Length) == false
             && !IsPopular(file, pieces[0].Offset)
             && await RunOnDiskThreadAsync(() => TryReadDirect(file, pieces));
+    }
+
+    /// <summary>
+    /// A direct read transfers whole pages, which is wasteful for tiny pieces that share pages. Tiny pieces that are far apart need a disk
+    /// request each in any case, and a batch submits those together without blocking the caller.
+    /// </summary>
+    private static bool IsWorthBatching(IReadOnlyList<(long Offset, Memory<byte> Target)> pieces)
+    {
+        int length = pieces.Sum(static piece => piece.Target.Length);
+        if (length > MaxShortRead && length >= (long)pieces.Count * Page)
+            return true;
+        return pieces.Count >= MinSparsePieces && pieces[^1].Offset - pieces[0].Offset >= (long)pieces.Count * MinSparseDistance;
     }
 
     /// <summary>Counts a long read that needs the disk, and returns whether it should fill the cache.</summary>

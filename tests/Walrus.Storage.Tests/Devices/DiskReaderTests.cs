@@ -98,6 +98,7 @@ public sealed class DiskReaderTests : IDisposable
     [Theory]
     [InlineData(2, 70_000)]
     [InlineData(70, 66_000)]
+    [InlineData(30, 1022)]
     public async Task Scattered_reads_bypass_the_page_cache(int count, int length)
     {
         (long Offset, Memory<byte> Target)[] pieces = Pieces(count, length);
@@ -109,7 +110,8 @@ public sealed class DiskReaderTests : IDisposable
     [Fact]
     public async Task Scattered_reads_are_declined_for_tiny_repeated_or_cached_pieces()
     {
-        Assert.False(await _reader.TryReadScatteredAsync(_file, Pieces(70, 1000)));
+        Assert.False(await _reader.TryReadScatteredAsync(_file, Pieces(70, 1000, distance: 2000)));
+        Assert.False(await _reader.TryReadScatteredAsync(_file, Pieces(5, 1000)));
         Assert.True(await _reader.TryReadScatteredAsync(_file, Pieces(2, 70_000)));
         Assert.False(await _reader.TryReadScatteredAsync(_file, Pieces(2, 70_000)));
         RandomAccess.Read(_file, new byte[_bytes.Length], 0);
@@ -134,8 +136,8 @@ public sealed class DiskReaderTests : IDisposable
     }
 
     /// <summary>Creates evenly spaced pieces, the last of which ends at the end of the file.</summary>
-    private (long Offset, Memory<byte> Target)[] Pieces(int count, int length) =>
-        [.. Enumerable.Range(1, count).Select(index => (_bytes.Length - length - (count - index) * 70_001L, new byte[length].AsMemory()))];
+    private (long Offset, Memory<byte> Target)[] Pieces(int count, int length, long distance = 70_001) =>
+        [.. Enumerable.Range(1, count).Select(index => (_bytes.Length - length - (count - index) * distance, new byte[length].AsMemory()))];
 
     private async Task AssertReadsAsync(int offset, int length)
     {
