@@ -48,9 +48,14 @@ internal static class OtherServer
             foreach (Side side in sides)
                 await side.WarmUpAsync();
             foreach (Load load in Loads.Where(load => options.Loads.Contains(load.Name)))
+            {
+                // Earlier objects are deleted, because merging them in the background would slow down both servers.
+                foreach (Side side in sides)
+                    await side.DeleteObjectsAsync();
                 await CompareAsync(options.IsCompact ? load with { Goal = load.CompactGoal ?? load.Goal } : load, sides);
-            if (options.IsCompact)
-                await s3.RequireCompactAsync("bench");
+                if (options.IsCompact)
+                    await s3.RequireCompactAsync("bench");
+            }
         }
         finally
         {
@@ -131,11 +136,18 @@ internal static class OtherServer
                 load.IsRead ? client.ReadAsync(paths[index], contents[index]) : PutAsync(paths[index], contents[index]);
         }
 
-        public async Task DeleteBucketAsync()
+        public async Task DeleteObjectsAsync()
         {
             string[] paths = [.. _paths];
+            _paths.Clear();
+            _readable.Clear();
             await Ratios.RepeatAsync(
                 paths.Length, inFlight: 16, async index => (await client.SendAsync(HttpMethod.Delete, paths[index])).Dispose());
+        }
+
+        public async Task DeleteBucketAsync()
+        {
+            await DeleteObjectsAsync();
             (await client.SendAsync(HttpMethod.Delete, $"/{bucket}")).Dispose();
         }
 

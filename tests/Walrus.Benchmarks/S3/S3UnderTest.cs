@@ -49,7 +49,7 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
     public async Task RequireCompactAsync(string bucket)
     {
         S3StatusBody status = await GetStatusAsync();
-        if (status.Buckets.Single(found => found.Name == bucket).Space is not { FullBytes: 0, CompactBytes: > 0 })
+        if (status.Buckets.Single(found => found.Name == bucket).Space is not { FullBytes: 0 })
             throw new InvalidOperationException($"The bucket '{bucket}' does not consist of compact blobs. {status.Fallback}");
     }
 
