@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
+using Walrus.Client.Http;
+using Walrus.Client.Reading;
 
 namespace Walrus.Client.Tests.Network;
 
@@ -43,6 +45,11 @@ internal sealed class FaultyWay(HttpMessageHandler inner, TimeProvider time) : D
             case NodeFault.Hang:
                 await HangAsync(cancellationToken);
                 break;
+            case NodeFault.Busy:
+                return new HttpResponseMessage(HttpStatusCode.TooManyRequests);
+            case NodeFault.Paused:
+                ErrorEnvelope held = new(ErrorStatus.Unavailable, "UNAVAILABLE", ErrorDomains.Storage, HeldRead.Message);
+                return new HttpResponseMessage(HttpStatusCode.ServiceUnavailable) { Content = new ByteArrayContent(held.ToJsonUtf8()) };
             case NodeFault.Fail:
                 return new HttpResponseMessage(HttpStatusCode.InternalServerError);
             case NodeFault.ResetBundles when isBundle:

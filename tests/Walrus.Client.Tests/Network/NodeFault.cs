@@ -37,4 +37,10 @@ internal enum NodeFault
 
     /// <summary>One byte of every bundle of symbols is corrupted, but whole slivers are correct.</summary>
     LieInSymbols,
+
+    /// <summary>The node is overloaded.</summary>
+    Busy,
+
+    /// <summary>The node holds reads for a storage challenge.</summary>
+    Paused,
 }

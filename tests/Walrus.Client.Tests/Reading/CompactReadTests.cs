@@ -136,6 +136,29 @@ public sealed class CompactReadTests : ReadingNetwork
     }
 
     [Fact]
+    public async Task A_busy_node_is_retried_a_few_times_if_it_cannot_be_replaced()
+    {
+        Network.Break(NodeFault.Refuse, 0, 1, 2);
+        Network.Break(NodeFault.Busy, 3);
+        await Assert.ThrowsAsync<BlobUnavailableException>(() => Network.PumpAsync(OpenAsync(range: null)));
+
+        int earlier = Network.Ways[3].Requests;
+        Task<long> read = CostOfAsync(range: null);
+        await Network.PumpUntilAsync(() => Network.Ways[3].Requests > earlier);
+        Network.Break(NodeFault.None, 3);
+        await Network.PumpAsync(read);
+    }
+
+    [Fact]
+    public async Task A_read_that_nodes_hold_for_a_challenge_is_recognized_as_held()
+    {
+        Network.Break(NodeFault.Paused, Enumerable.Range(0, 10));
+        BlobUnavailableException held = await Assert.ThrowsAsync<BlobUnavailableException>(() => Network.PumpAsync(OpenAsync(range: null)));
+        Assert.True(HeldRead.Explains(held));
+        Assert.Equal(Network.Start, Network.Time.GetUtcNow());
+    }
+
+    [Fact]
     public async Task With_four_nodes_wiped_the_error_names_them()
     {
         await CostOfAsync(range: null);

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Compact;
 using Walrus.Core.Identifiers;
@@ -8,9 +10,9 @@ namespace Walrus.Client.Reading;
 /// <summary>Collects columns of a compact blob from all their holders. Each read has an instance, and makes one call at a time.</summary>
 internal sealed class CompactFetcher(VerifiedBlobMetadata metadata, ColumnSources sources, ColumnDownloader downloader, TimeProvider time)
 {
-    private const int MaxNamedNodes = 10;
+    private const int MaxNamedNodes = 10, MaxRetries = 3;
 
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3), RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly CompactGeometry _geometry = metadata.Geometry;
 
@@ -76,21 +78,50 @@ internal sealed class CompactFetcher(VerifiedBlobMetadata metadata, ColumnSource
     private async Task FillAsync(Query query, CancellationToken cancellationToken)
     {
         List<SliverSource> known = sources.InOrder(MissingFrom(query.Columns));
-        if (await RunAsync(query, known, cancellationToken).ConfigureAwait(false))
+        if (await RunWithRetriesAsync(query, known, cancellationToken).ConfigureAwait(false))
             return;
 
         SliverSource[] discovered = await DiscoverAsync(MissingFrom(query.Columns), known, cancellationToken).ConfigureAwait(false);
         sources.AddDiscovered(discovered);
-        if (!await RunAsync(query, discovered, cancellationToken).ConfigureAwait(false))
+        if (!await RunWithRetriesAsync(query, discovered, cancellationToken).ConfigureAwait(false))
             throw new BlobUnavailableException(metadata.BlobId, DescribeShortage(query.Columns), query.Failures);
+    }
+
+    /// <summary>Retries busy nodes if the others have too few columns. With a third of the shards down, every node is needed.</summary>
+    private async Task<bool> RunWithRetriesAsync(Query query, IEnumerable<SliverSource> candidates, CancellationToken cancellationToken)
+    {
+        for (int attempt = 1; !await RunAsync(query, candidates, cancellationToken).ConfigureAwait(false); attempt++)
+        {
+            if (query.BusyNodes.IsEmpty || attempt > MaxRetries)
+                return false;
+            candidates = [.. candidates.Where(source => query.BusyNodes.ContainsKey(source.Node.NodeId))];
+            await Task.Delay(attempt * RetryDelay, time, cancellationToken).ConfigureAwait(false);
+        }
+
+        return true;
+    }
+
+    private async Task<IReadOnlyList<FetchedSliver>> FetchAsync(
+        Query query, CommitteeMember node, SliverIndex[] columns, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await downloader.GetAsync(node, columns, query.Columns.Rows, query.Verifies, cancellationToken).ConfigureAwait(false);
+        }
+        catch (StorageNodeRefusedException busy) when (busy is { HttpStatus: 429 or 503, Envelope: not { Message: HeldRead.Message } })
+        {
+            query.BusyNodes[node.NodeId] = true;
+            throw;
+        }
     }
 
     private Task<bool> RunAsync(Query query, IEnumerable<SliverSource> candidates, CancellationToken cancellationToken)
     {
+        query.BusyNodes.Clear();
         int bytes = downloader.BytesPerColumn(query.Columns.Rows, query.Verifies);
         SliverRequests<FetchedSliver> requests = new(query.Columns.ByIndex, query.Needed, candidates, time)
         {
-            Fetch = (node, columns, stop) => downloader.GetAsync(node, columns, query.Columns.Rows, query.Verifies, stop),
+            Fetch = (node, columns, stop) => FetchAsync(query, node, columns, stop),
             IndexOf = static column => column.Sliver.Index,
             SliversPerRequest = ColumnDownloader.ColumnsPerRequest(bytes),
             SlowAfter = downloader.SlowAfter(bytes),
@@ -136,5 +167,8 @@ internal sealed class CompactFetcher(VerifiedBlobMetadata metadata, ColumnSource
         public TimeSpan? Patience { get; init; }
 
         public List<StorageNodeException> Failures { get; } = [];
+
+        /// <summary>The nodes that were overloaded in the latest attempt. A pause for a challenge is left to the caller.</summary>
+        public ConcurrentDictionary<ObjectId, bool> BusyNodes { get; } = new();
     }
 }
