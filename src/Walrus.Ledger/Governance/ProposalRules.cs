@@ -48,6 +48,7 @@ internal static class ProposalRules
         Save(context, proposal with { HolderVotes = proposal.HolderVotes.Add(position.Id, command.Support) });
         context.Emit(new HolderVoted(context.Now, proposal.Id, position.Id, position.Principal, command.Support));
         MoveClockIfPassed(context, proposal.Id);
+        BeginGradualExpiryIfPassed(context, proposal.Id);
     }
 
     /// <summary>Whether a position is active in an epoch.</summary>

@@ -123,6 +123,20 @@ public sealed class GradualExpiryTests
         ledger.CheckReplay();
     }
 
+    [Fact]
+    public void A_stake_holder_can_cast_the_deciding_vote()
+    {
+        TestLedger ledger = Create(Make.Genesis(nodes: 4, shards: 12).With(Feature.CompactBlobs));
+        ObjectId proposal = ledger.Propose(0, new GovernedChange.Activate(Feature.GradualExpiry));
+        ledger.Ok(ledger.NodeAccounts[1], new VoteWithStake(ledger.FirstStake(1).Id, proposal, false));
+        ledger.Vote(proposal, true, 0, 1, 2);
+        Assert.False(ledger.Machine.IsActive(Feature.GradualExpiry));
+
+        ledger.Ok(ledger.NodeAccounts[3], new VoteWithStake(ledger.FirstStake(3).Id, proposal, true));
+
+        Assert.True(ledger.Machine.IsActive(Feature.GradualExpiry));
+    }
+
     private static TestLedger Create(Genesis genesis)
     {
         TestLedger ledger = new(genesis);
