@@ -114,7 +114,7 @@ public sealed partial class LedgerMachine
         RoundPlan? plan = schedule.Rounds > 0 && sample.Plan(schedule, round: 0) is { Windows: > 0 } held ? held : null;
         int count = plan?.Windows ?? Math.Max(schedule.Windows(round: 0, certified), Challenges.ChallengeSchedule.FewestWindows);
         ChallengeWindows windows = new(seed, Epoch, certified, count);
-        return ([.. windows.All.SelectMany(_indexes.CertifiedWithin).Distinct().Order()], plan?.AllowedMs);
+        return ([.. windows.All.SelectMany(_indexes.CertifiedWithin).Distinct().Where(IsCertified).Order()], plan?.AllowedMs);
     }
 
     /// <summary>Returns the reason why the ledger would refuse a node's <see cref="DeclareRepair"/> now, or null if it would not.</summary>

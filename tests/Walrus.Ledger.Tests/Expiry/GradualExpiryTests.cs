@@ -47,6 +47,7 @@ public sealed class GradualExpiryTests
 
         Assert.NotNull(Machine.State.Blobs.Find(blob));
         Assert.Null(Machine.FindBlob(blob));
+        Assert.Empty(Machine.BlobsAskedBy(default));
         AvailabilityStatement proven = AvailabilityStatement.Of(blob, Machine.ProveAvailability(blob).Value, Machine.Head.Header);
         Assert.Equal(BlobAvailability.Absent, proven.Availability);
 
