@@ -81,12 +81,15 @@ internal sealed class CapacityVoter(
         return capacity / 10 * 9;
     }
 
-    /// <summary>Whether <c>--capacity</c> has changed. If its former value is unknown, it may only raise the vote.</summary>
+    /// <summary>Whether <c>--capacity</c> has changed. If its former value is unknown, it never lowers an operator's vote.</summary>
     private bool IsNewOption(string node, ulong vote)
     {
         if ((ulong?)options.Capacity is not { } option || option == vote)
             return false;
-        return (_lastOption.Find(node) ?? FindInitialVote(node)) is { } former ? option != former : option > vote;
+        if (_lastOption.Find(node) is { } former)
+            return option != former;
+        ulong? initial = FindInitialVote(node);
+        return option != initial && (vote == initial || option > vote);
     }
 
     private void RecordOption(string node)

@@ -162,7 +162,7 @@ public sealed class DiskTests : IAsyncDisposable
         await RestartAsync([.. Disks("a"), "--capacity", $"{given}"]);
         await Gateway.WaitForAsync(
             "the option counts",
-            static status => status.Nodes.Select(static node => (ulong)node.CapacityBytes).ToArray() is [given, given, given, given]);
+            static status => status.Nodes.Select(static node => (ulong)node.CapacityBytes).ToArray() is [own, given, given, given]);
     }
 
     [Fact]
