@@ -77,10 +77,12 @@ public sealed partial class LedgerMachine
         var other => other,
     };
 
-    /// <summary>Like <see cref="FindObject"/>, but for surveys. Of large attributes, an owned blob may have only the labels.</summary>
+    /// <summary>Like <see cref="FindObject"/>, but for surveys. Of large attributes, a blob may have only the labels.</summary>
     internal LedgerObject? PeekObject(ObjectId id) => _state.Objects.Find(id) switch
     {
         BlobObject { Attributes.Detached: not null } blob => blob with { Attributes = blob.Attributes.Labels },
+        SharedBlob { Blob.Attributes.Detached: { } detached } shared =>
+            shared with { Blob = shared.Blob with { Attributes = detached.Labels } },
         var other => other,
     };
 

@@ -35,6 +35,7 @@ public sealed class LargeAttributeTests
         _ledger.CertifyPooled(_ledger.Developer, pooled, pool);
         stored.Follow(_ledger);
 
+        Assert.Null(Assert.IsType<SharedBlob>(stored.PeekObject(shared)).Blob.Attributes!.Find("large"));
         Assert.InRange(_store.ReadBytes + _store.WrittenBytes - before, 1, Large.Length / 2);
         Assert.Equal(Large, stored.FindBlobObject(shared)!.Attributes!.Find("large"));
         Assert.Equal(_ledger.Machine.StateHash(), _ledger.OpenOn(_store).StateHash());
