@@ -83,6 +83,8 @@ internal static class AdoptRulesCommand
         output.WriteLine(tallies.TrueForAll(static tally => ShardWeights.IsQuorum(tally.ShardsInFavor, tally.Shards))
             ? "That is enough. The votes are counted when this epoch ends, and the rules apply after the time lock, by default one epoch."
             : "More than two thirds are needed. Ask the other operators to run this command before this epoch ends.");
+        if (tallies.Exists(static tally => tally.Feature == Feature.GradualExpiry))
+            output.WriteLine($"{Feature.GradualExpiry} has no time lock, and applies as soon as it has enough votes.");
     }
 
     private static void WriteJson(Utf8JsonWriter json, List<Tally> tallies)

@@ -27,7 +27,8 @@ internal sealed class ExpiryGuard(NetworkClock clock)
         if (machine.IsActive(Feature.GradualExpiry) || machine.NextCommittee is null || !HasTooManyEnding(machine))
             return null;
         return $"Epoch {machine.Epoch} cannot end, because at least {Limit} blobs would expire in one block, which needs more memory than "
-            + "this process has. Run `walrus node adopt-rules --keys DIR` to spread their expiry over many blocks.";
+            + "this process has. Run `walrus node adopt-rules --keys DIR` to spread their expiry over many blocks, "
+            + "or give the processes more memory.";
     }
 
     private bool HasTooManyEnding(LedgerMachine machine)
