@@ -129,7 +129,8 @@ internal sealed partial class RepairPass(
         {
             if (range.Scope == RepairScope.Full && IsCompact(blob))
                 return outcome with { WasComplete = true, IsOutOfScope = true };
-            if (node.Store.HoldsAll(replica, blob, repair.Cursor.Shards))
+            // The ledger still lists ended blobs until gradual expiry has removed them.
+            if (node.Store.HoldsAll(replica, blob, repair.Cursor.Shards) || !IsCertified(blob))
                 return outcome with { WasComplete = true };
             outcome = outcome with { Lacking = node.Store.ListIncompleteShards(replica, blob, repair.Cursor.Shards) };
             IReadOnlyList<ShardIndex> rebuilt = await Task.Run(() => rebuilder.CompleteAsync(node, blob, CancellationToken.None));
