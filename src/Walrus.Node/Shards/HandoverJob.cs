@@ -11,7 +11,6 @@ using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Queries;
-using Walrus.Storage.Slivers;
 
 namespace Walrus.Grains.Nodes.Shards;
 
@@ -81,8 +80,8 @@ internal sealed class HandoverJob(
         IReadOnlyList<CertifiedBlob> page = replica.Read(machine => machine.CompactBlobs(from, PageSize));
         foreach (CertifiedBlob blob in page)
         {
-            bool isHeld = shards.Any(shard => node.Store.ContainsSliver(new SliverKey(blob.BlobId, shard.Index, Axis.Primary)));
-            if (isHeld && !await IsConfirmedAsync(blob.BlobId, owner, committee, cancellationToken))
+            // This includes blobs that the store does not list, because their columns may be on a disk that is temporarily missing.
+            if (!await IsConfirmedAsync(blob.BlobId, owner, committee, cancellationToken))
                 return blob.BlobId;
             Array.ForEach(shards, shard => shard.Position = Math.Max(shard.Position, blob.Position + 1));
         }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
@@ -50,10 +51,22 @@ public sealed class CompactMovesTests
         await network.Clock.AdvanceEpochsAsync(1, Test);
         await Until("the handover waits for the absent node", () => handover.Obstacle?.Contains($"{absent.Name} does not") == true);
 
+        // The former owner's columns disappear for a while, as they do when one of its disks is unmounted.
+        Dictionary<SliverKey, byte[]> unmounted = [];
+        foreach (SliverKey key in handover.Unconfirmed.Select(old => column with { Shard = old.Index }))
+        {
+            using IMemoryOwner<byte>? stored = await former.Store.ReadSliverAsync(key, Test);
+            Assert.NotNull(stored);
+            unmounted[key] = stored.Memory.ToArray();
+            await former.Store.DeleteSliverAsync(key, Test);
+        }
+
         await newcomer.Store.DeleteSliverAsync(column, Test);
         await absent.StartAsync();
         await Until("the handover waits for the blob", () => handover.Obstacle?.Contains($"{blob.Id}") == true);
-        Assert.True(former.Store.ContainsSliver(column));
+        Assert.False(handover.IsConfirmed(column.Shard));
+        foreach ((SliverKey key, byte[] bytes) in unmounted)
+            await former.Store.PutSliverAsync(key, bytes, Test);
 
         // The current owners are left with one column too few, so readers and healers need a former owner.
         var others = network.Nodes.SkipLast(1).SelectMany(node => NodeMonitor.Member(network, node.Index).Shards, ValueTuple.Create);
