@@ -77,6 +77,8 @@ internal sealed record RepairCursor
             Current = range with { From = blob.Position + 1, Blobs = Math.Max(1, range.Blobs - counted) },
             Lacking = Lacking.Union(blob.Lacking),
         };
+        if (range is { IsLost: true, Scope: RepairScope.Compact } && blob is { Failure: null, Lacking.Count: > 0 })
+            next = next.ForgetCompactLosses();
         return blob.Failure is null
             ? next with { Done = Done + counted }
             : next.Postpone(RepairRange.Of(blob.Position) with { IsLost = blob.IsLost, Scope = blob.RetryScope });
@@ -124,6 +126,16 @@ internal sealed record RepairCursor
             Done = (long)reader.U64(),
         };
     }
+
+    /// <summary>
+    /// Treats all compact blobs as recoverable again. When one of them is rebuilt, nodes have returned, and the rest is an ordinary repair
+    /// that must be declared and reported as such.
+    /// </summary>
+    private RepairCursor ForgetCompactLosses() => this with
+    {
+        Current = Current! with { IsLost = false },
+        Later = Later.ConvertAll(static range => range.Scope == RepairScope.Compact ? range with { IsLost = false } : range),
+    };
 
     private static ImmutableSortedSet<ShardIndex> ReadShards(ref BcsReader reader) =>
         [.. reader.Vector(static (ref BcsReader source) => new ShardIndex(source.U16()))];

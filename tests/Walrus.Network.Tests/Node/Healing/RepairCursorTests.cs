@@ -1,3 +1,4 @@
+using Walrus.Core.Identifiers;
 using Walrus.Node.Healing;
 
 namespace Walrus.Node.Tests.Healing;
@@ -27,6 +28,19 @@ public sealed class RepairCursorTests
             cursor = cursor.Postpone(RepairRange.Of((ulong)position) with { IsLost = position < lost });
 
         Assert.Equal(owedUntil, RepairCursor.FromBytes(cursor.ToBytes())!.Settle().OwedUntil);
+    }
+
+    [Fact]
+    public void Compact_blobs_no_longer_count_as_lost_once_one_of_them_is_rebuilt()
+    {
+        RepairRange lost = new(From: 0, Until: 10, Blobs: 10) { IsLost = true, Scope = RepairScope.Compact };
+        RepairCursor cursor = new() { Current = lost, Later = [lost with { From = 20, Until = 30 }] };
+        Assert.False(cursor.Advance(new BlobOutcome(0) { WasComplete = true }).CanProgress);
+
+        RepairCursor resumed = cursor.Advance(new BlobOutcome(0) { Lacking = [new ShardIndex(1)] });
+
+        Assert.False(resumed.Current!.IsLost);
+        Assert.False(Assert.Single(resumed.Later).IsLost);
     }
 
     [Fact]
