@@ -34,7 +34,7 @@ internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, Ledge
         {
             IsAtRisk = true,
             Consequence = "The status counts the shards that lack them as incomplete.",
-            Remedy = "Bring back any missing disks. Otherwise delete these blobs, or let them expire.",
+            Remedy = "Bring back any missing disks and nodes. Otherwise delete these blobs, or let them expire.",
         };
     }
 
