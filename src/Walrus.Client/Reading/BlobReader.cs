@@ -135,7 +135,8 @@ public sealed class BlobReader
         BlobRead read = new(metadata, fetcher, _rebuilds, _work, _options, _time, wanted, range is null ? check : null);
 
         // The first window of a compact blob already shows whether enough nodes respond.
-        Task quorumProbe = metadata.IsCompact ? Task.CompletedTask : _quorumProbe.RequireEnoughAsync(metadata, committee, cancellationToken);
+        Task quorumProbe =
+            metadata.IsCompact ? Task.CompletedTask : _quorumProbe.RequireEnoughAsync(metadata, committee, cancellationToken);
         try
         {
             await read.StartAsync(cancellationToken).ConfigureAwait(false);

@@ -10,11 +10,7 @@ using Walrus.Core.Slivers;
 namespace Walrus.Client.Writing;
 
 /// <summary>One of the two slivers of a pair.</summary>
-internal readonly record struct SliverSlot(SliverPairIndex Pair, Axis Axis)
-{
-    /// <summary>Both slivers of a pair.</summary>
-    public static SliverSlot[] Of(SliverPairIndex pair) => [new(pair, Axis.Primary), new(pair, Axis.Secondary)];
-}
+internal readonly record struct SliverSlot(SliverPairIndex Pair, Axis Axis);
 
 /// <summary>
 /// The slivers of some pairs in native memory, framed as entries of a <see cref="SliverBundle"/>, so that sending them copies nothing.
