@@ -78,10 +78,13 @@ internal sealed partial class StoreExecutor(
         ResourceOperation operation = step.Space is null ? FromScratch : new ResourceOperation.ReuseStorage(store.EncodedLength);
         _purchase = new Purchase(registered, operation, StoreTransactions.CostOf(effects));
         _progress = new StoreProgress(new BlobRegistration(registered));
+        _uploadStartedAt = null;
     }
 
     private async Task UploadAsync(StoreStep.Upload step, CancellationToken cancellationToken)
     {
+        if (_progress.Registration != step.Registration)
+            _uploadStartedAt = null;
         _progress = new StoreProgress(step.Registration);
         try
         {
