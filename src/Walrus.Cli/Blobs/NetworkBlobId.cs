@@ -11,13 +11,26 @@ namespace Walrus.Cli.Blobs;
 internal static class NetworkBlobId
 {
     /// <exception cref="CommandFailedException">The file cannot be read, or is too large for a blob of this network.</exception>
-    public static BlobId Compute(string path, LedgerInfo network, CommandConsole console, CancellationToken cancellationToken)
+    public static BlobId Compute(string path, LedgerInfo network, CommandConsole console, CancellationToken cancellationToken) =>
+        Compute(path, [EncodingType.RS2], network, console, cancellationToken)[0];
+
+    /// <summary>Computes every id under which the file may be stored. The id of the full blob comes first.</summary>
+    /// <exception cref="CommandFailedException">The file cannot be read, or is too large for a blob of this network.</exception>
+    public static BlobId[] ComputeAll(string path, LedgerInfo network, CommandConsole console, CancellationToken cancellationToken) =>
+        Compute(path, [EncodingType.RS2, EncodingType.Compact], network, console, cancellationToken);
+
+    private static BlobId[] Compute(
+        string path, EncodingType[] encodings, LedgerInfo network, CommandConsole console, CancellationToken cancellationToken)
     {
         RedStuffParameters parameters = Gateway.ParametersOf(network);
         using BlobFile file = BlobFile.Open(path, console);
         RequireFit(path, file.Source, parameters);
-        using ProgressLine? progress = ProgressLine.Start(console, "Computing the blob id", file.Source.Length);
-        return new BlobEncoder(parameters).ComputeMetadata(file.Source, Work.Options(progress, cancellationToken)).BlobId;
+        return Array.ConvertAll(encodings, encoding =>
+        {
+            using ProgressLine? progress = ProgressLine.Start(console, "Computing the blob id", file.Source.Length);
+            BlobEncoder encoder = new(parameters) { EncodingType = encoding };
+            return encoder.ComputeMetadata(file.Source, Work.Options(progress, cancellationToken)).BlobId;
+        });
     }
 
     /// <summary>Checks that a file fits in one blob.</summary>

@@ -46,19 +46,33 @@ internal static class BlobStatusCommand
         {
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             string? path = parsed.GetValue(file);
-            BlobId id = path is null
-                ? await gateway.Ledger.ResolveBlobAsync(parsed.GetValue(named) ?? parsed.GetValue(blob)!, cancellationToken)
-                : NetworkBlobId.Compute(path, network.Info, console, cancellationToken);
+            BlobId[] ids = path is null
+                ? [await gateway.Ledger.ResolveBlobAsync(parsed.GetValue(named) ?? parsed.GetValue(blob)!, cancellationToken)]
+                : NetworkBlobId.ComputeAll(path, network.Info, console, cancellationToken);
             _ = Quantity.TryParseDuration(parsed.GetValue(timeout) ?? DefaultTimeout, out TimeSpan nodeTimeout);
             using NodeConnections nodes = new(console, network.Info, nodeTimeout);
-            BlobStatus status = await new BlobStatusSurvey(nodes.Clients, Gateway.ParametersOf(network.Info))
-                .AskAsync(network.Info.Members, id, cancellationToken)
-                ?? throw new CommandFailedException(
-                    "Too few storage nodes gave the same answer.", "`walrus health` shows which are down. To wait longer, use --timeout.");
+            BlobStatusSurvey survey = new(nodes.Clients, Gateway.ParametersOf(network.Info));
+            (BlobId id, BlobStatus status) = await FindStatusAsync(survey, network, ids, cancellationToken);
             Epoch? until = await FindEndAsync(gateway, id, status, network, cancellationToken);
             BlobEnd? past = status is BlobStatus.Nonexistent ? await gateway.Ledger.TryFindPastEndAsync(id, cancellationToken) : null;
             return ToReport(id, path, status, network, until, past);
         });
+    }
+
+    /// <summary>Returns the status of the first blob that exists, or of the first blob if none does.</summary>
+    private static async Task<(BlobId Id, BlobStatus Status)> FindStatusAsync(
+        BlobStatusSurvey survey, NetworkDetails network, BlobId[] ids, CancellationToken cancellationToken)
+    {
+        foreach (BlobId id in ids)
+        {
+            BlobStatus status = await survey.AskAsync(network.Info.Members, id, cancellationToken)
+                ?? throw new CommandFailedException(
+                    "Too few storage nodes gave the same answer.", "`walrus health` shows which are down. To wait longer, use --timeout.");
+            if (status is not BlobStatus.Nonexistent)
+                return (id, status);
+        }
+
+        return (ids[0], new BlobStatus.Nonexistent());
     }
 
     /// <summary>Finds the blob's end epoch. Storage nodes do not report it for deletable blobs.</summary>

@@ -110,13 +110,13 @@ internal sealed class DeletionSearch(AccountSession session, NetworkDetails netw
         ? FindBlobAsync(blob, cancellationToken)
         : FindObjectAsync(ObjectId.Parse(id), cancellationToken);
 
-    /// <summary>Finds all blob objects that have a file's content.</summary>
+    /// <summary>Finds all blob objects that have a file's content, in either encoding.</summary>
     public Task<Deletion> FindFileAsync(string path, CancellationToken cancellationToken) =>
-        FindBlobAsync("file", path, NetworkBlobId.Compute(path, network.Info, console, cancellationToken), cancellationToken);
+        FindBlobAsync("file", path, NetworkBlobId.ComputeAll(path, network.Info, console, cancellationToken), cancellationToken);
 
     /// <summary>Finds all objects of a blob.</summary>
     public Task<Deletion> FindBlobAsync(BlobId blob, CancellationToken cancellationToken) =>
-        FindBlobAsync("blobId", blob.ToString(), blob, cancellationToken);
+        FindBlobAsync("blobId", blob.ToString(), [blob], cancellationToken);
 
     /// <summary>Finds a single blob object.</summary>
     public async Task<Deletion> FindObjectAsync(ObjectId id, CancellationToken cancellationToken)
@@ -125,11 +125,16 @@ internal sealed class DeletionSearch(AccountSession session, NetworkDetails netw
         return Create("objectId", id.ToString(), found?.BlobId, found is null ? [] : [found], "There is no such blob object.");
     }
 
-    private async Task<Deletion> FindBlobAsync(string named, string name, BlobId blob, CancellationToken cancellationToken)
+    private async Task<Deletion> FindBlobAsync(string named, string name, BlobId[] ids, CancellationToken cancellationToken)
     {
         List<LedgerBlob> owned = [];
-        await foreach (LedgerBlob found in session.Owned.GetBlobsAsync(blob, cancellationToken))
-            owned.Add(found);
+        foreach (BlobId id in ids)
+        {
+            await foreach (LedgerBlob found in session.Owned.GetBlobsAsync(id, cancellationToken))
+                owned.Add(found);
+        }
+
+        BlobId blob = owned is [var first, ..] ? first.BlobId : ids[0];
         return Create(named, name, blob, owned, "The account owns no blob object with this blob id.");
     }
 

@@ -28,6 +28,22 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
+    public async Task A_compact_blob_is_found_and_deleted_by_its_file()
+    {
+        string wallet = await network.CreateWalletAsync();
+        string file = _folder.Write("both.txt", "in both encodings"u8.ToArray());
+        (await network.RunAsync("store", file, "--encoding", "compact", "--wallet", wallet)).AssertDone();
+        JsonElement owned = (await network.RunAsync("list-blobs", "--wallet", wallet, "--json")).Json()[0];
+
+        JsonElement status = (await network.RunAsync("blob-status", "--file", file, "--json")).Json();
+        Assert.Equal(owned.GetProperty("blobId").GetString(), status.GetProperty("blobId").GetString());
+
+        (await network.RunAsync("store", file, "--wallet", wallet)).AssertDone();
+        JsonElement deletion = (await network.RunAsync("delete", "--files", file, "--yes", "--json", "--wallet", wallet)).Json()[0];
+        Assert.Equal(2, deletion.GetProperty("deletedBlobs").GetArrayLength());
+    }
+
+    [Fact]
     public async Task A_compact_file_has_the_id_and_the_size_that_were_computed()
     {
         string wallet = await network.CreateWalletAsync();
