@@ -67,9 +67,11 @@ internal sealed record Prices(LedgerInfo Info, RedStuffParameters Encoding, Epoc
         ? end
         : throw new WalrusException(WalrusError.Refused, $"Cannot keep it until epoch {end}: the network is in epoch {Calendar.Current}.");
 
-    public ulong EncodedSize(long size) => (ulong)Encoding.EncodedLength(Math.Min(size, Encoding.MaxBlobSize));
+    public ulong EncodedSize(long size, EncodingType type = EncodingType.RS2) =>
+        (ulong)Encoding.EncodedLength(Math.Min(size, Encoding.MaxBlobSize), type);
 
-    public ulong OfExtension(long size, uint epochs) => Pricing.Storage(Info.StoragePrice, EncodedSize(size), epochs);
+    public ulong OfExtension(long size, uint epochs, EncodingType type = EncodingType.RS2) =>
+        Pricing.Storage(Info.StoragePrice, EncodedSize(size, type), epochs);
 
     public ulong OfStore(long size, uint epochs) =>
         OfExtension(size, epochs) + Pricing.WriteFee(Info.WritePrice, EncodedSize(size)) + StoreFee;

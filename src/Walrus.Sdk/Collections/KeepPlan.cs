@@ -1,6 +1,7 @@
 using Walrus.Client.Buffers;
 using Walrus.Client.Collections;
 using Walrus.Client.Json;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Publishing;
@@ -38,7 +39,7 @@ internal sealed class KeepPlan
     {
         public bool NeedsCopy => Owned is null && Holding?.Kept is null;
 
-        public UInt128 CostAt(Prices prices) => Funds + prices.OfExtension(Blob.Size, Epochs) + prices.StoreFee;
+        public UInt128 CostAt(Prices prices) => Funds + prices.OfExtension(Blob.Size, Epochs, EncodingOf(Holding)) + prices.StoreFee;
     }
 
     /// <summary>The epoch at whose start the funds run out.</summary>
@@ -124,7 +125,8 @@ internal sealed class KeepPlan
     {
         if (holding.Kept is { } kept)
         {
-            UInt128 needed = keeping.FundsFor(prices.EncodedSize(blob.Size), EpochsBetween(new Epoch(kept.EndEpoch), until));
+            ulong encodedSize = prices.EncodedSize(blob.Size, EncodingOf(holding));
+            UInt128 needed = keeping.FundsFor(encodedSize, EpochsBetween(new Epoch(kept.EndEpoch), until));
             return needed > kept.Funds.Value ? new Step(blob, holding, Owned: null, Epochs: 0, needed - kept.Funds.Value) : null;
         }
 
@@ -141,9 +143,11 @@ internal sealed class KeepPlan
     {
         Epoch limit = prices.Calendar.Current.Plus(prices.Info.MaxEpochsAhead);
         uint epochs = Math.Min(EpochsBetween(end, until), EpochsBetween(end, limit));
-        UInt128 funds = keeping.FundsFor(prices.EncodedSize(blob.Size), EpochsBetween(end.Plus(epochs), until));
+        UInt128 funds = keeping.FundsFor(prices.EncodedSize(blob.Size, EncodingOf(holding)), EpochsBetween(end.Plus(epochs), until));
         return new Step(blob, holding, owned, epochs, funds);
     }
+
+    private static EncodingType EncodingOf(HoldingBody? holding) => EncodingNames.Find(holding?.EncodingType) ?? EncodingType.RS2;
 
     private static uint EpochsBetween(Epoch start, Epoch end) => end > start ? end.Value - start.Value : 0;
 
@@ -174,7 +178,8 @@ internal sealed class KeepPlan
     /// </summary>
     private async Task CopyAsync(Step step, CancellationToken cancellationToken)
     {
-        StoreOptions options = new() { Permanent = true, Epochs = CopyEpochs(_prices), IsVerbatim = true };
+        StoreOptions options =
+            new() { Permanent = true, Epochs = CopyEpochs(_prices), Encoding = EncodingOf(step.Holding), IsVerbatim = true };
         if (_blobs.Length > 1)
             options = options with { ContentType = step.Blob == _blobs[^1] ? PublishedObjects.RootType : PublishedObjects.PartType };
         if (step.Holding!.Owned is [var first, ..])

@@ -233,6 +233,19 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         await Assert.ThrowsAsync<ArgumentException>(() => client.StoreQuiltAsync([], new() { Encoding = EncodingType.Compact }, Test));
     }
 
+    [Fact]
+    public async Task Keeping_a_blob_copies_it_in_its_encoding_and_funds_only_its_size()
+    {
+        using WalrusClient client = Network.CreateClient(new WalrusClientOptions { Account = await Network.CreateAccountAsync() });
+        // This takes one unit of storage as a compact blob, and two as a full blob.
+        WalrusBlob blob = await client.StoreAsync(GatewayFixture.Bytes(14, 400_000), new() { Encoding = EncodingType.Compact }, Test);
+        Epoch until = Committee.Epoch.Plus(2 * Network.Genesis.MaxEpochsAhead);
+
+        CollectionStatus status = await client.Collections.KeepUntilAsync(blob.BlobId, until, Test);
+
+        Assert.Equal(until, status.Kept!.EndEpoch);
+    }
+
     private static Task<FallbackOutcome> StoreOrFallBackAsync(TestPublisher gateway, byte[] bytes) =>
         gateway.Publisher.StoreCompactOrFullAsync(new MemoryBlobSource(bytes), Request, gateway.Publisher.Now(), Test);
 
