@@ -9,8 +9,8 @@ namespace Walrus.Node.Lifecycle;
 /// <summary>Identifies the ledger and the stores for which a node's cursors are valid. It is saved with the repair cursor.</summary>
 /// <param name="Head">The ledger's newest block.</param>
 /// <param name="Stores">A marker for each disk that identifies the state of its store.</param>
-/// <param name="Upkeep">The progress of expiry and auditing.</param>
-internal sealed record CursorRecord(BlockHeader Head, StoreMark[] Stores, MaintenanceCursor Upkeep)
+/// <param name="Maintenance">The progress of expiry and auditing.</param>
+internal sealed record CursorRecord(BlockHeader Head, StoreMark[] Stores, MaintenanceCursor Maintenance)
 {
     private const byte Version = 2;
 
@@ -31,9 +31,9 @@ internal sealed record CursorRecord(BlockHeader Head, StoreMark[] Stores, Mainte
         writer.U8(Version);
         writer.Value(Head);
         writer.Vector(Stores, WriteMark);
-        writer.U64(Upkeep.NextEvent);
-        WriteAudit(writer, Upkeep.Held);
-        WriteAudit(writer, Upkeep.Owed);
+        writer.U64(Maintenance.NextEvent);
+        WriteAudit(writer, Maintenance.Held);
+        WriteAudit(writer, Maintenance.Owed);
         return writer.ToArray();
     }
 

@@ -19,7 +19,7 @@ internal sealed class NodeCursors(
 {
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
 
-    private (byte[]? Repair, MaintenanceCursor? Upkeep) _saved;
+    private (byte[]? Repair, MaintenanceCursor? Maintenance) _saved;
     private Guid _savedStore;
     private long _savedAt;
 
@@ -34,7 +34,7 @@ internal sealed class NodeCursors(
 
     // A disk that has failed cannot be flushed.
     private bool HasMoved =>
-        (maintenance.Cursor != _saved.Upkeep || !repair.Save().SequenceEqual(_saved.Repair)) && node.DiskFailure is null;
+        (maintenance.Cursor != _saved.Maintenance || !repair.Save().SequenceEqual(_saved.Repair)) && node.DiskFailure is null;
 
     /// <summary>
     /// Resumes from the saved cursors. They are discarded after a ledger restore, because other blobs are then at the saved positions.
@@ -52,7 +52,7 @@ internal sealed class NodeCursors(
 
         repair.Restored = memory.State.Restored;
         Stores.Resume(saved?.Stores);
-        await maintenance.ResumeAsync(saved?.Upkeep, memory.State.Restored, memory.State.GraceEndMs);
+        await maintenance.ResumeAsync(saved?.Maintenance, memory.State.Restored, memory.State.GraceEndMs);
         IsResumed = true;
     }
 
@@ -61,10 +61,10 @@ internal sealed class NodeCursors(
     public async Task SaveAsync(Guid? store = null)
     {
         StoreMark[] before = Stores.TakeMarks();
-        (byte[]? Repair, MaintenanceCursor Upkeep) cursors = (repair.Save(), maintenance.Cursor!);
+        (byte[]? Repair, MaintenanceCursor Maintenance) cursors = (repair.Save(), maintenance.Cursor!);
         await node.Store.FlushAsync();
         BlockHeader head = replica.Read(static machine => machine.Head.Header);
-        memory.State.Cursors = new CursorRecord(head, Stores.Advance(before), cursors.Upkeep).ToBytes();
+        memory.State.Cursors = new CursorRecord(head, Stores.Advance(before), cursors.Maintenance).ToBytes();
         memory.State.Repair = cursors.Repair;
         memory.State.StoreId = store ?? memory.State.StoreId;
         await memory.WriteStateAsync();

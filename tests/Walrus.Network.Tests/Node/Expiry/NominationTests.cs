@@ -104,7 +104,7 @@ public sealed class NominationTests
         await resting.SettleAsync();
         await resting.Store.PutMetadataAsync(Unknown, Bytes, Test);
         await resting.Store.SetEndAsync(Unknown, new Epoch(2), Test);
-        await resting.Upkeep.ResumeAsync(resting.Upkeep.Cursor, restored: new Epoch(1));
+        await resting.Maintenance.ResumeAsync(resting.Maintenance.Cursor, restored: new Epoch(1));
 
         await resting.Network.Clock.AdvanceEpochsAsync(1, Test);
         await Until("it has a later end", () => resting.Store.FindEnd(Unknown) == new Epoch(3));

@@ -48,7 +48,7 @@ public sealed class RestingCostTests
         Assert.InRange(resting.Store.GetStatistics().Blobs, 501, 999);
         confirmed.Set();
 
-        await Until("the job has done the rest", () => resting.Store.GetStatistics().Blobs == 500 && !resting.Upkeep.HasMore);
+        await Until("the job has done the rest", () => resting.Store.GetStatistics().Blobs == 500 && !resting.Maintenance.HasMore);
         Assert.All(blobs[..500], blob => Assert.Equal(7u, resting.Store.FindEnd(blob.Blob)!.Value.Value));
         resting.OnCall = null;
     }
@@ -70,7 +70,7 @@ public sealed class RestingCostTests
         WalrusNetwork network = resting.Network;
         await Until("the empty store is scrubbed", () => resting.Get<NodeScrubs>().Of(resting.Node).State.Ended is not null);
         await resting.FillAsync(blobs, epochs: 10);
-        await resting.Upkeep.RecheckAsync();
+        await resting.Maintenance.RecheckAsync();
         await resting.SettleAsync();
 
         await resting.RestartAsync();

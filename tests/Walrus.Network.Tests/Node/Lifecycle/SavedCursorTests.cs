@@ -84,8 +84,8 @@ public sealed class SavedCursorTests
         for (int seed = 0; seed < 5000; seed++)
             await resting.Store.PutMetadataAsync(new BlobId(Content.Of(seed, 32)), new byte[1], Test);
         BlobId first = resting.Store.ListBlobs(after: null, limit: 1)[0];
-        await resting.Upkeep.RecheckAsync();
-        await Until("the audit has begun", () => resting.Upkeep.Cursor!.Held.After is not null);
+        await resting.Maintenance.RecheckAsync();
+        await Until("the audit has begun", () => resting.Maintenance.Cursor!.Held.After is not null);
         // A node saves its cursors when it enters an epoch.
         await resting.Network.Clock.AdvanceEpochsAsync(1, Test);
         await resting.Store.SetEndAsync(first, new Epoch(99), Test);
@@ -105,7 +105,8 @@ public sealed class SavedCursorTests
         await resting.SettleAsync();
         await resting.Store.DeleteBlobAsync(blob, Test);
 
-        await resting.Upkeep.ResumeAsync(resting.Upkeep.Cursor! with { Owed = new AuditCursor(Due: new Epoch(1)) }, restored: default);
+        await resting.Maintenance.ResumeAsync(
+            resting.Maintenance.Cursor! with { Owed = new AuditCursor(Due: new Epoch(1)) }, restored: default);
 
         await NodeMonitor.EventuallyHoldsAsync(resting.Network, 0, blob);
     }

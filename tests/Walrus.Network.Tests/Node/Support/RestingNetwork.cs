@@ -41,7 +41,7 @@ internal sealed class RestingNetwork : IAsyncDisposable, IAggregateVerifier
 
     public LocalNode Node => Get<LocalNodes>().All[0];
 
-    public NodeMaintenance Upkeep => Get<NodeMaintenanceRegistry>().For(Node);
+    public NodeMaintenance Maintenance => Get<NodeMaintenanceRegistry>().For(Node);
 
     public INodeGrain Grain => Get<IGrainFactory>().GetGrain<INodeGrain>(Node.Name);
 
@@ -75,7 +75,7 @@ internal sealed class RestingNetwork : IAsyncDisposable, IAggregateVerifier
         await OpenStoreAsync();
         Network.ReplaceStore(0, wrap?.Invoke(Store) ?? Store);
         await Network.RestartSiloAsync(0);
-        await Until("the node follows the ledger", () => Upkeep.Cursor is not null);
+        await Until("the node follows the ledger", () => Maintenance.Cursor is not null);
     }
 
     public async Task OpenStoreAsync()
@@ -95,9 +95,9 @@ internal sealed class RestingNetwork : IAsyncDisposable, IAggregateVerifier
     {
         await Grain.WakeAsync();
         do
-            await Upkeep.AuditAsync(Test);
-        while (Upkeep.IsAuditing || Upkeep.HasMore);
-        return Get<NodeHealers>().For(Node) is { Backlog: 0, Repair.Cursor.Left: 0 } && !Upkeep.NeedsWake();
+            await Maintenance.AuditAsync(Test);
+        while (Maintenance.IsAuditing || Maintenance.HasMore);
+        return Get<NodeHealers>().For(Node) is { Backlog: 0, Repair.Cursor.Left: 0 } && !Maintenance.NeedsWake();
     });
 
     /// <summary>Certifies tiny blobs quickly in a network of one node, and returns them with their objects.</summary>
