@@ -112,6 +112,8 @@ internal sealed partial class BlobGrain(LedgerReplica replica, ILedgerOrderer le
             return unreported;
         if (facts.FindPermanentCopy() is { } copy)
             return copy;
+
+        // A store that deletes its registration when it gives up must not share that registration with another store.
         if (terms.NeedsOwnRegistration || facts.FindOwned() is not { } owned)
             return null;
 

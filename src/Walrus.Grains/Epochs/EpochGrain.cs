@@ -33,7 +33,8 @@ internal interface IChallengeRounds : IGrainWithIntegerKey
 /// <item>Halfway through the epoch, the grain ends the voting. The ledger selects the next committee by stake, and sets its prices.</item>
 /// <item>
 /// Near the end, the nodes pause reads and reveal their nonces. Once a quorum has done so, the grain opens a round of the challenge, which
-/// fixes the questions. The nodes commit to their answers, and dispute wrong ones. An epoch has up to three rounds.
+/// fixes the questions. They depend on the nonces and on a preimage, which is the next secret in a hash chain that only the network's
+/// founder can compute. The nodes commit to their answers, and dispute wrong ones. An epoch has up to three rounds.
 /// </item>
 /// <item>At the end, the grain changes the epoch. The ledger pays the shards that were proven, and the next committee takes over.</item>
 /// </list>
@@ -103,6 +104,7 @@ internal sealed partial class EpochGrain(
 
     private async Task EndVotingAsync()
     {
+        // The challenge counts the blobs when voting ends, so the ledger must first remove those that expired with the previous epoch.
         if (!replica.Read(static machine => machine.IsExpiring))
             await SubmitAsync(new VotingEnd());
     }
@@ -113,6 +115,7 @@ internal sealed partial class EpochGrain(
     /// </summary>
     private async Task ChangeEpochAsync()
     {
+        // Without gradual expiry, one block removes all expired blobs, and there may be too many for that.
         if (replica.Read(expiry.FindObstacle) is not null)
             return;
         if (!replica.Read(static machine => machine.Subsidies.IsInUse))
