@@ -76,7 +76,10 @@ public sealed record ActorParts
     /// <summary>The limits on fees and refills.</summary>
     internal SpendingDependencies Spending { get; init; } = new();
 
-    /// <summary>Set if another operator orders the ledger, whose blocks are then copied into <see cref="Journal"/>.</summary>
+    /// <summary>
+    /// The settings for following another operator's ledger, whose blocks are copied into <see cref="Journal"/>. Null if this process does
+    /// not follow one.
+    /// </summary>
     internal FollowSettings? Following { get; init; }
 
     /// <summary>The store for the committee's signatures. The caller must close it.</summary>

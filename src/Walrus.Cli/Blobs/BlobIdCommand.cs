@@ -52,7 +52,6 @@ internal static class BlobIdCommand
 }
 
 /// <summary>The blob id of a file.</summary>
-/// <param name="BlobId">The id.</param>
 /// <param name="File">The path as the user entered it.</param>
 /// <param name="UnencodedLength">The size of the file in bytes.</param>
 /// <param name="EncodingType">How the blob is encoded.</param>

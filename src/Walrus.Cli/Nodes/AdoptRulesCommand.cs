@@ -13,8 +13,8 @@ using Command = System.CommandLine.Command;
 namespace Walrus.Cli.Nodes;
 
 /// <summary>
-/// <c>walrus node adopt-rules</c>: votes for every feature that a new network has and this one lacks. The first operator to run it
-/// makes the proposals, and the others join them.
+/// <c>walrus node adopt-rules</c>: votes to enable every feature that new networks have by default. The first operator to run it creates
+/// the proposals, and the others vote for them.
 /// </summary>
 internal static class AdoptRulesCommand
 {

@@ -9,7 +9,7 @@ using Walrus.Client.Text;
 
 namespace Walrus.Cli.S3;
 
-/// <summary><c>walrus s3 restore</c>: brings back the newest snapshot, or the versions that are locked in compliance mode.</summary>
+/// <summary><c>walrus s3 restore</c>: restores the newest snapshot, or the versions that are locked in compliance mode.</summary>
 internal sealed class RestoreCommand(CommandConsole console)
 {
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(3);

@@ -12,7 +12,6 @@ namespace Walrus.Cli.Storing;
 
 /// <summary>The size and cost of storing a blob.</summary>
 /// <param name="Path">The path as the user entered it.</param>
-/// <param name="BlobId">The file's blob id.</param>
 /// <param name="Size">The file's size in bytes.</param>
 /// <param name="EncodedSize">The number of bytes that the network would store.</param>
 /// <param name="Cost">The cost of storage and writing, in FROST.</param>

@@ -81,7 +81,7 @@ internal sealed class StoreArguments
     /// <exception cref="CommandFailedException">The account's key file does not exist.</exception>
     public Ed25519Account? FindOwner(ParseResult parsed) => AccountKey.Find(parsed, _wallet);
 
-    /// <summary>The payer as shown to the user, with a note when it also owns the blob.</summary>
+    /// <summary>Returns the payer's display name, with a note if the payer also owns the blob.</summary>
     public string PayerOf(ParseResult parsed, IBlobStore store, Ed25519Account? owner) =>
         owner is null && !IsShared(parsed) ? $"{store.Payer}, which owns the blob; to own it yourself, use {_wallet.Name}" : store.Payer;
 

@@ -15,7 +15,6 @@ internal readonly record struct SliverSource(SliverIndex Index, CommitteeMember 
 /// <param name="collected">Receives the data, which the caller owns whatever the outcome. It may already have entries.</param>
 /// <param name="needed">The number of entries at which the collection is complete.</param>
 /// <param name="sources">The sources in order of preference. A sliver may have several.</param>
-/// <param name="time">The clock.</param>
 internal sealed class SliverRequests<T>(
     Dictionary<SliverIndex, T> collected, int needed, IEnumerable<SliverSource> sources, TimeProvider time)
 {

@@ -9,7 +9,6 @@ namespace Walrus.Core.Encoding;
 /// Reconstructs a blob from verified slivers of one axis: any k1 primary slivers or any k2 secondary slivers. A compact blob needs any
 /// k2 columns, and its rows are always verified, because their hashes define its content. This type is thread-safe.
 /// </summary>
-/// <param name="metadata">The blob's metadata.</param>
 public sealed class BlobDecoder(VerifiedBlobMetadata metadata)
 {
     /// <summary>

@@ -23,7 +23,7 @@ public static class CommandWords
         if (transaction.Commands.IsEmpty)
             return $"{transaction.Sender} sends an empty transaction";
 
-        // A store starts by buying storage, but the registration is its main command.
+        // A transaction that stores a blob starts by buying storage, but its main command is the registration.
         main ??= transaction.Commands.FirstOrDefault(static command => command is RegisterBlob or RegisterPooledBlob)
             ?? transaction.Commands[0];
         string others = transaction.Commands.Length > 1 ? $" (+{Words.Count(transaction.Commands.Length - 1, "command")})" : "";

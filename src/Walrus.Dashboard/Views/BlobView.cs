@@ -17,7 +17,7 @@ namespace Walrus.Dashboard.Views;
 public sealed record BlobView(
     BlobId Id, Level Level, string State, ulong? Size, ulong? Encoded, uint? Registered, uint? Certified, uint? Ends)
 {
-    /// <summary>The original file, as the blob's attributes describe it.</summary>
+    /// <summary>The name and type of the original file, from the blob's attributes.</summary>
     public FileLabel Label { get; init; } = new(Name: null, Type: null);
 
     internal bool IsCompact { get; init; }

@@ -98,7 +98,7 @@ internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock
         await _reads.TryAnswerAsync(http, machine =>
         {
             var keeping = Keeping.Of(machine);
-            // A blob with many copies is looked up once, however often the query repeats it.
+            // Look up each blob only once, even if the query repeats it, because a blob can have many copies.
             Dictionary<BlobId, HoldingBody> found = blobs.Distinct().ToDictionary(static blob => blob, Describe);
             HoldingBody[] holdings = Array.ConvertAll(blobs, blob => found[blob]);
             return new HoldingsBody(machine.Epoch.Value, keeping.RenewalFee, holdings, machine.IsPriceSpike ? true : null)

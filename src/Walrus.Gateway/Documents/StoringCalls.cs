@@ -107,7 +107,7 @@ internal static class StoringCalls
         },
     ];
 
-    /// <summary>Describes the 500 response of a store, whose body is an error or one of the given result types.</summary>
+    /// <summary>Describes the 500 response of a store operation, whose body is an error or one of the given result types.</summary>
     public static Answer Failed(params string[] results) =>
         new(
             500, "Internal server error, or the blob id is known to be inconsistent (markedInvalid).",

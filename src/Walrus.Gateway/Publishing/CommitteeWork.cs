@@ -16,7 +16,6 @@ internal sealed class CommitteeWork(LedgerReplica replica, CommitteeDirectory co
     /// <summary>Returns the result of the first attempt that finishes within its epoch.</summary>
     /// <param name="work">Runs one attempt.</param>
     /// <param name="noteEpochEnd">Called for each epoch that ends before its attempt finishes.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<T> RunAsync<T>(
         Func<CommitteeSnapshot, CancellationToken, Task<T>> work, Action<Epoch> noteEpochEnd, CancellationToken cancellationToken)
     {

@@ -39,14 +39,17 @@ internal sealed partial class Publisher(
     public Arrival Now() => new(time.GetTimestamp(), replica.Read(static machine => machine.Head.Header.Height));
 
     /// <summary>
-    /// Stores the bytes, which must remain valid until the task completes. Identical concurrent stores run only once, even across gateways.
+    /// Stores the bytes, which must remain valid until the task completes. Identical concurrent operations run only once, even across
+    /// gateways.
     /// </summary>
-    /// <exception cref="RefusalException">The epochs exceed the limit, the blob is blocked, or an identical store failed.</exception>
+    /// <exception cref="RefusalException">
+    /// The number of epochs exceeds the limit, the blob is blocked, or an identical operation failed.
+    /// </exception>
     public Task<PublishOutcome> StoreAsync(
         IBlobSource source, StoreRequest request, Arrival arrival, CancellationToken cancellationToken) =>
         StoreAsync(() => Task.FromResult(source), request, arrival, cancellationToken);
 
-    /// <summary>Stores bytes that are assembled only when the limiter admits the store.</summary>
+    /// <summary>Stores a blob whose content is created only after the concurrency limiter has admitted the operation.</summary>
     public async Task<PublishOutcome> StoreAsync(
         Func<Task<IBlobSource>> assemble, StoreRequest request, Arrival arrival, CancellationToken cancellationToken)
     {
@@ -101,8 +104,8 @@ internal sealed partial class Publisher(
     }
 
     /// <summary>
-    /// Waits for the leading store to finish, without keeping any slivers in memory. If this store becomes the leader instead, it encodes
-    /// the slivers that the nodes still lack.
+    /// Waits for the leader to finish, without keeping any slivers in memory. If this operation becomes the leader instead, it encodes the
+    /// slivers that the nodes are still missing.
     /// </summary>
     private async Task<PublishOutcome> WaitAsync(StoreTicket store, IBlobSource source, CancellationToken cancellationToken)
     {

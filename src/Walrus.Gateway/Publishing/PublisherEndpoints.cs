@@ -79,7 +79,7 @@ internal sealed class PublisherEndpoints(
             Arrival arrival = publisher.Now();
             await using Upload upload = await ReceiveAsync(http, body);
             Quilt? quilt = null;
-            // The quilt is packed only when the store starts, so a queued request uses no more space than its body.
+            // The quilt is packed only when the request leaves the queue, so a queued request uses no more space than its body.
             PublishOutcome outcome = await publisher.StoreAsync(PackAsync, request, arrival, http.RequestAborted);
             await http.JsonAsync(json => QuiltResponse.Write(json, outcome, quilt!.Index.Patches), PublishOutcomeJson.CodeOf(outcome));
 

@@ -20,7 +20,7 @@ internal interface ISpaceSource
     Task<T> UseAsync<T>(ulong size, Func<TransactionBuilder, ObjectArgument, Task<T>> register);
 }
 
-/// <summary>The parameters of a store (HTTP API 5.1).</summary>
+/// <summary>The parameters for storing a blob (HTTP API 5.1).</summary>
 internal sealed record StoreRequest
 {
     /// <summary>The names of the query parameters.</summary>
@@ -56,10 +56,14 @@ internal sealed record StoreRequest
     /// <summary>The attributes to set on the new blob object.</summary>
     public BlobAttributes Attributes { get; init; } = BlobAttributes.Empty;
 
-    /// <summary>Distinguishes a retry from another store of the same content. It is also included in <see cref="Attributes"/>.</summary>
+    /// <summary>
+    /// Distinguishes a retry from a separate upload of the same content. It is also included in <see cref="Attributes"/>.
+    /// </summary>
     public IdempotencyKey? Key { get; init; }
 
-    /// <summary>Returns a hash that is the same on every gateway for stores of a blob that may share one result.</summary>
+    /// <summary>
+    /// Returns a hash that identifies the requests for a blob that may share one result. It is the same on every gateway.
+    /// </summary>
     public string Fingerprint(Address account, Epoch epoch, bool burns)
     {
         BcsWriter writer = new(128);

@@ -13,15 +13,15 @@ using Walrus.Grains.Placement;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>
-/// The time at which a request's headers arrived. A request shares the result of an identical store that finishes after this.
+/// The time at which a request's headers arrived. A request shares the result of an identical request that finishes after this time.
 /// </summary>
 /// <param name="Timestamp">A timestamp from this process's monotonic clock.</param>
 /// <param name="Height">The height of this process's ledger replica.</param>
 internal readonly record struct Arrival(long Timestamp, ulong Height);
 
 /// <summary>
-/// Coordinates a store with the blob's grain. The store joins and waits, and then either shares the result of an identical store or becomes
-/// the leader.
+/// Coordinates a store operation with the blob's grain. The operation joins and waits, and then either shares the result of an identical
+/// operation or becomes the leader.
 /// </summary>
 internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica replica, TimeProvider time, ILogger logger)
 {
@@ -44,7 +44,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     /// <summary>The account that pays.</summary>
     public required Address Account { get; init; }
 
-    /// <summary>The epoch in which the store joined.</summary>
+    /// <summary>The epoch in which the operation joined.</summary>
     public required Epoch Epoch { get; init; }
 
     public required Arrival Arrival { get; init; }
@@ -52,10 +52,10 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     /// <summary>Whether the object is burned once it is certified.</summary>
     public required bool Burns { get; init; }
 
-    /// <summary>Whether this store is the leader. Only <see cref="LeadAsync"/> releases the leadership.</summary>
+    /// <summary>Whether this operation is the leader. Only <see cref="LeadAsync"/> releases the leadership.</summary>
     public bool Leads { get; private set; }
 
-    /// <summary>The objects that belong to other completed stores.</summary>
+    /// <summary>The objects that belong to other completed operations.</summary>
     public ObjectId[] Taken { get; private set; } = [];
 
     public BlobId Blob => Metadata.BlobId;
@@ -87,14 +87,14 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         time.GetElapsedTime(Arrival.Timestamp), Request.Key is not null, _deleted);
 
     /// <summary>
-    /// Joins the blob's grain. Returns the result of an identical store if there is one. Otherwise, it returns null, and the caller must
-    /// call again unless <see cref="Leads"/> is true.
+    /// Joins the blob's grain. Returns the result of an identical operation if there is one. Otherwise, it returns null, and the caller
+    /// must call again unless <see cref="Leads"/> is true.
     /// </summary>
-    /// <exception cref="RefusalException">An identical store has failed.</exception>
+    /// <exception cref="RefusalException">An identical operation has failed.</exception>
     public async Task<PublishOutcome?> JoinAsync(bool wait, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        // Most stores become the leader immediately, so catch up with the ledger in parallel with the join.
+        // Most operations become the leader immediately, so catch up with the ledger in parallel with the join.
         _catchingUp = wait ? null : replica.RequireKnownBlocksAsync(cancellationToken);
         _catchingUp?.Ignore();
         StoreTurn turn = await TakeTurnAsync(wait);
@@ -113,7 +113,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     }
 
     /// <summary>
-    /// Catches up with the ledger before planning. The catch-up that ran during the join is reused once, unless another store finished
+    /// Catches up with the ledger before planning. The catch-up that ran during the join is reused once, unless another operation finished
     /// first.
     /// </summary>
     /// <exception cref="LedgerBehindException">The ledger's state is unknown.</exception>
@@ -143,7 +143,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         return BlobGrain.Decide(replica, Terms, progress);
     }
 
-    /// <summary>Runs the store while renewing the lease, and then reports the result to the grain.</summary>
+    /// <summary>Runs the operation while renewing the lease, and then reports the result to the grain.</summary>
     public async Task<PublishOutcome> LeadAsync(Func<Task<PublishOutcome>> store)
     {
         PeriodicTimer timer = new(RenewalPeriod, time);
@@ -159,7 +159,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         }
         catch (Exception slow) when (slow is InsufficientConfirmationsException or LedgerSilentException or LedgerBehindException)
         {
-            // Share the failure. Otherwise each waiting store would hit the same timeout in turn.
+            // Share the failure. Otherwise each waiting operation would hit the same timeout in turn.
             result =
                 new SharedResult(null, slow is InsufficientConfirmationsException ? NoQuorum : "TEMPORARILY_UNAVAILABLE", slow.Message);
             throw;
@@ -173,8 +173,8 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     }
 
     /// <summary>
-    /// Asks the grain whether this store leads or shares another store's result. The claim includes the request's age, so a delayed claim
-    /// can make the grain treat a result as too old to share. After a slow response, the claim is therefore sent again.
+    /// Asks the grain whether this operation is the leader or shares another operation's result. The claim includes the request's age, so a
+    /// delayed claim can make the grain treat a result as too old to share. After a slow response, the claim is therefore sent again.
     /// </summary>
     private async Task<StoreTurn> TakeTurnAsync(bool wait)
     {

@@ -23,7 +23,7 @@ internal sealed partial class UploadRelay(
 
     /// <summary>Rejects a blob that no node would confirm. This runs before the body is received, to avoid a wasted upload.</summary>
     /// <exception cref="RefusalException">The blob is not registered as requested, is compact, or is blocked.</exception>
-    /// <exception cref="LedgerBehindException">The replica is too far behind to tell.</exception>
+    /// <exception cref="LedgerBehindException">The replica is too far behind to determine whether the blob is registered.</exception>
     public async ValueTask RequireRegisteredAsync(RelayRequest request, CancellationToken cancellationToken)
     {
         if (blocked?.Contains(request.Blob) == true)

@@ -16,7 +16,7 @@ namespace Walrus.Gateway.Resuming;
 /// <summary>
 /// Implements uploads that can resume after a lost connection or a crash on either side. <c>PUT /v1/blobs</c> with <c>Upload-Complete:
 /// ?0</c> starts an upload, and the remaining parts are sent to its <c>Location</c> with <c>PATCH</c>. The last part gets the same response
-/// as any other store.
+/// as an ordinary upload.
 /// </summary>
 internal sealed class ResumableEndpoints(
     Publisher publisher, UploadIntake intake, ResumableUploads uploads, StoreGuard guard, TokenGate? gate, UploadForwarder? others = null)
@@ -165,7 +165,7 @@ internal sealed class ResumableEndpoints(
         upload.IsComplete = true;
         try
         {
-            // The store continues if the client disconnects. The client gets the result when it reconnects.
+            // The blob is stored even if the client disconnects. The client gets the result when it reconnects.
             PublishOutcome outcome = await publisher.StoreAsync(turn, request, publisher.Now(), CancellationToken.None);
             turn.End(
                 PublishOutcomeJson.CodeOf(outcome),

@@ -9,7 +9,7 @@ namespace Walrus.Hosting.Backups;
 /// <summary>The numbers of packed files that were copied and that are missing. <c>Gap</c> explains why files are missing.</summary>
 internal sealed record PackedFileCopy(long Copied, long Missing, string? Gap = null, bool IsFaulty = false);
 
-/// <summary>The S3 server of a data folder, at the address and with the key that it wrote into <c>s3.env</c>.</summary>
+/// <summary>A client for a data folder's S3 server. It uses the address and key that the server wrote to <c>s3.env</c>.</summary>
 internal sealed class RunningS3 : IDisposable
 {
     private const int Attempts = 5;

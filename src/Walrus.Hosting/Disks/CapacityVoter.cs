@@ -122,7 +122,7 @@ internal sealed class CapacityVoter(
         Address sender = local.Account.Address;
         StorageNode? node = machine.Nodes().FirstOrDefault(known => known.Name == local.Name && known.Account == sender);
 
-        // An epoch that has not started waits for the node's attestation, which needs the same nonce.
+        // Do not vote before the epoch has started, because the node's attestation needs the same nonce.
         if (node is not { IsRetired: false } || machine.EpochStatus.StartMs is null || machine.FindAccount(sender) is not { } account)
             return null;
         SetNodeVotes vote = new(node.Id, node.Votes with { NodeCapacity = wanted });
@@ -130,7 +130,7 @@ internal sealed class CapacityVoter(
         return new Ballot(machine.Epoch, node.Votes.NodeCapacity, wanted, transaction);
     }
 
-    /// <summary>Returns why the vote failed, or null.</summary>
+    /// <summary>Submits the vote. Returns the reason if it fails, or null otherwise.</summary>
     private async Task<string?> VoteAsync(LocalNode local, Ballot ballot, CancellationToken cancellationToken)
     {
         (Epoch lastEpoch, ulong lastBytes) = _lastVotes.GetValueOrDefault(local.Name);

@@ -30,7 +30,7 @@ internal sealed record DiskSpace(long Total, long Free)
     }
 }
 
-/// <summary>A folder of <c>--disks</c>, or one that was taken off that list and is being emptied.</summary>
+/// <summary>A folder that is listed in <c>--disks</c>, or that was removed from the list and is being emptied.</summary>
 internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardware)
 {
     private Task _check = Task.CompletedTask;

@@ -10,7 +10,7 @@ internal sealed class DiskAssignment(IReadOnlyList<KnownDisk> disks, IReadOnlyDi
 {
     private readonly string[] _heaviestFirst = [.. shards.Keys.OrderByDescending(node => shards[node])];
 
-    /// <summary>The disks that are nearly full. Nodes that have only such disks are the first to get a new one.</summary>
+    /// <summary>The disks that are nearly full. New disks are assigned first to nodes whose disks are all nearly full.</summary>
     public IReadOnlyCollection<KnownDisk> Full { get; init; } = [];
 
     /// <summary>Returns the nodes assigned to each disk.</summary>

@@ -48,7 +48,7 @@ internal static class DiskFolders
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
-            // The store will not open either, which the server reports.
+            // Ignore the failure. The store will also fail to open, and the server reports that.
             return false;
         }
     }
@@ -62,7 +62,7 @@ internal static class DiskFolders
         return [.. disks.Distinct().SelectMany(ListStoresOn).Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>Deletes only the store's own files: its folder may be a link to a disk that holds other things.</summary>
+    /// <summary>Deletes only the store's own files, because its folder may be a link to a disk that contains other data.</summary>
     public static void DeleteStore(string store, string index)
     {
         if (Directory.Exists(index))
@@ -81,7 +81,7 @@ internal static class DiskFolders
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
-            // Its stores will not open either, which the server reports.
+            // Ignore the failure. The disk's stores will also fail to open, and the server reports that.
             return [];
         }
     }

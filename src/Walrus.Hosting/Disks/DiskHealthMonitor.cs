@@ -38,7 +38,7 @@ internal sealed class DiskHealthMonitor : IJob
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        // A disk that takes longer skips its next checks, and is reported as hung if it still does not respond.
+        // A disk whose check times out is skipped in later checks, and is reported as hung if it still does not respond.
         Task checks = Task.WhenAll(_disks.All.Select(static disk => disk.StartCheck()));
         await await Task.WhenAny(checks, Task.Delay(Period, cancellationToken));
         _disks.Save();

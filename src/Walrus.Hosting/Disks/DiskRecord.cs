@@ -5,10 +5,9 @@ using Walrus.Storage.Disks;
 
 namespace Walrus.Hosting.Disks;
 
-/// <summary>A disk as it was at the last start.</summary>
-/// <param name="Id">The content of its label.</param>
-/// <param name="Number">The number in its name.</param>
-/// <param name="Folder">The disk's folder.</param>
+/// <summary>The state of a disk at the previous startup.</summary>
+/// <param name="Id">The id in the disk's label.</param>
+/// <param name="Number">The number in the disk's name.</param>
 /// <param name="IsOnSystemDisk">Whether the folder was on the root file system or on the data folder's file system.</param>
 /// <param name="Size">The size of its file system in bytes.</param>
 /// <param name="Nodes">The nodes that stored new blobs on the disk. Empty if the disk was being emptied.</param>
@@ -20,7 +19,7 @@ internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSy
     /// <summary>The lowest number among the disks that shared this disk's file system. Release 1.2 did not record it.</summary>
     public int? FileSystem { get; init; }
 
-    /// <summary>The nodes that were still moving blobs off it.</summary>
+    /// <summary>The nodes that were still moving blobs off this disk.</summary>
     public string[] Leaving { get; init; } = [];
 
     /// <summary>For each node, a position up to which its log was durable. A store that ends before it is an older copy.</summary>

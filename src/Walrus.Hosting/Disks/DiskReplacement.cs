@@ -4,8 +4,8 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Compares the disks of this start with those of the last one, before anything is written. It refuses a change that would make blobs
-/// unreadable, which is usually a wrong mount.
+/// Compares the current disks with the disks of the previous startup, before anything is written. It rejects a change that would make blobs
+/// unreadable, which is usually caused by a wrong mount.
 /// </summary>
 internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> found)
 {
@@ -14,7 +14,9 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     /// <summary>The nodes that lack slivers because a disk is gone, or because they have not finished healing an earlier loss.</summary>
     public string[] ListIncompleteNodes() => [.. record.Disks.SelectMany(ListNodesWithoutStore).Union(record.Healing)];
 
-    /// <summary>Requires that the other disks, and the nodes of other processes, can heal the disks that were replaced.</summary>
+    /// <summary>
+    /// Verifies that the data on the replaced disks can be recovered from the other disks and from the nodes of other processes.
+    /// </summary>
     /// <param name="shards">The nodes of this process, with their number of shards.</param>
     /// <param name="total">The number of shards in the network.</param>
     /// <exception cref="OptionException">Too few shards are left.</exception>

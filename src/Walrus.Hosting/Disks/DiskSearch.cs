@@ -4,8 +4,8 @@ using Walrus.Storage.Devices;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Matches the folders of <c>--disks</c> with the disks of the last start. A disk is recognized by its label, so order and paths may
-/// change. Writes nothing.
+/// Matches the folders in <c>--disks</c> with the disks of the previous startup, without writing anything. Disks are identified by their
+/// labels, so their order and paths may change.
 /// </summary>
 internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
 {

@@ -15,7 +15,7 @@ internal static class DiskServices
 {
     private const string BootIdFile = "/proc/sys/kernel/random/boot_id";
 
-    // Containers on one machine have their own host names, but the same boot id.
+    // Identify the machine by its boot id, because containers on one machine have different host names.
     private static readonly string Machine = File.Exists(BootIdFile) ? File.ReadAllText(BootIdFile) : Environment.MachineName;
     private static readonly string Host = Anonymize(Machine);
 

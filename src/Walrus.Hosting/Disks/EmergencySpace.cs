@@ -7,8 +7,8 @@ using Walrus.S3.Protocol.Endpoints;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Sets some space aside on the disks of the ledger and of S3's database, and releases it when another program has filled them.
-/// A deletion must be written to both before it frees anything.
+/// Reserves space on the disks of the ledger and of S3's database, and releases it when another program has filled those disks. A deletion
+/// must be recorded in both the ledger and the database before it frees any space.
 /// </summary>
 /// <remarks>
 /// Half of the space is released when a disk stays full, so that the ledger can continue. The other program may use that up too, so the
@@ -19,7 +19,7 @@ internal sealed partial class EmergencySpace(string[] folders, ILogger<Emergency
     private const long MaxHalfBytes = 32 << 20, NearlyFullBytes = 2 << 20;
     private const int HalvesPerDisk = 50;
 
-    // After this many checks, a program that fails on the full disk has stopped writing.
+    // Waiting this many checks gives the program that filled the disk time to fail and stop writing.
     private const int FullChecksBeforeRelease = 3;
 
     private readonly Reserve[] _reserves = Array.ConvertAll(folders, static folder => new Reserve(folder));
@@ -69,7 +69,7 @@ internal sealed partial class EmergencySpace(string[] folders, ILogger<Emergency
         string path = Path.Combine(reserve.Folder, $"emergency-{Path.GetRandomFileName()}");
         reserve.Halves.Push(File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, FileShare.Delete, FileOptions.None, bytes));
 
-        // The file keeps its space until the handle is closed.
+        // The deleted file still occupies its space until the handle is closed.
         File.Delete(path);
     }
 

@@ -66,7 +66,7 @@ internal sealed partial class HealingRecorder(
     {
         foreach (LocalNode node in nodes.All)
         {
-            // A node has no plan until it has compared its store with that of the last start.
+            // A node has no plan until it has compared its store with the store from the previous startup.
             NodeHealer healer = healers.For(node);
             if (healer.Repair.Plan.Owned.IsEmpty)
                 continue;

@@ -7,7 +7,9 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Hosting.Disks;
 
-/// <summary>The disks of a process with <c>--disks</c>. It assigns them to its nodes, opens their stores and keeps the record.</summary>
+/// <summary>
+/// The disks of a process with <c>--disks</c>. This class assigns the disks to the nodes, opens the stores and saves the disks' state.
+/// </summary>
 internal sealed class ProcessDisks(ServerOptions options) : IDisposable
 {
     private readonly Lock _lock = new();
@@ -41,7 +43,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     public static long MeasureFreeSpace(ServerOptions options) => new DiskSearch(options, DiskRecord.Read(options.DataFolder!).Disks).Run()
         .Where(static disk => disk.IsListed).DistinctBy(static disk => disk.Mount?.FileSystem).Sum(static disk => disk.Space.Free);
 
-    /// <summary>Finds and labels the disks, and divides them among these nodes by their shards.</summary>
+    /// <summary>Finds and labels the disks, and assigns them to the given nodes in proportion to their shards.</summary>
     /// <exception cref="OptionException">The disks cannot be used, or using them would make blobs unreadable.</exception>
     public void Assign(IReadOnlyDictionary<string, int> shards, int totalShards)
     {
@@ -74,11 +76,11 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
 
     public bool HasRun(string node) => _record.Rosters.ContainsKey(node) || _disks.Exists(disk => DiskFolders.HasStore(disk.Folder, node));
 
-    /// <summary>Opens a node's stores on its own disks, and on those that it is leaving.</summary>
-    /// <exception cref="IOException">None of them can be used.</exception>
+    /// <summary>Opens a node's stores on its assigned disks, and on the disks that it is moving data off.</summary>
+    /// <exception cref="IOException">None of the node's disks can be used.</exception>
     public async Task<MultiDiskStore> OpenStoreAsync(string node, CancellationToken cancellationToken)
     {
-        // An old folder may be a link to one of the new ones.
+        // Remove duplicates, because a node's old store folder may be a link to one of its new folders.
         Disk[] disks = [.. _disks.Where(disk => disk.Absence is null && (IsOwn(disk) || DiskFolders.HasStore(disk.Folder, node)))
             .OrderByDescending(IsOwn).DistinctBy(disk => Mount.ResolveLinks(DiskFolders.Store(disk.Folder, node)))];
         Task<DiskStore?>[] openings = [.. disks.Select(disk => TryOpenAsync(disk, node, cancellationToken))];
@@ -100,7 +102,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         bool IsOwn(Disk disk) => disk.Known.Nodes.Contains(node);
     }
 
-    /// <summary>Forgets the disks that were emptied, and saves the record. Call it once all stores are open, before any is used.</summary>
+    /// <summary>Removes the emptied disks from the record, and saves it. Call it once all stores are open, before any is used.</summary>
     public void FinishOpening()
     {
         _disks.RemoveAll(static disk => disk is { IsListed: false, Absence: null, Tenants: [], OpenError: null });

@@ -21,7 +21,7 @@ internal sealed class NetworkProblems(
 {
     private const int NamedNodes = 4;
 
-    // Two probes in a row must fail, so that a restart or a busy moment does not count.
+    // Two consecutive probes must fail, so that a restart or a brief overload is not reported.
     private static readonly TimeSpan TwoProbes = TimeSpan.FromSeconds(16);
 
     // An idle network makes a block every 30 seconds.
@@ -119,7 +119,8 @@ internal sealed class NetworkProblems(
     }
 
     /// <summary>
-    /// Reports outdated rules only if there are other operators. A sole operator does not need rules that protect against strangers.
+    /// Reports outdated rules only if there are other operators. A sole operator does not need rules that protect against untrusted
+    /// operators.
     /// </summary>
     private void ReportRules(ProbeResult[] results)
     {

@@ -20,11 +20,11 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Hosting.Health;
 
-/// <summary>Reports the problems of a process's components to its health board.</summary>
+/// <summary>Reports the problems of a process's components to its health registry.</summary>
 internal sealed class ProcessProblems(
     HealthRegistry registry, LedgerReplica replica, NetworkClock time, ProcessParts parts, IServiceProvider services) : IHostedService
 {
-    // A gateway's account should pay for storing 100 GiB of encoded bytes for one epoch.
+    // A gateway's account should have enough funds to store 100 GiB of encoded data for one epoch.
     private const ulong ReserveMiB = 100 << 10;
     private const double NearlySold = 0.9;
     private static readonly TimeSpan ContactGrace = TimeSpan.FromSeconds(10);

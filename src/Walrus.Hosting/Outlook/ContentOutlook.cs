@@ -29,7 +29,7 @@ internal sealed class ContentOutlook(LedgerReplica replica) : IOutlookSource
         ExpiryReport report = _survey.Step(machine);
         DateTimeOffset now = machine.StartOf(machine.Epoch.Value);
 
-        // Short-lived sites must not hide kept ones, and an abandoned site must not be listed forever.
+        // Limit the list so that short-lived sites do not crowd out kept sites, and an abandoned site is not listed forever.
         IEnumerable<PublishedExpiry> upcoming = report.Next
             .GroupBy(static expiry => expiry.IsKept)
             .SelectMany(static group => group.Take(MaxUpcoming));

@@ -11,14 +11,16 @@ namespace Walrus.Hosting.Outlook;
 /// <summary>A part of the process that writes to a folder.</summary>
 internal sealed record DiskUser(string Name, string Folder, bool IsNode = false)
 {
-    /// <summary>Set for a folder of <c>--disks</c>.</summary>
+    /// <summary>The disk, if the folder is listed in <c>--disks</c>.</summary>
     public Disk? Listed { get; init; }
 
     /// <summary>The bytes that the renewal of one blob adds to the folder permanently.</summary>
     public int BytesPerRenewal { get; init; }
 }
 
-/// <summary>The free space on each file system that this process writes to. A disk is named after its first user.</summary>
+/// <summary>
+/// Reports the free space on each file system that this process writes to. Each disk is named after the first component that uses it.
+/// </summary>
 internal sealed class DiskOutlook(DiskUser[] users, LedgerReplica replica, NetworkClock clock) : IOutlookSource, ISliverDisks
 {
     private DiskUser[][]? _disks;
@@ -36,7 +38,7 @@ internal sealed class DiskOutlook(DiskUser[] users, LedgerReplica replica, Netwo
         return GroupByDisk(all).Any(static disk => disk.Any(HasSlivers) && !disk.All(HasSlivers));
     }
 
-    /// <summary>Groups the users by file system. Skips network shares on Windows, which have no <see cref="DriveInfo"/>.</summary>
+    /// <summary>Groups the components by file system. Skips network shares on Windows, which have no <see cref="DriveInfo"/>.</summary>
     internal static DiskUser[][] GroupByDisk(DiskUser[] users) =>
     [
         .. from user in users

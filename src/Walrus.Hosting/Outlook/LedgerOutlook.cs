@@ -11,7 +11,7 @@ namespace Walrus.Hosting.Outlook;
 /// <summary>Reports the ledger resources that can run out: the capacity for sale, and the gateway's balance.</summary>
 internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity identity) : IOutlookSource
 {
-    // Node-only processes would all duplicate the gateways' report.
+    // Node-only processes do not report these resources, because they would duplicate the gateways' report.
     private bool ServesClients => identity.Roles is not ["node"];
 
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) => new(replica.Read(Describe));

@@ -15,7 +15,7 @@ namespace Walrus.Hosting.Outlook;
 
 internal static class OutlookServices
 {
-    /// <summary>Adds the outlook and the sources that need no role's internals. S3 and the keeper add their own.</summary>
+    /// <summary>Registers the outlook and the sources that do not depend on a role. S3 and the keeper register their own sources.</summary>
     public static void AddOutlook(this IServiceCollection services, ProcessParts parts)
     {
         services.TryAddHistory(file: null);
@@ -26,7 +26,7 @@ internal static class OutlookServices
         if (parts.Gateway is not null || parts.Dashboard is not null)
             services.AddSingleton<IOutlookSource, ContentOutlook>();
 
-        // The nodes of a cluster would only repeat what its gateways report.
+        // Node-only processes in a cluster would just duplicate the gateways' reports.
         bool isOnlyNode = parts is { Gateway: null, Dashboard: null };
         if (parts is { S3: null, Actors.Keys: { } keys } && !(isOnlyNode && keys.Derives))
             services.AddSingleton<IOutlookSource>(provider => ActivatorUtilities.CreateInstance<IdleS3Outlook>(provider, keys));

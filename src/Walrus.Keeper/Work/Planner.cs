@@ -141,7 +141,7 @@ internal sealed class Planner(
         return (report, copies);
     }
 
-    /// <summary>Reports how long an endowment lasts on credit alone.</summary>
+    /// <summary>Reports how long an endowment's blobs stay stored if the keeper renews them on credit and never claims payment.</summary>
     private EndowmentReport WithoutClaim(EndowmentReport report, Credit credit, Market market)
     {
         ulong stored = market.DateOf(report.StoredUntil!.Value);
@@ -241,9 +241,9 @@ internal sealed class Planner(
     }
 
     /// <summary>
-    /// Calculates an endowment's credit. The limit is the gas cost of one claim, so it grows when gas is expensive, and an attacker pays
-    /// about as much to create an endowment. While no claim can be sent, which an attacker cannot cause, even the largest endowment gets a
-    /// quarter of the maximum lifetime.
+    /// Calculates how much storage the keeper buys for an endowment on credit. The limit is the gas cost of one claim, so it grows when gas
+    /// is expensive, and an attacker pays about as much to create an endowment. While the keeper cannot send claims, which an attacker
+    /// cannot cause, even the largest endowment is renewed for a quarter of the maximum lifetime.
     /// </summary>
     private Credit CreditOf(EndowmentEntry entry, EndowmentReport report, Market market)
     {

@@ -20,8 +20,8 @@ public enum Feature : ushort
     ShortChallenges = 2,
 
     /// <summary>
-    /// The rules for a network that untrusted parties may use. Shards are proportional to stake, and absent nodes leave the committee. If
-    /// the committee orders the ledger, blocks also have a budget and transactions pay fees.
+    /// Enables the rules for a network that is open to untrusted parties. Shards are proportional to stake, and absent nodes leave the
+    /// committee. If the committee orders the ledger, blocks also have a budget and transactions pay fees.
     /// </summary>
     OpenNetwork = 3,
 

@@ -87,13 +87,12 @@ internal sealed partial class NodeRepair(
     /// <summary>Serializes the cursor and the healer's queue. Flush the store after this call, and only then persist the result.</summary>
     public byte[]? Save()
     {
-        // The cursor is read first: it passes a blob only after that blob is in the queue.
+        // Read the cursor first, because it moves past a blob only after that blob has been queued.
         RepairCursor cursor = _cursor;
         return _isKnown ? healer.ListQueued().Aggregate(cursor, static (saved, blob) => saved.Postpone(blob)).ToBytes() : null;
     }
 
     /// <summary>Applies the node's shard assignment for an epoch.</summary>
-    /// <param name="epoch">The epoch.</param>
     /// <param name="isRecovering">Whether the node's status is "recovery in progress". This is used only if there is no cursor.</param>
     public void Enter(NodeEpoch epoch, bool isRecovering)
     {

@@ -8,7 +8,6 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Hosting.Nodes;
 
 /// <summary>A node's store on one disk, with its scrub.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Budget">The name of the disk or node whose rate limit this scrub shares.</param>
 /// <param name="Scrub">The scrub of the store.</param>
 internal sealed record ScrubbedPart(LocalNode Node, string Budget, StoreScrub Scrub);

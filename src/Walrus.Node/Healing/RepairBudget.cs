@@ -45,7 +45,6 @@ internal sealed class RepairBudget(Func<bool> isPaused, TimeProvider time) : IDi
     /// Runs one step of a blob's repair, and passes it the pool to compute on. A step that exceeds the budget runs alone.
     /// </summary>
     /// <param name="bytes">The memory that the step needs.</param>
-    /// <param name="step">The step.</param>
     public async Task RunAsync(long bytes, Func<BoundedWork, Task> step)
     {
         TaskCompletionSource turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -98,7 +97,7 @@ internal sealed class RepairBudget(Func<bool> isPaused, TimeProvider time) : IDi
         {
             _bytes -= bytes;
             _blobs--;
-            // Once a link or a disk is saturated, more requests only run into timeouts.
+            // Lower the concurrency after a slow step, because additional requests only time out once a link or a disk is saturated.
             _blobLimit = Math.Clamp(wasSlow ? _blobLimit * 3 / 4 : _blobLimit + 1, MinBlobs, MaxBlobs);
         }
 

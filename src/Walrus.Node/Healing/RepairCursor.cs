@@ -202,7 +202,7 @@ internal sealed record BlobOutcome(ulong Position)
     /// <summary>The scope of the range in which a failed blob is retried.</summary>
     public RepairScope RetryScope { get; init; }
 
-    /// <summary>The shards that lacked slivers which no former owner supplied.</summary>
+    /// <summary>The shards with missing slivers that could not be copied from a former owner.</summary>
     public IReadOnlyList<ShardIndex> Lacking { get; init; } = [];
 
     /// <summary>The reason that the blob is still incomplete, or null if it is complete.</summary>

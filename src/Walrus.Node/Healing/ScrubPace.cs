@@ -9,7 +9,7 @@ internal sealed class ScrubPace(ScrubOptions options, Func<bool> isPaused)
 
     private ReadPace _pace = new(options);
 
-    /// <summary>Accounts for a read of the given length, and waits until the next read is allowed.</summary>
+    /// <summary>Records a read of the given length, and waits until the rate limit allows the next read.</summary>
     public async ValueTask KeepAsync(long bytes, CancellationToken cancellationToken)
     {
         await _pace.KeepAsync(bytes, cancellationToken);

@@ -31,7 +31,7 @@ internal sealed class UnreadableBlobs
             sample.TryAdd(failure.BlobId, node);
     }
 
-    /// <summary>Removes a blob that has been read, or that has ended.</summary>
+    /// <summary>Removes a blob that has been read successfully or is no longer live.</summary>
     public void Remove(BlobId blob)
     {
         _full.TryRemove(blob, out _);

@@ -28,7 +28,7 @@ internal interface IBundleNode : IStorageNode
         BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken);
 
     /// <summary>Returns symbols of the requested slivers that the node holds, or null if its store can only read whole slivers.</summary>
-    /// <exception cref="StorageNodeRefusalException">As for slivers; RecoverySymbolOutOfRange.</exception>
+    /// <exception cref="StorageNodeRefusalException">The same reasons as for slivers, and RecoverySymbolOutOfRange.</exception>
     ValueTask<IMemoryOwner<byte>?> GetSymbolsAsync(SymbolBundle request, CancellationToken cancellationToken);
 }
 

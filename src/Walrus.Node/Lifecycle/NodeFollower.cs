@@ -108,7 +108,7 @@ internal sealed partial class NodeFollower(
         else if (continuity == StoreContinuity.Doubtful)
             _repair.Recheck();
 
-        // The old cursor must not be saved with the new store's id, and must not cover a deleted shard.
+        // Save now, so that the old cursor is never stored with the new store's id and never covers a deleted shard.
         await _cursors.SaveAsync(store);
         if (replica.Retention is null)
             await ReleaseOldShardsAsync();
@@ -142,7 +142,9 @@ internal sealed partial class NodeFollower(
         return continuity;
     }
 
-    /// <summary>Deletes the shards that had to wait for a checkpoint, or for the node's own clock.</summary>
+    /// <summary>
+    /// Deletes the shards whose deletion was deferred until a checkpoint arrived or enough time had passed on the node's own clock.
+    /// </summary>
     private async Task FollowRetentionAsync()
     {
         if (replica.Retention is not { } retention || retention.SignedHeight == _signedHeight)
@@ -210,7 +212,7 @@ internal sealed partial class NodeAttester(
         }
         catch (LedgerRefusedException refused)
         {
-            // Another activation attested, or the epoch has changed. The next wake checks again.
+            // Another activation attested, or the epoch has changed. The next wake-up checks again.
             Log.NotAttested(logger, node.Name, epoch, refused.Reason);
             if (refused.Reason is Reason.ENotOwner or Reason.ENotInCommittee)
                 _refusedIn = epoch;

@@ -179,7 +179,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
     }
 }
 
-/// <summary>Wakes the grains of this process's storage nodes at start and whenever the ledger moves.</summary>
+/// <summary>Wakes the grains of this process's storage nodes at startup and whenever the ledger advances.</summary>
 internal sealed partial class NodeDriver(
     LocalNodes nodes, LedgerReplica replica, LedgerWakeUps wakeUps, IGrainFactory grains, NetworkClock clock, ILogger<NodeDriver> logger)
     : BackgroundService
@@ -192,7 +192,7 @@ internal sealed partial class NodeDriver(
         await Task.WhenAll(nodes.All.Select(node => FollowAsync(node, stoppingToken)));
     }
 
-    /// <summary>Makes the node follow the ledger. On failure, it reports the error to the health board and returns false.</summary>
+    /// <summary>Makes the node follow the ledger. On failure, it reports the error to the health registry and returns false.</summary>
     public static Task<bool> TryWakeAsync(IGrainFactory grains, LocalNode node, ILogger logger) =>
         TryWakeAsync(() => grains.GetGrain<INodeGrain>(node.Name), node, logger);
 

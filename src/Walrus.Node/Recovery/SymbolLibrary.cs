@@ -11,7 +11,6 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Recovery;
 
 /// <summary>Serves symbols from the node's slivers to peers that have lost their own slivers (HTTP API 7.5).</summary>
-/// <param name="held">The slivers.</param>
 /// <param name="expansions">The cache of expanded slivers.</param>
 /// <param name="owes">Returns whether a shard is assigned to the node in the current committee.</param>
 internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansions, Func<ShardIndex, bool> owes)

@@ -40,7 +40,7 @@ internal sealed partial class SliverIntake
         Registrations = new BlobRegistrations(node, replica, Pending, time);
     }
 
-    /// <summary>Uploads that came before the registration of their blob.</summary>
+    /// <summary>The uploads that arrived before their blob was registered.</summary>
     public PendingUploads Pending { get; }
 
     public BlobRegistrations Registrations { get; }
@@ -206,7 +206,7 @@ internal sealed partial class SliverIntake
     private async Task StorePendingAsync(PendingBlob pending)
     {
         BlobId blob = pending.Metadata.BlobId;
-        // A shard may have gone to another node during the wait.
+        // A shard may have been reassigned to another node during the wait.
         SliverPayload[] slivers = [.. pending.Slivers
             .Where(sliver => _node.Shards.TakesWrites(sliver.Key.Shard, _committees.Current))
             .Select(static sliver => new SliverPayload(sliver.Key.Shard, sliver.Key.Axis, sliver.Value))];

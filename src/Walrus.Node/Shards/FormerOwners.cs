@@ -9,8 +9,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Nodes.Shards;
 
 /// <summary>
-/// Finds the nodes that still hold a shard which has moved. The ledger knows only the previous committee, so for a transfer that takes
-/// longer than an epoch, the nodes are asked which shards they serve read-only.
+/// Finds the nodes that still hold a reassigned shard. The ledger knows only the previous committee, so for a transfer that takes longer
+/// than an epoch, the nodes are asked which shards they serve read-only.
 /// </summary>
 internal sealed class FormerOwners(LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock)
 {

@@ -12,7 +12,10 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Grains.Slivers;
 
-/// <summary>The calls that a node makes to its own shards. They never leave the process, so earlier releases need not know them.</summary>
+/// <summary>
+/// The calls that a node makes to its own shards. These calls are always in-process, so they do not have to be compatible with earlier
+/// releases.
+/// </summary>
 [Alias("walrus.own-shard")]
 internal interface IOwnShard : IGrainWithStringKey
 {
@@ -21,7 +24,8 @@ internal interface IOwnShard : IGrainWithStringKey
     Task AnswerAsync(Epoch epoch, byte round);
 
     /// <summary>
-    /// Deletes a shard that the node has lost, if it is no longer needed. Returns whether it did; the caller flushes the store.
+    /// Deletes a shard that is no longer assigned to the node, unless it is still needed. Returns whether it was deleted. The caller must
+    /// flush the store.
     /// </summary>
     /// <param name="restored">The epoch in which the ledger was last restored from a backup, or zero.</param>
     [Alias("release"), ResponseTimeout("01:00:00")]
@@ -137,7 +141,7 @@ internal sealed class SliverGrain(
         return HasAttested(current) || (current.Previous is { } previous && HasAttested(previous));
     }
 
-    // The owner must have attested exactly this committee's epoch, because it may no longer have owned the shard in a later epoch.
+    // The attestation must be for this committee's epoch, because the node may no longer have owned the shard in a later epoch.
     private bool HasAttested(CommitteeSnapshot committee) =>
         replica.Read(machine => machine.FindNode(committee.HolderOf(_shard).NodeId)?.LastSyncDone == committee.Epoch);
 }

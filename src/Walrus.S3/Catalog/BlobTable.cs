@@ -9,7 +9,7 @@ namespace Walrus.S3.Catalog;
 /// <summary>The state of a blob. A <c>Gone</c> blob that still has live bytes counts as lost.</summary>
 internal enum BlobState { Kept, Deleting, Gone }
 
-/// <summary>A blob object of the account.</summary>
+/// <summary>A blob object that the S3 account owns.</summary>
 internal sealed record BlobRow(long Id, ObjectId Object, BlobId Blob, long EndEpoch, long Live, BlobState State)
 {
     /// <summary>Whether the blob is renewed because objects, an upload or a hold need it.</summary>
@@ -69,8 +69,8 @@ internal static class BlobTable
         ON CONFLICT (object_id) DO UPDATE SET compact = $11, mergeable = $12, merges = $13, {AddLiveBytes}
         """;
 
-    // Each of these repeats the condition of a partial index.
-    // Lock records contain the location of each file in a permanent quilt, so such a quilt is never rewritten.
+    // Each of these constants repeats the condition of a partial index. Lock records contain the location of each file in a permanent
+    // quilt, so such a quilt is never rewritten.
     private const string IsMostlyDead = $"{IsSparse} AND 2 * live < size AND live > 0 AND state = {Kept} AND locked_epoch IS NULL";
     private const string IsPurging = $"""
         purge_at IS NOT NULL AND live > 0 AND (live < size OR state = {Gone} OR purge_at = {AtOnce})
@@ -103,7 +103,7 @@ internal static class BlobTable
     public static void ReleaseBlob(this SqlSession db, long blob, long bytes) =>
         db.Execute("UPDATE blob SET live = live - $2, touched = $3, released = 1 WHERE id = $1", blob, bytes, db.Now);
 
-    /// <summary>Marks exactly these snapshot blobs as live.</summary>
+    /// <summary>Marks the given snapshot blobs as live, and all other snapshot blobs as unreferenced.</summary>
     public static async Task KeepSnapshotsAsync(this SqlSession db, IReadOnlyCollection<Placement> needed)
     {
         List<(long Id, ObjectId Object, long Live)> alive = await db.QueryAsync(
@@ -143,7 +143,8 @@ internal static class BlobTable
         static row => row.GetInt64(0), db.Now - settling, db.Now - grace, db.Now);
 
     /// <summary>
-    /// Finds quilts that are mostly dead or due to be purged. They are chosen at random, so that unreadable quilts do not block the rest.
+    /// Finds quilts that are mostly unreferenced or due to be purged. They are chosen at random, so that unreadable quilts do not block the
+    /// rest.
     /// </summary>
     public static Task<List<long>> FindQuiltsToRewriteAsync(this SqlSession db, long bucket, TimeSpan settling, int limit) => db.QueryAsync(
         $"""
@@ -240,8 +241,8 @@ internal static class BlobTable
         db.QueryAsync("SELECT object_id FROM blob WHERE object_id BETWEEN $1 AND $2", ReadObjectId, first, last);
 
     /// <summary>
-    /// Finds dead blobs that the last snapshot does not need. A blob that is still in the change table may be live in that snapshot, unless
-    /// it was created later. Only the oldest blobs are examined, because there may be millions.
+    /// Finds unreferenced blobs that the last snapshot does not need. A blob that is still in the change table may be live in that
+    /// snapshot, unless it was created later. Only the oldest blobs are examined, because there may be millions.
     /// </summary>
     private static Task<List<long>> FindDeletableAsync(this SqlSession db, string condition, params object?[] values) => db.QueryAsync(
         $"""

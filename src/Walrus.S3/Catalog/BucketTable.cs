@@ -95,7 +95,7 @@ internal static class BucketTable
             db.Execute("UPDATE bucket_setting SET used = used + $2 WHERE bucket = $1", bucket.Id, bytes);
     }
 
-    /// <summary>Counts the current objects, and the old versions with delete markers.</summary>
+    /// <summary>Counts the current objects and, separately, the noncurrent versions and delete markers.</summary>
     public static async Task<((long Count, long Bytes) Current, (long Count, long Bytes) Old)> MeasureAsync(
         this SqlSession db, Bucket bucket)
     {

@@ -24,7 +24,9 @@ internal sealed record CatalogSummary(string Owner, long Version, long Buckets, 
 /// <summary>The result of exporting a catalog, with the number of movable files that must be copied and the number that are held.</summary>
 internal sealed record CatalogExport(CatalogSummary Summary, long PackedFiles, long HeldFiles);
 
-/// <summary>Where an export goes. <c>PackedList</c> gets the <see cref="PackedExtent"/>s that have to be copied.</summary>
+/// <summary>
+/// The destination of an export. <c>PackedList</c> receives the <see cref="PackedExtent"/> entries that have to be copied.
+/// </summary>
 internal sealed record ExportTarget(BackupEntry Rows, BackupEntry PendingFiles, Stream PackedList)
 {
     /// <summary>The backup's hold, and the entry that lists the files in its quilts.</summary>
@@ -35,14 +37,14 @@ internal sealed record ExportTarget(BackupEntry Rows, BackupEntry PendingFiles, 
 internal delegate Task<long> BackupEntry(Func<Stream, Task<long>> write);
 
 /// <summary>
-/// The catalog as <c>walrus backup</c> and <c>walrus restore</c> use it, from outside the server. A failure is an
+/// Gives <c>walrus backup</c> and <c>walrus restore</c> access to the catalog from outside the server. Failures throw an
 /// <see cref="IOException"/>, or an <see cref="InvalidDataException"/> if the database is damaged.
 /// </summary>
 internal abstract class CatalogBackup
 {
     private const int SqliteCorrupt = 11, SqliteNotADatabase = 26;
 
-    /// <summary>Names the database in messages.</summary>
+    /// <summary>A description of the database for use in messages.</summary>
     public abstract string Place { get; }
 
     public static CatalogBackup ForSqlite(string folder) => new InSqlite(folder);
@@ -68,7 +70,7 @@ internal abstract class CatalogBackup
         return await ListPackedAsync(db, summary, target);
     });
 
-    /// <summary>Saves only the holds, which the catalog must have, as a snapshot.</summary>
+    /// <summary>Exports a snapshot that contains only the backup holds. The catalog must have holds.</summary>
     public Task ExportHoldsAsync(Stream destination) => ReadAsync(async (db, summary) =>
     {
         await SnapshotFormat.SaveTablesAsync(db, destination, HoldTable.SavedTables, onlyChanges: false, progress: null);
@@ -92,7 +94,7 @@ internal abstract class CatalogBackup
     /// </summary>
     private async Task<CatalogExport> ListPackedAsync(SqlSession db, CatalogSummary summary, ExportTarget target)
     {
-        // Files never leave a permanent quilt.
+        // Files are never moved out of a permanent quilt.
         string mayMove = summary.Version < 4 ? "1 = 1" : "l.locked_epoch IS NULL";
         if (target.Hold is not { } hold)
             return new CatalogExport(summary, await PackedExtent.ListAsync(db, mayMove, target.PackedList), HeldFiles: 0);

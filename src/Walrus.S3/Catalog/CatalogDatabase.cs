@@ -175,7 +175,7 @@ internal sealed class CatalogDatabase(
                 Array.ForEach(writes, write => write.Done.TrySetException(answer));
             }
 
-            // SQLite never yields. Yield here so that responses are sent first, while the next batch grows.
+            // SQLite calls complete synchronously. Yield here so that responses are sent first, while the next batch accumulates.
             await Task.Yield();
         }
     }

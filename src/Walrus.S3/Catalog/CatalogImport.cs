@@ -12,24 +12,27 @@ internal sealed record SavedCatalog(string Owner, DateTimeOffset Taken, Func<Str
     public bool HasHoldEnded { get; init; }
 }
 
-/// <summary>Writes a backup into a catalog while no server runs. Each batch of files is a transaction of its own.</summary>
+/// <summary>
+/// Imports a backup into a catalog while no server is running. Each batch of files is imported in a separate transaction.
+/// </summary>
 internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
 {
     /// <summary>
-    /// A prefix on the owner until the last batch is imported. Every release rejects a database with another owner and prints that owner.
+    /// A prefix that is added to the catalog's owner until the last batch is imported. Every release then rejects the database because its
+    /// owner differs, and prints the prefixed owner.
     /// </summary>
     public const string Unfinished = "an unfinished restore (run 'walrus restore --replace' again) for ";
 
     private const int HeldFilesPerBatch = 10_000;
 
-    /// <summary>Replaces all rows, and makes the packed files pending again. Returns their number.</summary>
-    /// <param name="otherHolds">A snapshot of the holds of the catalog that this one replaces; may be empty.</param>
+    /// <summary>Replaces all rows, and makes the packed files pending again. Returns the number of those files.</summary>
+    /// <param name="otherHolds">A snapshot of the holds in the catalog that is being replaced. It may be empty.</param>
     /// <param name="progress">Receives the number of rows loaded so far.</param>
     public async Task<long> ReplaceAsync(Stream otherHolds, Action<long> progress)
     {
         await WriteAsync(MigrateAsync);
 
-        // If the load is interrupted, the next restore finds the holds here.
+        // Merge the holds first, so that the next restore still finds them if this one is interrupted.
         await ChangeAsync(db => db.MergeHoldsAsync(otherHolds));
         otherHolds.Position = 0;
         await ChangeAsync(async db =>
@@ -44,7 +47,7 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
         long unpacked = 0;
         foreach (List<ExtentCopy> batch in ExtentCopies.InBatches(saved.Files))
         {
-            // The next snapshot has all rows, so it needs no record of these changes.
+            // The next snapshot is a full one, so these changes do not need to be tracked.
             await ChangeAsync(async db =>
             {
                 string resume = await db.SuspendTriggersAsync();
@@ -58,8 +61,8 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
     }
 
     /// <summary>
-    /// Makes the current catalog consistent with the backup's ledger, which lacks the blobs that files were moved or encrypted into after
-    /// the backup. Returns the number of files that are pending again. It is safe to repeat after an interruption.
+    /// Makes the current catalog consistent with the backup's ledger. Files that were moved or encrypted after the backup are in blobs that
+    /// this ledger does not contain. Returns the number of files that are pending again. It is safe to call again after an interruption.
     /// </summary>
     public async Task<long> UndoMovesAsync()
     {

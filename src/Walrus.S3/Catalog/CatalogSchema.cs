@@ -1,11 +1,13 @@
 namespace Walrus.S3.Catalog;
 
-/// <summary>The tables, which are the same in SQLite and PostgreSQL. docs/reference/s3.md explains them.</summary>
+/// <summary>
+/// The catalog's schema, which is the same in SQLite and PostgreSQL. See docs/reference/s3.md for a description of the tables.
+/// </summary>
 internal static class CatalogSchema
 {
     /// <summary>
-    /// The tables that snapshots save, each with a column that is 0 in rows to skip. Ids are unique across tables, except that a lock
-    /// shares its version's id.
+    /// The tables that snapshots save, each with a filter column. Rows in which that column is 0 are skipped. Ids are unique across tables,
+    /// except that a lock shares its version's id.
     /// </summary>
     public static readonly IReadOnlyList<(string Table, string Filter)> SavedTables =
     [
@@ -32,8 +34,8 @@ internal static class CatalogSchema
         CREATE INDEX blob_purging ON blob (purge_at) WHERE purge_at IS NOT NULL
         """;
 
-    // The first release checks the version only when it starts. It would overwrite versions and delete locked objects, so PostgreSQL
-    // refuses its writes as soon as any bucket has settings. Until then, it can serve beside newer gateways.
+    // Release 1.0 checks the schema version only at startup. It would overwrite object versions and delete locked objects, so this
+    // PostgreSQL trigger rejects its writes as soon as any bucket has settings. Until then, it can run alongside newer gateways.
     private const string FenceOlderWriters = """
         CREATE FUNCTION refuse_older_writer() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
             IF EXISTS (SELECT FROM walrus_s3.bucket_setting) THEN RAISE 'Buckets have settings that this release does not know.'; END IF;
@@ -44,7 +46,7 @@ internal static class CatalogSchema
             WHEN (current_setting('walrus.knows_settings', true) IS DISTINCT FROM 'on') EXECUTE FUNCTION refuse_older_writer();
         """;
 
-    // Every write updates this column. The first release's maintenance would move files out of permanent quilts.
+    // Blocks release 1.0, whose maintenance would move files out of permanent quilts. The trigger is on a column that every write updates.
     private const string FenceOlderMaintenance = """
         CREATE TRIGGER fence BEFORE UPDATE OF last_id ON state FOR EACH STATEMENT
             WHEN (current_setting('walrus.knows_settings', true) IS DISTINCT FROM 'on') EXECUTE FUNCTION refuse_older_writer();

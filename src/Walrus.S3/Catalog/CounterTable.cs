@@ -1,8 +1,8 @@
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// A table that groups the rows of another by one column, counts them, and adds up a second column. Triggers maintain it, and it is
-/// recounted together with <see cref="UsageTable"/>.
+/// A summary table that groups another table's rows by one column, and stores each group's row count and the sum of a second column.
+/// Triggers maintain it, and it is recounted together with <see cref="UsageTable"/>.
 /// </summary>
 internal sealed record CounterTable(string Name, string Source, string Key, string Sum)
 {

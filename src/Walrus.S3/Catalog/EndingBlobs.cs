@@ -11,12 +11,15 @@ internal sealed record Renewal(Epoch Deletable, Epoch Permanent, Epoch Locked);
 /// <summary>A blob that is due to be extended. For a permanent blob, <c>LockedEpoch</c> is the epoch in which its locks end.</summary>
 internal sealed record EndingBlob(long Id, ObjectId Object, long EndEpoch, long? LockedEpoch);
 
-/// <summary>Finds the blobs that are due to be extended. Each kind is a range of one index, so no other blob is visited.</summary>
+/// <summary>
+/// Finds the blobs that are due to be extended. Each kind of blob is read with an index range scan, so no other rows are read.
+/// </summary>
 internal static class EndingBlobs
 {
     public const string CreateIndex = $"CREATE INDEX blob_due ON blob ({Kind}, end_epoch, id) WHERE {BlobTable.IsNeeded}";
 
-    // The position of the blob's kind in Renewal, and the number of the parameter with that epoch.
+    // An expression for the position of the blob's kind in Renewal, which is also the number of the SQL parameter that holds that kind's
+    // epoch.
     private const string Kind = "(CASE WHEN locked_epoch IS NULL THEN 1 WHEN locked_epoch <= end_epoch THEN 2 ELSE 3 END)";
 
     private static readonly string FirstOfEachKind = ForEachKind(static due => $"""

@@ -57,9 +57,9 @@ internal static class ExtentCopies
         return count;
     }
 
-    /// <summary>Makes extents pending again, and releases their quilts. Returns how many there were.</summary>
+    /// <summary>Makes extents pending again, and releases their quilts. Returns the number of extents that were changed.</summary>
     /// <param name="db">A write session.</param>
-    /// <param name="batch">Extents that have been deleted, or are pending, are skipped.</param>
+    /// <param name="batch">The extents to restore. Extents that have been deleted or are already pending are skipped.</param>
     /// <param name="onlyMoved">Whether to also skip extents that are still in the same blob as in the backup.</param>
     public static async Task<long> UnpackAsync(this SqlSession db, List<ExtentCopy> batch, bool onlyMoved)
     {
@@ -84,8 +84,8 @@ internal static class ExtentCopies
     }
 
     /// <summary>
-    /// Points the files that have moved since a backup to their held quilts again. Once the hold has ended, that is only done for
-    /// quilts that the catalog still keeps.
+    /// Points files that have moved since a backup back to their held quilts. If the hold has ended, this applies only to quilts that the
+    /// catalog still retains.
     /// </summary>
     public static async Task MoveBackAsync(this SqlSession db, PackedExtent[] batch, bool hasHoldEnded)
     {

@@ -4,10 +4,12 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>An extent without its bytes and its key.</summary>
+/// <summary>An extent's metadata, without its data or its encryption key.</summary>
 internal sealed record ExtentSummary(long Id, long Length, DateTimeOffset Created);
 
-/// <summary>The table <c>extent</c>. An extent lives as long as segments refer to it, and it keeps its blob alive.</summary>
+/// <summary>
+/// The table <c>extent</c>. An extent exists as long as any segment references it, and prevents its blob from being deleted.
+/// </summary>
 internal static class ExtentTable
 {
     /// <summary>

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>A hold's number and its end on the network's clock. Later holds have higher numbers.</summary>
+/// <summary>A backup hold's number, and its end time on the network's clock. Later holds have higher numbers.</summary>
 internal sealed record HoldState(long Number, DateTimeOffset Ends, bool HasEnded);
 
 /// <summary>
@@ -12,8 +12,8 @@ internal sealed record HoldState(long Number, DateTimeOffset Ends, bool HasEnded
 /// which is null while it has live files. A new hold therefore writes a row only for each new quilt.
 /// </summary>
 /// <remarks>
-/// When a held quilt loses its last file, a trigger makes it look like the blob of an upload that lasts until the hold ends: it is not
-/// released, and <c>touched</c> is that end. Every release renews such a blob, and none deletes it, even when the network is full.
+/// When the last file of a held quilt is deleted, a trigger leaves the blob unreleased and sets <c>touched</c> to the hold's end time. The
+/// blob then appears to belong to an upload in progress, so every release renews it and none deletes it, even when the network is full.
 /// </remarks>
 internal static class HoldTable
 {
@@ -89,7 +89,7 @@ internal static class HoldTable
     {
         long number = Math.Max(db.Now.ToUnixTimeSeconds(), await db.FindLastHoldAsync() + 1);
 
-        // Retained quilts are attributed to a hold by its end.
+        // End times must be unique, because they identify the hold that a retained quilt belongs to.
         long ends = (db.Now + duration).ToUnixTimeMilliseconds();
         while (await db.NumberAsync("SELECT count(*) FROM backup_hold WHERE ended = 0 AND ends = $1", ends) > 0)
             ends++;
@@ -131,8 +131,8 @@ internal static class HoldTable
     }
 
     /// <summary>
-    /// Adds the holds in a snapshot of another state of this catalog. A hold has ended if either side says so. Call
-    /// <see cref="ApplyHolds"/> before the server may delete anything.
+    /// Merges the holds from another snapshot of this catalog. A hold counts as ended if it has ended in either the catalog or the
+    /// snapshot. Call <see cref="ApplyHolds"/> before the server may delete anything.
     /// </summary>
     public static async Task MergeHoldsAsync(this SqlSession db, Stream snapshot)
     {
@@ -159,7 +159,8 @@ internal static class HoldTable
         db.Execute(ReleaseEmptyQuilts, db.Now);
     }
 
-    // A quilt with dead bytes can be held only if its bucket is fully encrypted, because no row records whether a deleted file was.
+    // A quilt that contains deleted files can be held only if its bucket is fully encrypted, because no row records whether a deleted file
+    // was encrypted.
     private static string CanBeHeld(long version) => $"""
         l.live > 0 AND l.state = 0 AND l.locked_epoch IS NULL
         AND (l.live = l.size OR (SELECT is_public FROM bucket WHERE id = l.bucket) = 0)
@@ -171,7 +172,7 @@ internal static class HoldTable
         "INSERT INTO backup_hold VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (number) DO UPDATE SET ended = 1 WHERE excluded.ended = 1",
         await db.NewIdAsync(), hold["number"], hold["name"], hold["ends"], hold["ended"], hold["quilts"], hold["units"]);
 
-    /// <summary>Widens the quilt's range of holds.</summary>
+    /// <summary>Extends the range of holds that cover the quilt.</summary>
     private static async Task MergeQuiltAsync(this SqlSession db, object? quilt, object? firstHold, object? lastHold) => db.Execute(
         """
         INSERT INTO held_blob AS q VALUES ($1, $2, $3, $4) ON CONFLICT (object_id) DO UPDATE SET

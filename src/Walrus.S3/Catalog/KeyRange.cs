@@ -12,8 +12,8 @@ internal sealed record VersionPosition(byte[] Key, long Behind = long.MaxValue)
 }
 
 /// <summary>
-/// The keys of a bucket that start with a prefix. With a delimiter, one row stands for each common prefix and a single seek skips the
-/// rest, so a page costs the same in a bucket of any size.
+/// The keys of a bucket that start with a prefix. With a delimiter, one row is read for each common prefix and a single seek skips the
+/// rest, so the cost of a page does not depend on the bucket's size.
 /// </summary>
 internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
 {

@@ -5,10 +5,9 @@ namespace Walrus.S3.Catalog;
 
 /// <summary>The state of one version's lock on the network.</summary>
 /// <param name="Id">The version's id.</param>
-/// <param name="Bucket">The bucket's id.</param>
 /// <param name="Pending">The network time at which the lock started waiting for a record, or null if it has one.</param>
-/// <param name="Until">The date in its latest record.</param>
-/// <param name="Records">The extents with its first and its latest record, or none.</param>
+/// <param name="Until">The retain-until date in the lock's latest record.</param>
+/// <param name="Records">The extents that contain the lock's first and latest records. Empty if it has no record.</param>
 internal sealed record LockRow(long Id, long Bucket, DateTimeOffset? Pending, DateTimeOffset Until, long[] Records);
 
 /// <summary>
@@ -31,10 +30,10 @@ internal static class LockTable
         UNION ALL SELECT id, bucket FROM version_lock WHERE pending IS NULL AND locked_until <= $2
         """;
 
-    /// <summary>The time for which the request that locked a version is assumed to still be working on it.</summary>
+    /// <summary>How long the request that locked a version is assumed to still be writing the lock's record.</summary>
     public static readonly TimeSpan RequestTime = TimeSpan.FromMinutes(1);
 
-    /// <summary>Marks a version as pending if it is in compliance mode and no record has its date.</summary>
+    /// <summary>Marks a version's lock as pending if it is in compliance mode and its retain-until date has not been recorded.</summary>
     public static void RecordLock(this SqlSession db, Bucket bucket, ObjectSummary version)
     {
         if (version.Attributes.CompliantUntil is not { } until)

@@ -7,7 +7,6 @@ namespace Walrus.S3.Catalog;
 
 /// <summary>The rows that a request refers to. Each is null if it does not exist.</summary>
 /// <param name="Key">The caller's access key.</param>
-/// <param name="Bucket">The bucket.</param>
 /// <param name="Object">The latest version of the object, which may be a delete marker.</param>
 /// <param name="FirstExtent">The first extent, which is the whole content of a small object. It is loaded only for reads.</param>
 internal sealed record Lookup(StoredKey? Key, Bucket? Bucket, StoredObject? Object, Extent? FirstExtent)
@@ -29,10 +28,10 @@ internal static class ObjectTable
 {
     public const string SummaryColumns = "o.key, o.modified, o.size, o.etag, o.algorithm, o.checksum, o.attributes, o.id, o.version_id";
 
-    /// <summary>The name of a version that was stored while versioning was off or suspended.</summary>
+    /// <summary>The version id of an object that was stored while versioning was off or suspended.</summary>
     public const string NullVersion = "null";
 
-    /// <summary>Stands for the column <c>superseded</c>, which current objects lack.</summary>
+    /// <summary>A placeholder for the column <c>superseded</c>, which the table of current objects does not have.</summary>
     public const string IsLatest = "CAST(NULL AS bigint) AS superseded";
 
     private const string Content = "o.headers, o.parts, o.upload";
@@ -46,7 +45,7 @@ internal static class ObjectTable
     private static readonly LookupReader Lookups = new(new SqlColumns(LookupColumns));
     private static readonly KeyStateReader KeyStates = new(new SqlColumns(KeyColumns));
 
-    // OfOld has the same columns in the same order, as their UNION requires.
+    // This also reads OfOld, which has the same columns in the same order because the two are combined with UNION.
     private static readonly ObjectReader Versions = new(new SqlColumns(OfCurrent));
 
     /// <summary>Finds an access key, a bucket and an object in one round trip. An empty name finds nothing.</summary>
@@ -74,7 +73,7 @@ internal static class ObjectTable
         row => KeyStates.Read(row, key), bucket.Id, key.ToUtf8())
         ?? throw S3Exception.NoSuchBucket(bucket.Name);
 
-    /// <summary>Finds a version by name, or the current version if no name is given.</summary>
+    /// <summary>Finds a version by its version id, or the current version if no id is given.</summary>
     public static async Task<StoredObject?> FindVersionAsync(this SqlSession db, Bucket bucket, string key, string? version)
     {
         if (version is null)
@@ -104,7 +103,7 @@ internal static class ObjectTable
     public static Task<long> CountObjectsAsync(this SqlSession db) => db.NumberAsync("SELECT sum(items) FROM object_usage");
 
     /// <summary>
-    /// Extracts the row id with which a version's name starts. This lets a listing continue after a version that has been deleted.
+    /// Extracts the row id from the start of a version id. This lets a listing continue after a version that has been deleted.
     /// </summary>
     public static long? RowOf(string version) =>
         version.Length == 24
@@ -118,7 +117,7 @@ internal static class ObjectTable
         (Bucket bucket, ObjectSummary summary) = (state.Bucket, stored.Summary);
         await db.MakeWayAsync(state, summary.Modified);
 
-        // Ids are reused after a restore, but the random suffix prevents an old name from matching a new version.
+        // Row ids are reused after a restore, but the random suffix prevents an old version id from matching a new version.
         long id = await db.NewIdAsync();
         string? version = bucket.Settings.Versioning == Versioning.Enabled
             ? $"{id:x16}{RandomNumberGenerator.GetHexString(8, true)}"
@@ -132,7 +131,7 @@ internal static class ObjectTable
 
     /// <summary>
     /// Restores a locked version from its record, at its original position among the key's versions. If the database still has the version,
-    /// its tags, ACL and legal hold are kept. If another version has taken its id, it gets a new name.
+    /// its tags, ACL and legal hold are kept. If another version has taken its row id, it gets a new version id.
     /// </summary>
     public static async Task<ObjectSummary> RestoreVersionAsync(
         this SqlSession db, Bucket bucket, StoredObject recorded, DateTimeOffset now)
@@ -167,7 +166,7 @@ internal static class ObjectTable
         return summary;
     }
 
-    /// <summary>Deletes a key as a request without a version does. Returns the delete marker, if the bucket keeps versions.</summary>
+    /// <summary>Deletes a key for a request that specifies no version. Returns the delete marker if the bucket is versioned.</summary>
     public static async Task<ObjectSummary?> DeleteKeyAsync(this SqlSession db, KeyState state, DateTimeOffset now)
     {
         if (state.Bucket.Settings.Versioning != Versioning.Off)
@@ -224,7 +223,7 @@ internal static class ObjectTable
         await db.RecordIfExposedAsync(bucket, summary);
     }
 
-    /// <summary>Finds the row of a recorded version, under its original name or the name that an earlier restore gave it.</summary>
+    /// <summary>Finds the row of a recorded version by its original version id, or by the id that an earlier restore gave it.</summary>
     private static async Task<StoredObject?> FindRestoredAsync(this SqlSession db, Bucket bucket, ObjectSummary recorded)
     {
         StoredObject? named = await db.FindVersionAsync(bucket, recorded.Key, recorded.Version ?? NullVersion);

@@ -25,7 +25,7 @@ internal sealed record PackedExtent(long Id, long Length, long Created, bool IsE
 
     /// <summary>Writes the files that may move, grouped by blob, and returns their number.</summary>
     /// <param name="db">A read session.</param>
-    /// <param name="condition">A condition on the blob <c>l</c>.</param>
+    /// <param name="condition">A SQL condition on the blob, whose alias is <c>l</c>.</param>
     /// <param name="destination">The stream that receives the list.</param>
     public static async Task<long> ListAsync(SqlSession db, string condition, Stream destination)
     {

@@ -38,7 +38,7 @@ internal sealed class PlainVersions
         return restored + await found.RestoreAsync(db, copies);
     }
 
-    /// <summary>Restores each version for which the copies contain all bytes.</summary>
+    /// <summary>Restores each version whose content is completely contained in the copies.</summary>
     private async Task<long> RestoreAsync(SqlSession db, IEnumerable<ExtentCopy> copies)
     {
         if (_versions.Count == 0)

@@ -4,11 +4,13 @@ using Walrus.Storage;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>The catalog of a cluster, in the schema <c>walrus_s3</c>. Its settings are local to each transaction.</summary>
+/// <summary>
+/// The catalog of a cluster, in the schema <c>walrus_s3</c>. Database settings are applied per transaction rather than per connection.
+/// </summary>
 internal sealed class PostgresEngine(string connectionString) : ISqlEngine
 {
-    // The server ends the session of a frozen process, which would otherwise keep the write lock. Statistics lag behind a bucket that
-    // fills quickly, and must not turn a seek into a scan.
+    // These settings make PostgreSQL end the session of a frozen process, which would otherwise keep the write lock. They also keep the
+    // planner from choosing a scan over an index seek when the statistics of a fast-growing bucket are stale.
     private const string Settings = """
         SELECT set_config('search_path', 'walrus_s3', true), set_config('synchronous_commit', 'on', true),
             set_config('lock_timeout', '15s', true), set_config('idle_in_transaction_session_timeout', '10s', true),
@@ -41,7 +43,7 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
             BEGIN INSERT INTO walrus_s3.change (row_id) VALUES (coalesce(NEW.id, OLD.id)); RETURN NULL; END $$;
         """;
 
-    // A load truncates the table, which gives it a new file.
+    // Loading a snapshot truncates the table, which changes the table's file node.
     public string LoadStamp => "CAST(pg_relation_filenode('blob') AS bigint)";
 
     public string CountTables => "SELECT count(*) FROM pg_tables WHERE schemaname = 'walrus_s3' AND tablename = $1";
@@ -60,7 +62,7 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
     {
         Session session = new(await _pool.Source.OpenConnectionAsync());
 
-        // Without BEGIN, the statements of one round trip are one transaction.
+        // Without BEGIN, the statements in one round trip run as a single implicit transaction.
         if (kind != SessionKind.OneQuery)
             session.Execute($"BEGIN ISOLATION LEVEL {(kind == SessionKind.Write ? "READ COMMITTED" : "REPEATABLE READ")}");
         session.Prefetch(Settings, static _ => { });
@@ -158,7 +160,7 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
                 warning = notice.Notice.InvariantSeverity == "WARNING" ? notice.Notice.MessageText : warning;
         }
 
-        // Npgsql rolls an open transaction back.
+        // Npgsql rolls back an open transaction when the connection is disposed.
         public override ValueTask DisposeAsync() => connection.DisposeAsync();
 
         protected override void Enqueue(string sql, object[] values, Action<DbDataReader>? read)

@@ -3,8 +3,9 @@ using System.Text.Json;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// The table <c>progress</c>, which stores the position of each bucket's walk, and of the sweep under <see cref="BlobTable.NoBucket"/>. Any
-/// process can resume from there. A restore by any release changes <see cref="ISqlEngine.LoadStamp"/>, which invalidates all rows.
+/// The table <c>progress</c>, which stores the position of each bucket's maintenance scan. The position of the reconciliation sweep is
+/// stored under <see cref="BlobTable.NoBucket"/>. Any process can resume from there. A restore by any release changes
+/// <see cref="ISqlEngine.LoadStamp"/>, which invalidates all rows.
 /// </summary>
 internal sealed class ProgressTable(CatalogDatabase catalog, ISqlEngine engine)
 {

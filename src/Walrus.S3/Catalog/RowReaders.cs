@@ -15,7 +15,7 @@ internal sealed class SqlColumns(string selectList)
     private readonly string[] _names =
         [.. selectList.Split(',', StringSplitOptions.TrimEntries).Select(static column => column.Split(' ')[^1])];
 
-    /// <summary>The position of a column, by its alias or else as the list spells it.</summary>
+    /// <summary>Returns a column's ordinal, given its alias or, if it has none, its name in the select list.</summary>
     public int this[string name] => Array.IndexOf(_names, name) is >= 0 and var position
         ? position
         : throw new ArgumentException($"There is no column '{name}' in '{selectList}'.", nameof(name));
@@ -177,7 +177,7 @@ internal sealed class UploadReader(SqlColumns columns)
         new ObjectMetadata(StoredHeaders.Decode(row.GetString(_headers)), ObjectAttributes.Decode(row[_attributes] as string)));
 }
 
-/// <summary>Reads a part of a multipart upload with its time.</summary>
+/// <summary>Reads a part of a multipart upload, including its upload time.</summary>
 internal sealed class UploadedPartReader(SqlColumns columns)
 {
     private readonly int _content = columns["content"];

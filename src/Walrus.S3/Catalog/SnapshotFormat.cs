@@ -3,15 +3,15 @@ using System.IO.Compression;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>A row in a snapshot. A column that it lacks is null.</summary>
+/// <summary>A row in a snapshot. Missing columns are read as null.</summary>
 internal sealed record SavedRow(string Table, string[] Columns, object?[] Values)
 {
     public object? this[string column] => Values.ElementAtOrDefault(Array.IndexOf(Columns, column));
 }
 
 /// <summary>
-/// Writes and loads rows in a form that fits both databases. A snapshot is one gzip member, so a chain is their concatenation.
-/// It holds the schema's version, the last id, the ids to delete, and for each table its name, its columns and its rows.
+/// Writes and loads catalog rows in a format that works with both SQLite and PostgreSQL. A snapshot is one gzip member, so snapshots can be
+/// concatenated to form a chain. Each contains the schema version, the last id, the ids to delete, and each table's name, columns and rows.
 /// </summary>
 internal static class SnapshotFormat
 {
@@ -94,7 +94,9 @@ internal static class SnapshotFormat
         }
     }
 
-    /// <summary>Returns whether a part of the chain is from the release that had locks, but no records of them.</summary>
+    /// <summary>
+    /// Loads a chain, and returns whether any part of it was written by the release that supported locks but not lock records.
+    /// </summary>
     private static async Task<bool> LoadChainAsync(SqlSession db, Stream source, RowCounter rows)
     {
         bool lacksLocks = false;

@@ -7,7 +7,9 @@ namespace Walrus.S3.Catalog;
 /// <param name="Number">The last number that was assigned to a snapshot attempt.</param>
 /// <param name="Head">The last blob of the last snapshot that succeeded.</param>
 /// <param name="Taken">The time of that snapshot.</param>
-/// <param name="Token">A random id for the attempts since then, which distinguishes them from attempts by a copy of this database.</param>
+/// <param name="Token">
+/// A random id for the snapshot attempts since the last success, which distinguishes them from attempts by a copy of this database.
+/// </param>
 /// <param name="FirstChange">The first change since that snapshot.</param>
 /// <param name="LastChange">The last change since that snapshot.</param>
 internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset? Taken, string? Token, long FirstChange, long LastChange)
@@ -51,7 +53,7 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
         """,
         static row => (row.GetInt64("snapshot_number"), row.GetString("snapshot_token")), newest, token);
 
-    /// <summary>Records a snapshot, unless a later attempt has overtaken it.</summary>
+    /// <summary>Records a snapshot, unless a later attempt has superseded it.</summary>
     public static void Record(SqlSession db, long number, ObjectId head, DateTimeOffset taken) => db.Execute(
         """
         UPDATE state SET snapshot_head = $2, snapshot_time = $3, snapshot_token = NULL, snapshot_last_id = last_id
@@ -59,7 +61,7 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
         """,
         number, head, taken);
 
-    /// <summary>Records that the rows are exactly those of this snapshot.</summary>
+    /// <summary>Records that the catalog's rows exactly match the given snapshot.</summary>
     public static void RecordLoaded(SqlSession db, long number, ObjectId head, DateTimeOffset taken)
     {
         db.Execute("UPDATE state SET snapshot_number = $1, last_id = $2", number, db.LastId);

@@ -10,7 +10,7 @@ internal enum SessionKind
     /// <summary>A single query needs no transaction, which saves a round trip.</summary>
     OneQuery,
 
-    /// <summary>A transaction that sees one state of the database.</summary>
+    /// <summary>A transaction that reads a consistent view of the database.</summary>
     Read,
 
     /// <summary>A write transaction. Only one runs at a time, across all processes.</summary>
@@ -36,13 +36,16 @@ internal interface ISqlEngine : IDisposable
 
     string CreateFunctions { get; }
 
-    /// <summary>An expression whose value changes when any release loads a snapshot or a backup. It may change at other times.</summary>
+    /// <summary>
+    /// A SQL expression whose value changes whenever a snapshot or a backup is loaded, even by another release. It may also change at other
+    /// times.
+    /// </summary>
     string LoadStamp { get; }
 
     /// <summary>A query that counts the tables with the name in <c>$1</c>.</summary>
     string CountTables { get; }
 
-    /// <summary>Builds a trigger that runs statements after each row of a change, such as <c>INSERT ON blob</c>.</summary>
+    /// <summary>Builds a trigger that runs statements for each row affected by an event, such as <c>INSERT ON blob</c>.</summary>
     string CreateTrigger(string name, string change, string condition, string statements);
 
     /// <summary>
@@ -77,7 +80,7 @@ internal abstract class SqlSession : IAsyncDisposable
 
     public void Execute(string sql, params object?[] values) => Enqueue(sql, Bind(values), read: null);
 
-    /// <summary>Queues a query without parameters. <paramref name="read"/> gets its rows when it has run.</summary>
+    /// <summary>Queues a query without parameters. The rows are passed to <paramref name="read"/> when the query runs.</summary>
     public void Prefetch(string sql, Action<DbDataReader> read) => Enqueue(sql, [], read);
 
     public Task<DbDataReader> OpenAsync(string sql, params object?[] values) => SendAsync(sql, Bind(values));
@@ -100,22 +103,22 @@ internal abstract class SqlSession : IAsyncDisposable
     /// <summary>Runs the statements that are queued.</summary>
     public abstract Task FlushAsync();
 
-    /// <summary>Runs statements that are not worth preparing.</summary>
+    /// <summary>Runs a script without preparing its statements.</summary>
     public abstract Task RunScriptAsync(string sql);
 
-    /// <summary>Lifts the time limits of this transaction, for work on all rows.</summary>
+    /// <summary>Removes this transaction's timeouts, for operations that process all rows.</summary>
     public virtual void AllowLongStatements() { }
 
     /// <summary>Stops the tracking of changes. Returns the script that resumes it, which must run before the commit.</summary>
     public abstract Task<string> SuspendTriggersAsync();
 
-    /// <summary>Deletes all rows of a table without visiting them, provided that its triggers are suspended.</summary>
+    /// <summary>Deletes all rows of a table without scanning them, provided that its triggers are suspended.</summary>
     public abstract Task TruncateAsync(string table);
 
     /// <summary>Inserts rows with the database's fastest bulk method. <paramref name="columns"/> is a comma-separated list.</summary>
     public abstract Task InsertRowsAsync(string table, string columns, IEnumerable<object?[]> rows);
 
-    /// <summary>Returns when the transaction is as durable as the database promises.</summary>
+    /// <summary>Commits the transaction. Its durability depends on the database's configuration.</summary>
     public abstract Task CommitAsync();
 
     public abstract ValueTask DisposeAsync();

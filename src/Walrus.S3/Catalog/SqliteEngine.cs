@@ -36,7 +36,7 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
 
     public string CreateFunctions => "";
 
-    // A load drops the triggers and creates them again.
+    // Loading a snapshot drops and recreates the triggers, which changes this value.
     public string LoadStamp => "(SELECT schema_version FROM pragma_schema_version)";
 
     public string CountTables => "SELECT count(*) FROM sqlite_schema WHERE name = $1";
@@ -134,7 +134,7 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
 
         public override ValueTask DisposeAsync()
         {
-            // Some errors, such as a full disk, end the transaction by themselves.
+            // Some errors, such as a full disk, roll back the transaction automatically.
             if (raw.sqlite3_get_autocommit(connection.Handle) == 0)
                 Execute("ROLLBACK");
             LastId = null;

@@ -14,7 +14,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.S3.Content;
 
-/// <summary>The account that owns and pays for the blobs of S3, as this process's replica of the ledger sees it.</summary>
+/// <summary>The account that owns and pays for S3's blobs. Its state is read from this process's ledger replica.</summary>
 internal sealed partial class BlobAccount(
     S3Setup setup, LedgerReplica replica, AccountSubmitters submitters, RenewalService renewals, AccountRefill refill,
     LedgerFounding founding, ILogger<BlobAccount> logger)
@@ -73,7 +73,7 @@ internal sealed partial class BlobAccount(
     public BlobObject? Find(ObjectId id) =>
         replica.Read(machine => machine.FindObject(id)) is BlobObject blob && blob.Owner == Address ? blob : null;
 
-    /// <summary>Whether the network must keep this object's blob now.</summary>
+    /// <summary>Returns whether the network is currently required to store this object's blob.</summary>
     public bool Holds(ObjectId id) => FindHeld(id) is not null;
 
     public BlobObject? FindHeld(ObjectId id) => Find(id) is { CertifiedEpoch: not null } blob && blob.End > Epoch ? blob : null;
@@ -122,8 +122,8 @@ internal sealed partial class BlobAccount(
     }
 
     /// <summary>
-    /// Returns the number of epochs for which to reserve this many encoded bytes. If a later epoch is sold out, and the ledger would extend
-    /// a stored blob through it, the reservation ends there.
+    /// Returns the number of epochs for which to reserve this many encoded bytes. The reservation ends at the first sold-out epoch if the
+    /// ledger allows a stored blob to be extended past that epoch.
     /// </summary>
     public uint EpochsToReserve(ulong bytes) =>
         replica.Read(machine => machine.IsActive(Feature.AssuredRenewals) ? Math.Max(machine.EpochsForSale(bytes), 1) : MaxEpochs);

@@ -39,7 +39,7 @@ internal sealed class BlobNetwork
     /// <summary>How long an unreferenced blob is kept for reads and uploads that are in progress.</summary>
     public static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(30);
 
-    // Other stores may take the space that was freed for this one.
+    // Several attempts may be needed, because other uploads can take the space that was freed for this one.
     private const int MaxAttempts = 8;
 
     private const int NameLength = 12;
@@ -87,7 +87,7 @@ internal sealed class BlobNetwork
 
     public long MaxBlobBytes => _sizes.Parameters.MaxBlobSize;
 
-    /// <summary>Whether a store was rejected for lack of space and would be rejected again.</summary>
+    /// <summary>Whether an upload was rejected for lack of space and would be rejected again.</summary>
     public bool LacksSpace => Volatile.Read(ref _refusedBytes) is > 0 and var bytes && !_account.HasSpaceFor(bytes);
 
     /// <summary>
@@ -105,14 +105,14 @@ internal sealed class BlobNetwork
         return await StoreQuiltAsync(inputs, plan, BlobAttributes.Empty, cancellationToken);
     }
 
-    /// <summary>Stores a permanent quilt that <see cref="RecordHistory"/> will find.</summary>
+    /// <summary>Stores lock records in a permanent quilt that <see cref="RecordHistory"/> can find.</summary>
     public Task<Placement[]> StoreRecordsAsync(QuiltInput[] files, long lockedEpoch, CancellationToken cancellationToken)
     {
         StorePlan plan = new(StorePurpose.Upload) { LockedEpoch = lockedEpoch };
         return StoreQuiltAsync(files, plan, BlobAttributes.Empty.With(RecordHistory.Attribute, "1"), cancellationToken);
     }
 
-    /// <summary>Registers a blob once more, as a permanent one. The source is read only for nodes that lack it.</summary>
+    /// <summary>Registers an existing blob again as permanent. The source is read only if some nodes are missing the blob.</summary>
     public async Task<BlobObject> StoreAgainAsync(
         VerifiedBlobMetadata metadata, IBlobSource source, long lockedEpoch, CancellationToken cancellationToken)
     {
@@ -189,7 +189,10 @@ internal sealed class BlobNetwork
         await file.CopyToAsync(destination, cancellationToken);
     }
 
-    /// <summary>Builds the store request. Permanent blobs do not use spare space, because they would waste its maximum lifetime.</summary>
+    /// <summary>
+    /// Builds the store request. Permanent blobs do not use spare space, because spare space is reserved for the maximum lifetime, which
+    /// they may not need.
+    /// </summary>
     private StoreRequest RequestFor(long? lockedEpoch) =>
         lockedEpoch is { } epoch ? _request with { Permanent = true, Epochs = _terms.LifetimeFor(epoch), Space = null } : _request;
 
@@ -285,7 +288,7 @@ internal sealed class BlobNetwork
     }
 
     /// <summary>
-    /// Extends a blob whose reservation ended at a sold-out epoch, so that it has its full lifetime before the store is acknowledged.
+    /// Extends a blob whose reservation ended at a sold-out epoch, so that it has its full lifetime before the upload is acknowledged.
     /// </summary>
     private async Task<BlobObject> ExtendAsync(BlobObject blob, Epoch end, CancellationToken cancellationToken)
     {

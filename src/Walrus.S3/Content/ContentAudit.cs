@@ -21,7 +21,7 @@ internal sealed class ContentAudit(
     /// <summary>Checks a blob against the ledger and the nodes. Returns the problem, or null if there is none.</summary>
     public async Task<BlobTrouble?> CheckAsync(BlobLocation blob, CancellationToken cancellationToken)
     {
-        // Another gateway may have stored it a moment ago.
+        // Catch up with the ledger, because another gateway may have just stored the blob.
         if (!account.Holds(blob.Object))
             await account.CatchUpAsync(cancellationToken);
         if (network.IsBlocked(blob.Blob))

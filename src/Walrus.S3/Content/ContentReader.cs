@@ -9,7 +9,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
-/// <summary>Reads segments from wherever their extents are, and decrypts them.</summary>
+/// <summary>Reads segments from the database or the network, and decrypts them.</summary>
 internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, BlobNetwork network, Relay relay, Traffic traffic)
 {
     private delegate Task ReadStored(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken);
@@ -23,8 +23,9 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
         failure is BlobUnavailableException or RefusalException { StatusCode: 404 or 451 };
 
     /// <summary>
-    /// Creates a reader for downloads, which decrypts whole frames directly into the response buffer. GCM tags are enough to authenticate
-    /// an encrypted object unless it is locked, because a lock must hold even against an intruder who has the key and runs a node.
+    /// Creates a reader for downloads, which decrypts whole frames directly into the response buffer. Encrypted objects are authenticated
+    /// by their GCM tags alone. Locked objects are fully verified, because a lock must also protect against an attacker who has the key and
+    /// runs a node.
     /// </summary>
     public ContentReader ForDownload(bool isLocked, Func<int, Memory<byte>> borrow) =>
         new(setup, catalog, network, relay, traffic) { TrustsTags = !isLocked, Borrow = borrow };

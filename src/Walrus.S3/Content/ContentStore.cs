@@ -51,7 +51,7 @@ internal sealed class ContentStore(
             throw S3Exception.SlowDown("The server is receiving too many uploads.");
         }
 
-        // Blobs of equal size are encoded in the same memory.
+        // Split the body into blobs of equal size, so that they can reuse the same encoding buffers.
         long blobs = (length - 1) / sizes.ExtentBytes(encoding) + 1;
         return new Upload(this, target, blobBytes: Math.Max((length + blobs - 1) / blobs, 1), admission, slot, cancellationToken);
     }
@@ -139,7 +139,7 @@ internal sealed class ContentStore(
             }
         }
 
-        /// <summary>Stores the rest. The result is durable once a transaction has added it to the catalog.</summary>
+        /// <summary>Stores the remaining bytes. The result is durable once a transaction has added it to the catalog.</summary>
         public async Task<NewContent> FinishAsync()
         {
             if (_buffer.Length == 0)
@@ -157,7 +157,7 @@ internal sealed class ContentStore(
         {
             await _buffer.DisposeAsync();
 
-            // After a failure, the upload keeps its slot until its stores have ended.
+            // After a failure, the upload keeps its slot until its pending blob writes have finished.
             await Task.WhenAll((IEnumerable<Task>)_stores).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             admission.Dispose();
             slot.Dispose();
@@ -167,7 +167,9 @@ internal sealed class ContentStore(
     }
 }
 
-/// <summary>Collects the bytes of a new extent in the spool. With a key, they are encrypted before they touch a disk.</summary>
+/// <summary>
+/// Collects the bytes of a new extent in the spool. If a key is given, the bytes are encrypted before they are written to disk.
+/// </summary>
 internal sealed class ExtentBuffer : IAsyncDisposable
 {
     private readonly BlobSpool _spool;

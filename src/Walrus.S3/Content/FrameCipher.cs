@@ -59,7 +59,7 @@ internal sealed class FrameCipher : IDisposable
         }
     }
 
-    /// <summary>Passes on the last frame, which may be short.</summary>
+    /// <summary>Writes the last frame, which may be shorter than the others.</summary>
     public ValueTask FlushAsync() => _filled == 0 ? ValueTask.CompletedTask : _sink(Transform(_frame.Memory.Span[.._filled]));
 
     public void Dispose()

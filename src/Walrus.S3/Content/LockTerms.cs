@@ -6,7 +6,7 @@ namespace Walrus.S3.Content;
 
 /// <summary>
 /// Determines how long permanent blobs are paid for. Their space cannot be reused, so they are paid only until their locks expire. A
-/// version outlives its lock until it is deleted, so the blobs also always keep a margin of epochs.
+/// version still exists after its lock expires, so its blobs are also always paid for a minimum number of future epochs.
 /// </summary>
 internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
 {
@@ -29,7 +29,8 @@ internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
     public Epoch EndFor(long lockedEpoch) => account.Epoch.Plus(LifetimeFor(lockedEpoch));
 
     /// <summary>
-    /// Returns the renewal thresholds. A blob that is locked beyond the maximum lifetime is extended after each eighth of that lifetime.
+    /// Returns the renewal thresholds. A blob that is locked beyond the maximum lifetime is extended each time that an eighth of that
+    /// lifetime has passed.
     /// </summary>
     public Renewal FindRenewal()
     {

@@ -17,7 +17,7 @@ namespace Walrus.S3.Content;
 /// <summary>Makes existing blobs permanent, and pays for them until a lock expires.</summary>
 internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, BlobSizes sizes, LockTerms terms, SpoolSpace space)
 {
-    // Versions that share a quilt are often locked at the same time, and must not each pay for it.
+    // Versions that share a quilt are often locked at the same time. These limiters ensure that the quilt is paid for only once.
     private readonly ConcurrencyLimiter[] _registering = [.. Enumerable.Range(0, 8).Select(static _ => Limiters.Create(1, int.MaxValue))];
     private readonly ConcurrencyLimiter _extending = Limiters.Create(1, waiting: int.MaxValue);
 
@@ -30,7 +30,9 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, B
     public BlobObjectInfo? Find(BlobId blob) => account.ListCertifiedObjects(blob).Where(static known => !known.Deletable)
         .MaxBy(known => (account.Holds(known.Id), known.End.Value));
 
-    /// <summary>Describes a permanent blob of this size, of any account; null if the network has none.</summary>
+    /// <summary>
+    /// Returns the placement of a permanent blob of the given size, regardless of its owner, or null if the network has no permanent copy.
+    /// </summary>
     public Placement? Place(BlobId blob, long size, long lockedEpoch) => Find(blob) is { } found
         ? new Placement(new BlobLocation(blob, found.Id, Columns: null, found.End.Value), sizes.UnitsOfBlob(size), size)
         {
@@ -38,7 +40,9 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, B
         }
         : null;
 
-    /// <summary>Gives the account a permanent object of a certified blob. The bytes are uploaded only if nodes lack them.</summary>
+    /// <summary>
+    /// Registers a permanent blob object for a certified blob in this account. The bytes are uploaded only if nodes lack them.
+    /// </summary>
     public async Task<Placement> AdoptAsync(BlobId blob, long lockedEpoch, CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await _registering[(uint)blob.GetHashCode() % _registering.Length].AcquireAsync(1, cancellationToken);

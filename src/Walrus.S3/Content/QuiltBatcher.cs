@@ -17,7 +17,7 @@ internal sealed class QuiltBatcher(BlobNetwork network, BlobSizes sizes, IHostAp
     protected override int CountFitting(IEnumerable<File> files) =>
         sizes.Group(files, static file => file.Bytes.Length, files.First().Plan).First().Count;
 
-    // Every blob costs about as much as three megabytes of content.
+    // The fixed cost of a blob is about the same as the cost of three megabytes of content.
     protected override bool IsSmall(IEnumerable<File> files) => files.Sum(static file => file.Bytes.Length) < 4 << 20;
 
     protected override Task<Placement[]> StoreBatchAsync(File[] batch)

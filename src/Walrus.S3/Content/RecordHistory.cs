@@ -11,8 +11,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// The permanent blobs that an account has ever registered, from the ledger's blocks. The holder of its key can burn their objects, give
-/// them away or strip their attributes, but cannot change what it signed earlier.
+/// Lists all permanent blobs that an account has registered, by reading the ledger's blocks. An attacker with the account's key can burn or
+/// transfer the blob objects, or remove their attributes, but cannot change past transactions.
 /// </summary>
 internal sealed class RecordHistory
 {
@@ -69,7 +69,7 @@ internal sealed class RecordHistory
         }
         catch (ProtocolException)
         {
-            // The ledger has refused this certificate too.
+            // Skip the certificate, because the ledger also rejected it.
             return null;
         }
     }

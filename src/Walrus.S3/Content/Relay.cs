@@ -23,7 +23,9 @@ internal sealed class Relay
 
     private readonly SemaphoreSlim _earlyStarts = new(MaxEarlyStarts);
 
-    /// <summary>Copies one segment. The sink waits for <paramref name="turn"/>, which ends when all earlier bytes are written.</summary>
+    /// <summary>
+    /// Copies one segment. The sink waits for <paramref name="turn"/>, which completes when all earlier bytes have been written.
+    /// </summary>
     public delegate Task Copy(ByteSink sink, Task turn, CancellationToken cancellationToken);
 
     public async Task RunAsync(IEnumerable<(long Length, Copy Copy)> segments, ByteSink sink, CancellationToken cancellationToken)
@@ -46,7 +48,7 @@ internal sealed class Relay
         }
         finally
         {
-            // After a failure, a segment may still be running. It must not outlive the sink.
+            // Cancel any segment that is still running after a failure, so that it does not write to the sink later.
             await stop.CancelAsync();
             await (latest?.Done ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -89,7 +91,8 @@ internal sealed class Relay
             }
             catch (Exception) when (!_turn.IsCompleted)
             {
-                // Nothing has been written yet, so retry when this segment is due. With a slow client, the cause may be gone by then.
+                // Nothing has been written yet, so retry when the earlier segments have been sent. With a slow client, the failure may have
+                // cleared by then.
                 await _turn;
                 await copy(WriteAsync, _turn, cancellationToken);
             }

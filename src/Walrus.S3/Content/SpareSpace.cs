@@ -15,7 +15,8 @@ namespace Walrus.S3.Content;
 /// capacity and cost proportional to live data. Only the missing bytes and epochs are bought.
 /// </summary>
 /// <remarks>
-/// A transaction consumes every reservation that it touches. If another gateway takes one first, it aborts for free and is planned again.
+/// A transaction consumes every reservation that it uses. If another gateway takes one first, the transaction aborts at no cost and is
+/// planned again.
 /// </remarks>
 internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
 {
@@ -36,7 +37,7 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
             {
                 try
                 {
-                    // Many small pieces are joined first, in transactions of their own.
+                    // If there are too many small pieces, merge them first in separate transactions.
                     if (pieces.Count > MaxPieces)
                         await account.SubmitAsync(
                             Assemble(pieces[..MaxPieces], SizeOf(pieces[..MaxPieces]), out _), CancellationToken.None);
@@ -130,7 +131,7 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
         ulong available = SizeOf(pieces);
         if (available > size)
         {
-            // The rest stays spare, as a new reservation.
+            // The remainder becomes a new spare reservation.
             pieces[^1] = pieces[^1] with { Size = pieces[^1].Size - (available - size) };
             commands.Add(new SplitBySize(pieces[^1].Id, Kept: pieces[^1].Size));
         }

@@ -27,7 +27,7 @@ internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAc
     }
 
     /// <summary>
-    /// Returns the balance that is needed to finish the stores in progress, and then to keep all data for the given time.
+    /// Returns the balance that is needed to finish the uploads in progress, and then to keep all data for the given time.
     /// </summary>
     public ulong BalanceFor(TimeSpan time)
     {
@@ -41,7 +41,7 @@ internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAc
         }
     }
 
-    /// <summary>Admits a body of this length, or refuses it. Dispose the result when the store has ended.</summary>
+    /// <summary>Admits or rejects an upload of the given length. Dispose the result when the upload has finished.</summary>
     public async Task<Admission> AdmitAsync(long length, StorePlan plan)
     {
         if (_usage is null)
@@ -75,7 +75,9 @@ internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAc
         }
     }
 
-    /// <summary>A store in progress. <c>IsInline</c> says that its bytes may wait in the database.</summary>
+    /// <summary>
+    /// An upload in progress. <c>IsInline</c> indicates that its bytes may be stored in the database until they are packed.
+    /// </summary>
     internal sealed record Admission(StoreBudget Budget, long Length, bool IsInline, long Units) : IDisposable
     {
         public void CountAsStored()

@@ -12,7 +12,7 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed record EventCursor(ulong Next, string? LastHash);
 
-/// <summary>Reads from the ledger's events which objects the account may have gained or lost.</summary>
+/// <summary>Reads the ledger's events to find the objects that the account may have gained or lost.</summary>
 internal sealed class AccountEvents(BlobAccount account, LedgerReplica replica, LedgerHistory history)
 {
     private const int PageSize = 1000;
@@ -66,7 +66,7 @@ internal sealed class AccountEvents(BlobAccount account, LedgerReplica replica, 
         }
         catch (Exception gap) when (gap is EventsNotKeptException or EventsUnreadableException)
         {
-            // The reconciler logs the gap, and makes up for it with an audit.
+            // The reconciler logs the missing events and runs an audit instead.
             return [];
         }
     }

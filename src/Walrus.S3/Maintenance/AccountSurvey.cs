@@ -12,7 +12,7 @@ namespace Walrus.S3.Maintenance;
 /// <summary>A summary of the certified blobs that S3's account has on the ledger.</summary>
 internal sealed record AccountBlobs
 {
-    /// <summary>The earliest end among the blobs that are still stored.</summary>
+    /// <summary>The earliest end epoch of the blobs that are still stored.</summary>
     public Epoch? FirstEnd { get; init; }
 
     /// <summary>The first epoch in which one of the stored blobs is overdue.</summary>
@@ -32,9 +32,9 @@ internal sealed record AccountBlobs
 /// database. This class is not thread-safe.
 /// </summary>
 /// <remarks>
-/// A blob is overdue once half of the margin at which S3 renews it has passed. A working database renews or deletes such a blob within
-/// the hour, even a stranger's gift. If one stays as it is for longer, the account is neglected.
-/// The ledger has no index by owner and end, so this is a paced audit. It repeats only when its result may have changed.
+/// A blob is overdue once half of S3's renewal margin has passed. A server with a working database renews or deletes such a blob within an
+/// hour, even if another account sent it. If a blob stays overdue for longer, the account is considered neglected. The ledger has no index
+/// by owner and end epoch, so this class scans the account at a limited rate, and only when the result may have changed.
 /// </remarks>
 internal sealed class AccountSurvey(Address account, LedgerReplica replica, NetworkClock clock)
 {
@@ -52,7 +52,7 @@ internal sealed class AccountSurvey(Address account, LedgerReplica replica, Netw
     /// <summary>The result of the last complete pass, or null before that.</summary>
     public AccountBlobs? Result { get; private set; }
 
-    /// <summary>Whether a blob has been overdue for so long that no database can be renewing it.</summary>
+    /// <summary>Whether a blob has been overdue for so long that no other server can be renewing it.</summary>
     public bool IsNeglected { get; private set; }
 
     /// <summary>Whether a pass is under way, so that <see cref="Result"/> may be outdated.</summary>
@@ -138,7 +138,7 @@ internal sealed class AccountSurvey(Address account, LedgerReplica replica, Netw
             return false;
         }
 
-        // A more urgent blob does not restart the wait for one that is still overdue.
+        // Do not restart the timer for a more urgent blob while the previous blob is still overdue.
         DateTimeOffset now = clock.GetUtcNow();
         bool isStillSuspect = _suspect is { } known && machine.FindObject(known.Blob) is BlobObject former && IsOverdue(machine, former);
         _suspect = isStillSuspect ? _suspect : (blob.Id, now);
@@ -147,7 +147,8 @@ internal sealed class AccountSurvey(Address account, LedgerReplica replica, Netw
     }
 
     /// <summary>
-    /// Returns whether a blob's renewal is overdue. Renewals that a working database would postpone during a price spike are not.
+    /// Returns whether a blob's renewal is overdue. A renewal that S3 would normally postpone during a price spike does not count as
+    /// overdue.
     /// </summary>
     private bool IsOverdue(LedgerMachine machine, BlobObject blob)
     {

@@ -5,7 +5,9 @@ using Walrus.S3.Content;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Compares some blobs in the catalog and on the ledger, and corrects the catalog. Returns the number of corrections.</summary>
+/// <summary>
+/// Compares blobs in the catalog with the ledger, and corrects the catalog. The methods return the number of corrections.
+/// </summary>
 internal sealed class BlobComparison(CatalogDatabase catalog, BlobAccount account, BlobMaintenance maintenance)
 {
     /// <summary>Compares objects in both directions, because either side may lack them.</summary>
@@ -34,7 +36,7 @@ internal sealed class BlobComparison(CatalogDatabase catalog, BlobAccount accoun
         if (rows.Count == 0)
             return 0;
 
-        // Another gateway may have written a row before this replica has seen its blob.
+        // Catch up first, because another gateway may have written a row for a blob that this replica has not seen yet.
         await account.CatchUpAsync(cancellationToken);
         List<BlobRow> revived = rows.FindAll(IsBack);
         List<BlobRow> orphans = rows.FindAll(NeedsRescuePlan);

@@ -23,7 +23,8 @@ internal sealed partial class BlobMaintenance(
 
     private const int QuiltsPerBatch = 10, BlobsPerBatch = TransactionLimits.MaxCommands;
 
-    // A file that is deleted within this time never reaches the network, and a quilt is left alone while its files are being deleted.
+    // The delay before files are packed or quilts are rewritten. It keeps short-lived files off the network, and avoids rewriting a quilt
+    // while its files are still being deleted.
     private static readonly TimeSpan SettlingTime = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxWaitForFullQuilt = TimeSpan.FromMinutes(5);
 
@@ -58,7 +59,9 @@ internal sealed partial class BlobMaintenance(
         },
         cancellationToken);
 
-    /// <summary>Moves small files from the database into full quilts, and into a partial one when they have waited too long.</summary>
+    /// <summary>
+    /// Moves small files from the database into quilts. A partially filled quilt is stored only if its files have waited too long.
+    /// </summary>
     public async Task<int> PackAsync(long bucket, CancellationToken cancellationToken)
     {
         (List<ExtentSummary> files, DateTimeOffset now) = await catalog.ReadAsync(async db =>
@@ -75,8 +78,8 @@ internal sealed partial class BlobMaintenance(
     }
 
     /// <summary>
-    /// Moves the remaining files out of quilts that are mostly dead, or that are public and still show a deleted file, and out of blobs
-    /// that the account has lost.
+    /// Moves the remaining files out of mostly unreferenced quilts, public quilts that still expose a deleted file, and blobs that the
+    /// account no longer owns.
     /// </summary>
     public async Task<int> RewriteAsync(long bucket, CancellationToken cancellationToken)
     {

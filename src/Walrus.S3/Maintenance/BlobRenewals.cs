@@ -17,13 +17,16 @@ internal sealed class BlobRenewals(
     /// <summary>The name of this task in metrics and in <c>/health</c>.</summary>
     public const string TaskName = "prolong";
 
-    // The backlog is reported between rounds.
+    // Limits the length of a round, because the backlog is reported only between rounds.
     private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(30);
 
     // The position of the current pass, so that blobs that cannot be renewed do not block the rest.
     private EndingBlob? _cursor;
 
-    /// <summary>Renews for a limited time, earliest end first. Returns why a blob could not be renewed, or null.</summary>
+    /// <summary>
+    /// Renews blobs for a limited time, starting with those that expire first. Returns the reason if a blob could not be renewed, or null
+    /// otherwise.
+    /// </summary>
     public async Task<string?> RunRoundAsync(CancellationToken cancellationToken)
     {
         long started = clock.Underlying.GetTimestamp();

@@ -10,7 +10,8 @@ using Walrus.S3.Maintenance.Moving;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Maintains one bucket's blobs; the key is the bucket's id. Key 0 has the snapshots, the holds, and the blobs that no bucket claims.
+/// Maintains one bucket's blobs. The grain key is the bucket's id. The grain with key 0 handles snapshots, holds, and blobs that belong to
+/// no bucket.
 /// </summary>
 [Alias("walrus.bucket"), GrainInterfaceType("Walrus.S3.Keeping.IBucketGrain")]
 internal interface IBucketGrain : IGrainWithIntegerKey
@@ -32,7 +33,8 @@ internal sealed class BucketGrain(
     SharingCheck sharing, BucketConverter converter, BlobMerger merger, Traffic traffic, IHostApplicationLifetime lifetime)
     : Grain, IBucketGrain
 {
-    // A store that fails to reach a quorum still pays for its registration. The pause doubles up to three times.
+    // Retries are delayed because an upload that fails to reach a quorum still pays for its registration. The delay doubles up to three
+    // times.
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(2);
 
     private readonly Dictionary<string, (int Count, DateTimeOffset RetryAt, string Cause)> _failures = [];

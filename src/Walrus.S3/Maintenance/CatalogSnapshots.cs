@@ -51,7 +51,7 @@ internal sealed partial class CatalogSnapshots(
 
     private sealed record Approval(long Failures, ObjectId? Newest);
 
-    /// <summary>The rows that the current or last restore has loaded; 0 while it downloads.</summary>
+    /// <summary>The number of rows that the current or last restore has loaded. It is 0 while the snapshot is being downloaded.</summary>
     public long RestoredRows => Volatile.Read(ref _restoredRows);
 
     /// <summary>
@@ -65,7 +65,7 @@ internal sealed partial class CatalogSnapshots(
             await CheckAsync(newest);
     }
 
-    /// <summary>Takes the first snapshot before the first store, so that two new databases cannot both accept objects.</summary>
+    /// <summary>Takes the first snapshot before the first upload, so that two new databases cannot both accept objects.</summary>
     public async ValueTask RequireClaimAsync(CancellationToken cancellationToken)
     {
         if (await index.FindNewestAsync(cancellationToken) is not null)
@@ -104,7 +104,7 @@ internal sealed partial class CatalogSnapshots(
         long units = await catalog.QueryAsync(UsageTable.CountUnitsAsync);
         SnapshotRetention policy = new(index, account.Capacity, units * BlobSizes.UnitBytes);
 
-        // The next increment builds on the recorded head, which is not the newest after a crash.
+        // The next incremental snapshot builds on the recorded head, which may not be the newest snapshot after a crash.
         IEnumerable<SnapshotLink> links = policy.Choose(required: [heads.LastOrDefault(), index.Find(state.Head)], heads[first..]);
         Placement[] needed = [.. links.Select(static link => BlobNetwork.Place(link.Blob, (long)link.Blob.Size))];
         seen.AddRange(needed.Select(static blob => blob.Location.Object));
@@ -229,8 +229,8 @@ internal sealed partial class CatalogSnapshots(
         if (newest.Label.Token is not { } token || token == state.Token)
             return true;
 
-        // If this replica lacks the head snapshot, the head is newer than any that it knows. The replica is then behind, or the ledger was
-        // restored.
+        // If this replica does not have the database's last snapshot, that snapshot is newer than all that the replica knows. Either the
+        // replica is behind or the ledger was restored.
         return state.Head is not null && (index.Find(state.Head) is not { } head || head.Rank.CompareTo(newest.Rank) >= 0);
     }
 
@@ -333,7 +333,7 @@ internal sealed partial class CatalogSnapshots(
     private List<SnapshotLink> FindChainToExtend(SnapshotState state) =>
         index.Find(state.Head)?.Label.Budget > state.Changes && !LacksHolds(state) ? index.ChainOf(state.Head) : [];
 
-    /// <summary>Writes only the changes if it can. Returns the state that it saved.</summary>
+    /// <summary>Writes an incremental snapshot if possible, or a full snapshot otherwise. Returns the saved state.</summary>
     private async Task<(SnapshotState, SnapshotLabel)> WriteRowsAsync(
         SqlSession db, FileStream file, ObjectId? merged, CancellationToken cancellationToken)
     {
@@ -362,7 +362,7 @@ internal sealed partial class CatalogSnapshots(
         });
     }
 
-    /// <summary>Stores the file in as many blobs as it needs, and returns the last.</summary>
+    /// <summary>Stores the file in as many blobs as needed, and returns the last blob.</summary>
     private async Task<SnapshotLink> UploadAsync(FileStream file, SnapshotLabel label, CancellationToken cancellationToken)
     {
         file.Position = 0;

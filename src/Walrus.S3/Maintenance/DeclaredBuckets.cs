@@ -50,7 +50,7 @@ internal sealed partial class DeclaredBuckets(
     /// <summary>Creates the bucket if it is missing, and gives it the declared settings.</summary>
     public async Task ApplyAsync(DeclaredBucket declared, CancellationToken cancellationToken)
     {
-        // A database that was lost must stay empty, so that it can be restored.
+        // Do not write to the empty replacement of a lost database, so that it can still be restored.
         await snapshots.RequireCurrentAsync(cancellationToken);
         Bucket? before = await catalog.QueryAsync(db => db.FindBucketAsync(declared.Name));
         BucketEncoding encoding = declared.Encoding ?? before?.Encoding ?? setup.Settings.Encoding;

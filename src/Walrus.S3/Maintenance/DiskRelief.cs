@@ -23,14 +23,17 @@ internal interface ISliverDisks
 /// longer references it. If that snapshot does not fit, the blobs are deleted first, and <see cref="RestoreCheck"/> reports them in a later
 /// restore.
 /// </summary>
-/// <remarks>Disks that are broken and nodes that are down do not count: deleting would only make the last snapshot less complete.</remarks>
+/// <remarks>
+/// Failed disks and unreachable nodes do not trigger this, because deleting blobs would not help and would leave the last snapshot
+/// incomplete.
+/// </remarks>
 internal sealed class DiskRelief(
     CatalogDatabase catalog, CatalogSnapshots snapshots, BlobMaintenance maintenance, SpoolSpace spool, CommitteeProbe probe,
     LedgerReplica replica, HealthRegistry health, NetworkClock clock, ISliverDisks? sliverDisks = null)
 {
     private static readonly Problem Full = new("s3_disks_full");
 
-    // Each attempt at a snapshot pays for a registration, even if it fails.
+    // Attempts are spaced out, because each snapshot pays for a registration even if it fails.
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30), MaxCatchUpPause = TimeSpan.FromMinutes(16);
 
     private DateTimeOffset _nextAttempt, _nextCatchUp;
@@ -39,7 +42,7 @@ internal sealed class DiskRelief(
     // Whether the last snapshot references blobs that were deleted.
     private bool _owesSnapshot;
 
-    /// <summary>Returns the number of blobs that it deleted.</summary>
+    /// <summary>Frees space if full disks are blocking uploads, and returns the number of deleted blobs.</summary>
     public async Task<int> RelieveAsync(CancellationToken cancellationToken)
     {
         if (clock.GetUtcNow() < _nextAttempt || !(_owesSnapshot || MayLackSpace()))

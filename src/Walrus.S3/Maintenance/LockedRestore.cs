@@ -11,8 +11,9 @@ using Walrus.Storage.Journals;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// <c>walrus s3 restore --locked</c>: adds the versions in compliance mode to the database, from the network and a key alone. It deletes
-/// nothing, so it can be repeated. All versions can be read before any is paid for again, which works even with an empty account.
+/// Implements <c>walrus s3 restore --locked</c>, which restores the compliance-mode versions to the database using only the network and a
+/// key. It deletes nothing, so it is safe to repeat. All versions are made readable before any payment, so reading them works even if the
+/// account has no funds.
 /// </summary>
 internal sealed class LockedRestore(
     S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, ILedgerJournal journal, BlobAccount account,
@@ -23,7 +24,7 @@ internal sealed class LockedRestore(
     private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
     private long _secured;
 
-    /// <summary>The versions that the current or last restore has locked again.</summary>
+    /// <summary>The number of versions that the current or last restore has locked again.</summary>
     public long Secured => Volatile.Read(ref _secured);
 
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
@@ -67,14 +68,14 @@ internal sealed class LockedRestore(
     private async Task<List<(FoundVersion, ObjectSummary)>> AddAllAsync(
         List<FoundVersion> found, MasterKey key, List<string> problems, CancellationToken cancellationToken)
     {
-        // A version's name contains its row's id, so no new row may take one of these.
+        // A version id contains its row id, so new rows must not reuse these ids.
         long highest = found.Select(static version => version.Record.Id).DefaultIfEmpty().Max();
         await catalog.WriteAsync(async db => db.LastId = Math.Max(await db.NewIdAsync(), highest), cancellationToken);
 
         List<(FoundVersion, ObjectSummary)> restored = [];
         foreach (FoundVersion[] page in found.Chunk(VersionLocker.LocksAtOnce))
         {
-            // Writes run in the order in which they are made.
+            // Writes run in the order in which they are queued.
             Task<ObjectSummary>[] writes =
                 [.. page.Select(version => catalog.WriteAsync(db => AddAsync(db, version, key), cancellationToken))];
             foreach ((FoundVersion version, Task<ObjectSummary> write) in page.Zip(writes))

@@ -11,8 +11,8 @@ using Walrus.S3.Maintenance.Moving;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Wakes the buckets that have work: every few seconds, and after each step of the development clock. It also takes a last snapshot
-/// when the process stops. Every S3 process runs one.
+/// Wakes the grains of buckets that have pending work, every few seconds and after each step of the development clock. It also takes a
+/// final snapshot at shutdown. This service runs in every S3 process.
 /// </summary>
 internal sealed partial class MaintenanceDriver(
     IServiceProvider services, S3Setup setup, ISqlEngine engine, BlobAccount account, IGrainFactory grains, LedgerReplica replica,
@@ -77,7 +77,7 @@ internal sealed partial class MaintenanceDriver(
         CancellationToken abandoned = abandon.Token;
         try
         {
-            // SQLite never yields, so the timeout needs the work on another thread.
+            // SQLite calls complete synchronously, so the work must run on another thread for the timeout to apply.
             Task saving = Task.Run(() => Snapshots.TakeIfChangedAsync(abandoned), abandoned);
             await saving.WaitAsync(StopTimeout, clock.Underlying, cancellationToken);
         }

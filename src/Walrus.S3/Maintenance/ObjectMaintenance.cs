@@ -7,8 +7,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Walks through the versions of a bucket, resuming after a restart. It applies the lifecycle rules, and encrypts objects that are no
-/// longer public. Ages are measured with the machine's clock, like object timestamps.
+/// Scans the versions of a bucket, resuming after a restart. It applies the lifecycle rules, and encrypts objects that are no longer
+/// public. Ages are measured with the machine's clock, like object timestamps.
 /// </summary>
 internal sealed class ObjectMaintenance(
     S3Setup setup, CatalogDatabase catalog, ProgressTable saved, ContentStore store, ContentReader reader, NetworkClock clock)
@@ -18,10 +18,13 @@ internal sealed class ObjectMaintenance(
     // Steps are short, because they block the bucket's other tasks.
     private static readonly TimeSpan StepTime = TimeSpan.FromSeconds(3);
 
-    // Every overwrite in a public versioned bucket requests a walk, and a large bucket must not be walked continuously.
+    // Scans are spaced out, because every overwrite in a public versioned bucket requests one, and a large bucket must not be scanned
+    // continuously.
     private static readonly TimeSpan RestPerPage = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>A walk that started under this settings revision. The position is null once the walk has finished.</summary>
+    /// <summary>
+    /// A scan of the bucket, with the settings revision at which it started. The position is null once the scan has finished.
+    /// </summary>
     private sealed record Walk(long Revision, DateTimeOffset Started, VersionPosition? Position)
     {
         /// <summary>The reason why an object could not be stored again.</summary>
@@ -47,7 +50,7 @@ internal sealed class ObjectMaintenance(
     }
 
     /// <summary>
-    /// Processes the next pages, and returns the number of versions on them. During a walk, it returns 0 if no version was due, so that the
+    /// Processes the next pages, and returns the number of versions on them. During a scan, it returns 0 if no version was due, so that the
     /// next step waits for the next round.
     /// </summary>
     public async Task<int> WalkAsync(long id, CancellationToken cancellationToken)
@@ -82,7 +85,7 @@ internal sealed class ObjectMaintenance(
         bool IsStepOver() => seen >= PagesPerStep * VersionsPerPage || clock.Underlying.GetElapsedTime(started) >= StepTime;
     }
 
-    /// <summary>Stores a version of a public bucket again, encrypted.</summary>
+    /// <summary>Replaces an unencrypted version in a public bucket with an encrypted copy.</summary>
     public async Task EncryptAsync(Bucket bucket, StoredObject version, CancellationToken cancellationToken)
     {
         ObjectAttributes encrypted = version.Summary.Attributes with { IsSealed = true };
@@ -98,12 +101,12 @@ internal sealed class ObjectMaintenance(
         await catalog.WriteAsync(db => ReplaceContentAsync(db, bucket, version.Summary.Id, copies), cancellationToken);
     }
 
-    /// <summary>Returns whether a walk is due. A bucket is walked four times a day, and whenever its settings change.</summary>
+    /// <summary>Returns whether a scan is due. A bucket is scanned four times a day, and whenever its settings change.</summary>
     private bool IsDue(Bucket bucket, Walk? last) => last is not { Position: null }
         || (Now - last.Started).Duration() >= setup.Settings.Day / 4
         || (last.Revision != bucket.Settings.Revision && (Now - last.Started).Duration() >= last.FullPages * RestPerPage);
 
-    /// <summary>Returns the number of versions that were due.</summary>
+    /// <summary>Applies the lifecycle rules, and returns the number of versions that were due for deletion.</summary>
     private async Task<int> ExpireAsync(Bucket bucket, List<ObjectSummary> page, VersionPosition start, CancellationToken cancellationToken)
     {
         Lifecycle rules = new(bucket.Settings, setup.Settings.Day);

@@ -13,7 +13,7 @@ internal sealed class SweepProgress
 {
     public EventCursor? Events { get; set; }
 
-    /// <summary>The last row that was audited; null when all have been.</summary>
+    /// <summary>The last row that was audited, or null when all rows have been audited.</summary>
     public long? Row { get; set; } = 0;
 
     public byte[]? Object { get; set; }
@@ -23,8 +23,8 @@ internal sealed class SweepProgress
 }
 
 /// <summary>
-/// Keeps the catalog in line with the ledger. Each sweep follows the ledger's new events, and audits a few more pages of all blobs.
-/// The audit speeds up when events cannot tell what has changed, as after a restore of either side.
+/// Keeps the catalog consistent with the ledger. Each sweep processes the ledger's new events and audits the next few pages of blobs. The
+/// audit runs faster when the events do not cover all changes, such as after the catalog or the ledger is restored.
 /// </summary>
 internal sealed partial class Reconciler(
     CatalogDatabase catalog, ProgressTable saved, BlobAccount account, AccountEvents events, BlobComparison comparison,
@@ -35,17 +35,18 @@ internal sealed partial class Reconciler(
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(5), BusyPeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AuditTime = TimeSpan.FromDays(7), RowRetention = TimeSpan.FromDays(1);
 
-    // Further deletions from the same quilt usually follow, and share one rewrite. The rest of the day is left for retries.
+    // Purges are delayed so that later deletions from the same quilt can share one rewrite. The delay leaves the rest of the day for
+    // retries.
     private static readonly TimeSpan PurgeDelay = TimeSpan.FromHours(6);
 
     private (DateTimeOffset Time, Epoch Epoch, long Failures) _due;
 
     public int PageSize { get; set; } = 1000;
 
-    // Blobs are renewed halfway through their lifetime, so an error that is found within a quarter of it is harmless.
+    // Blobs are renewed halfway through their lifetime, so an error that is found within a quarter of that lifetime is harmless.
     private uint SafeEpochs => Math.Max(account.MaxEpochs / 4, 1);
 
-    /// <summary>Returns the number of blobs and reservations that it corrected or deleted.</summary>
+    /// <summary>Runs one sweep, and returns the number of blobs and reservations that were corrected or deleted.</summary>
     public async Task<int> SweepAsync(CancellationToken cancellationToken)
     {
         // With short epochs, a snapshot must be found before it expires. After a failure, the database may have been replaced.
@@ -53,7 +54,8 @@ internal sealed partial class Reconciler(
         if (clock.GetUtcNow() < _due.Time && account.Epoch < _due.Epoch && failures == _due.Failures)
             return 0;
 
-        // This throws if the catalog is outdated, because the blobs of objects that it lacks would all appear unclaimed.
+        // This throws if the catalog is outdated, because the blobs of any objects missing from the catalog would appear to be
+        // unreferenced.
         await snapshots.KeepAsync(CatalogSnapshots.Retention, cancellationToken);
         (SweepProgress? progress, long stamp) = await saved.ReadAsync<SweepProgress>(BlobTable.NoBucket);
         progress ??= new SweepProgress();

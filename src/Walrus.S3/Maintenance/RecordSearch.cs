@@ -10,7 +10,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>A record whose blobs all exist. <c>Placements</c> has one for each of its extents.</summary>
+/// <summary>A lock record whose blobs all exist. <c>Placements</c> has one entry for each of its extents.</summary>
 internal sealed record FoundVersion(LockRecord Record, Placement[] Placements);
 
 /// <summary>
@@ -105,7 +105,7 @@ internal sealed class RecordSearch(
         if (!earlier.Record.HasSameContent(record))
             return false;
 
-        // A lock that was recorded twice, as after a crash, may have outlived the blobs of its first record.
+        // If a lock was recorded twice, for example after a crash, the blobs of its first record may have expired.
         Candidate best = earlier.Placements is null ? new Candidate(record, Locate(record, quilt)) : earlier;
         DateTimeOffset until = record.Until > earlier.Record.Until ? record.Until : earlier.Record.Until;
         _versions[name] = best with { Record = best.Record with { Until = until } };

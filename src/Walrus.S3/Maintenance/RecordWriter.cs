@@ -9,11 +9,9 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>A lock whose bytes are in permanent blobs, except for one small file that is stored with the record.</summary>
-/// <param name="Bucket">The bucket's id.</param>
-/// <param name="Record">The record to store.</param>
 /// <param name="Blobs">The permanent blob objects that have to last as long as the lock.</param>
 /// <param name="FirstRecord">The extent with the version's first record, if the account still has it.</param>
-/// <param name="SmallFile">That small file, with its bytes.</param>
+/// <param name="SmallFile">The small file that is stored with the record, including its content.</param>
 internal sealed record NewRecord(long Bucket, LockRecord Record, ObjectId[] Blobs, long? FirstRecord, Extent? SmallFile)
 {
     public long Length { get; } = Record.MeasureBytes() + 1;
@@ -85,7 +83,7 @@ internal sealed class RecordWriter(
         foreach ((int index, NewRecord item) in batch.Index())
             counts[index] = await AttachAsync(db, item, file[0].Extent);
 
-        // The locks hold references of their own.
+        // Release this reference, because each lock has its own reference to the file.
         db.Release(file);
         return counts;
     }

@@ -37,7 +37,7 @@ internal sealed class RenewalDriver(
         }
         catch (S3Exception)
         {
-            // The database reports its own failure.
+            // Failures of the database are reported by its own health check.
             await RescueAsync(cancellationToken);
             throw;
         }

@@ -10,8 +10,9 @@ using Walrus.S3.Content;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Keeps S3's blobs alive while its database is lost, outdated or unreachable. Only the database knows which blobs are needed, so this
-/// renews all that the account owns. It waits until the account is neglected, because another database may be doing the work.
+/// Renews S3's blobs while its database is lost, outdated or unreachable. Only the database records which blobs are needed, so this class
+/// renews all blobs that the account owns. It waits until renewals are long overdue, because a server with another database may be handling
+/// them.
 /// </summary>
 internal sealed class RescueRenewals(
     BlobAccount account, LockTerms terms, RenewalService renewals, BlobExpiryOutlook outlook, LedgerReplica replica, NetworkClock clock)
@@ -22,7 +23,7 @@ internal sealed class RescueRenewals(
     private Pass? _pass;
     private DateTimeOffset _nextPass;
 
-    /// <summary>Discards the rescue state, because the database is renewing the blobs again.</summary>
+    /// <summary>Discards the rescue state, because normal renewals have resumed.</summary>
     public void Stop() => (_survey, _pass, _nextPass) = (null, null, default);
 
     /// <summary>Does a bounded amount of work.</summary>

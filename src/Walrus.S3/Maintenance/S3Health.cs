@@ -16,7 +16,7 @@ internal sealed partial class S3Health(
     private static readonly Problem Lost = new("s3_objects_lost"), LowFunds = new("s3_funds_low"), Full = new("s3_network_full");
     private static readonly Problem Failing = new("s3_maintenance_failing");
 
-    // The warning comes two weeks before stores are refused.
+    // The warning starts two weeks before uploads are rejected.
     private static readonly TimeSpan FundsWarning = 2 * StoreBudget.Reserve;
 
     private readonly ConcurrentDictionary<(string Task, long Bucket), string> _failures = [];
@@ -80,12 +80,12 @@ internal sealed partial class S3Health(
         if (state.Taken is { } taken)
             return (state, db.Now - taken);
 
-        // No snapshot has succeeded yet. Buckets carry the machine's time, not the network's.
+        // No snapshot has succeeded yet. Bucket timestamps use the machine's clock rather than the network's.
         DateTimeOffset now = clock.Underlying.GetUtcNow();
         return (state, (await db.ListBucketsAsync()).Select(bucket => now - bucket.Created).DefaultIfEmpty().Max());
     }
 
-    // The level is Information, because the health board already logs a one-line warning.
+    // The level is Information, because the health registry already logs a one-line warning.
     [LoggerMessage(1, LogLevel.Information, "The S3 task '{Task}' failed.")]
     private partial void LogFailed(string task, Exception failure);
 }

@@ -12,14 +12,18 @@ namespace Walrus.S3.Maintenance;
 /// <summary>The sealed attribute of a snapshot's blob.</summary>
 /// <param name="Number">The snapshot's number; the highest is the newest.</param>
 /// <param name="Taken">The network's time when the rows were read.</param>
-/// <param name="Increments">The snapshots since the last one that had all rows, or that was too large to be merged again.</param>
-/// <param name="Budget">The number of further changes after which a snapshot has all rows again.</param>
+/// <param name="Increments">
+/// The number of incremental snapshots since the last full snapshot, or since the last one that was too large to merge.
+/// </param>
+/// <param name="Budget">The number of further changes after which a full snapshot is taken.</param>
 /// <param name="Previous">The blob object before this one in the chain.</param>
-/// <param name="SealedKey">The key of this blob's bytes.</param>
+/// <param name="SealedKey">The sealed key with which this blob is encrypted.</param>
 /// <param name="Length">The plaintext length of this blob.</param>
 /// <param name="IsLast">Whether the snapshot ends with this blob.</param>
-/// <param name="Token">The token of the database that took it; null from releases that had none.</param>
-/// <param name="LastHold">The number of its last hold, or 0; null from releases that save no holds.</param>
+/// <param name="Token">The token of the database that took the snapshot, or null if an older release took it.</param>
+/// <param name="LastHold">
+/// The number of the snapshot's last hold, or 0 if it has none. It is null if the snapshot is from a release that does not save holds.
+/// </param>
 internal sealed record SnapshotLabel(
     long Number, DateTimeOffset Taken, int Increments, long Budget, byte[]? Previous, byte[]? SealedKey, long Length, bool IsLast,
     string? Token = null, long? LastHold = null);

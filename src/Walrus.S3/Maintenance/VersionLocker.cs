@@ -21,7 +21,7 @@ internal sealed class VersionLocker(
     /// <summary>The number of locks per batch, which is enough to fill their quilts.</summary>
     public const int LocksAtOnce = 200;
 
-    // Encrypting, moving and recording are one step each. More are needed only if others change the version at the same time.
+    // Encrypting, moving and recording take one step each. More steps are needed only if the version is changed concurrently.
     private const int MaxSteps = 8;
 
     // The size of a small file's lock record with the maximum metadata and tags.
@@ -53,7 +53,9 @@ internal sealed class VersionLocker(
         throw S3Exception.SlowDown("The version's bytes kept moving while it was being locked.");
     }
 
-    /// <summary>Secures locks that were left pending, and releases the records of those that have ended. Returns how many.</summary>
+    /// <summary>
+    /// Secures locks that were left pending, and releases the records of those that have ended. Returns the number of locks processed.
+    /// </summary>
     public async Task<int> SecureDueAsync(long bucket, CancellationToken cancellationToken)
     {
         List<long> due = await catalog.QueryAsync(db => db.FindDueLocksAsync(bucket, Now, LocksAtOnce));
@@ -102,7 +104,7 @@ internal sealed class VersionLocker(
     /// <summary>Performs the next step of securing a lock. Returns true when no work is left.</summary>
     private async Task<bool> TakeStepAsync(Work work, CancellationToken cancellationToken)
     {
-        // Another gateway may have stored a blob a moment ago.
+        // Catch up with the ledger, because another gateway may have just stored one of the blobs.
         if (work.Extents.Concat(work.Records).Any(extent => extent.Location is { } blob && !account.Holds(blob.Object)))
             await account.CatchUpAsync(cancellationToken);
 

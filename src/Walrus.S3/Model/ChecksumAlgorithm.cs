@@ -114,7 +114,7 @@ internal sealed class ChecksumAlgorithm
         return bytes[^_bytes..];
     }
 
-    /// <summary>A checksum in progress.</summary>
+    /// <summary>Computes a checksum incrementally.</summary>
     internal sealed class Hasher(ChecksumAlgorithm algorithm) : IDisposable
     {
         private readonly NonCryptographicHashAlgorithm? _fast = algorithm._create?.Invoke();

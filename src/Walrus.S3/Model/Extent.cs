@@ -35,7 +35,7 @@ internal sealed record Extent(long Id, long Length, byte[]? SealedKey, byte[]? D
 /// <summary>The location of a file in a newly certified blob. <c>BlobBytes</c> is the total size of all files in that blob.</summary>
 internal sealed record Placement(BlobLocation Location, long Units, long BlobBytes)
 {
-    /// <summary>The epoch in which the locks on a permanent blob have ended; null for a deletable blob.</summary>
+    /// <summary>The first epoch after all locks on a permanent blob have expired, or null for a deletable blob.</summary>
     public long? LockedEpoch { get; init; }
 
     public BucketEncoding Encoding { get; init; }

@@ -23,7 +23,7 @@ internal sealed record LifecycleRule(string Id, bool IsEnabled, LifecycleFilter 
 
     public int? NoncurrentDays { get; init; }
 
-    /// <summary>The number of old versions to keep, whatever their age.</summary>
+    /// <summary>The number of old versions to keep, regardless of their age.</summary>
     public int? NewerNoncurrentVersions { get; init; }
 
     public int? UploadDays { get; init; }
@@ -51,7 +51,6 @@ internal sealed class Lifecycle(BucketSettings settings, TimeSpan day)
     /// <summary>
     /// Whether a rule deletes this version. A current delete marker is deleted only if it is also the key's only version.
     /// </summary>
-    /// <param name="version">The version.</param>
     /// <param name="newerNoncurrent">The number of versions between this version and the latest.</param>
     /// <param name="now">The machine's time.</param>
     public bool IsDue(ObjectSummary version, long newerNoncurrent, DateTimeOffset now) => version switch

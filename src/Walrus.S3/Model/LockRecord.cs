@@ -5,7 +5,8 @@ using Walrus.Core.Quilts;
 namespace Walrus.S3.Model;
 
 /// <summary>
-/// An extent in a record. Without a <c>Blob</c>, it is in the record's own quilt, in the file that is named after its id.
+/// An extent in a lock record. If <c>Blob</c> is null, the extent is stored in the same quilt as the record, in a file named after the
+/// extent's id.
 /// </summary>
 internal sealed record RecordedExtent(long Id, long Length, byte[] SealedKey, string? Blob = null, int[]? Columns = null)
 {
@@ -91,8 +92,7 @@ internal sealed record LockRecord(
     }
 
     /// <summary>
-    /// Whether a server could have written this record. Anyone who has had the key can seal a record, so invalid ones must be kept out of
-    /// the database.
+    /// Whether the record is well formed. Anyone who has had the key can seal a record, so invalid ones must be kept out of the database.
     /// </summary>
     public bool IsWellFormed(DateTimeOffset now) =>
         Bucket.IsValidName(BucketName) && Key.Length is > 0 and <= 1024 && Id is > 0 and < 1L << 53 && Modified < now.AddDays(1)

@@ -49,7 +49,7 @@ internal sealed record ObjectAttributes
 
     public bool? LegalHold { get; init; }
 
-    /// <summary>The date of a retention in compliance mode, even if it has passed.</summary>
+    /// <summary>The retain-until date of a compliance-mode lock, even if that date has passed.</summary>
     public DateTimeOffset? CompliantUntil => Retention is { Mode: LockMode.Compliance } ? Retention.Until : null;
 
     public static ObjectAttributes Decode(string? document) =>

@@ -16,7 +16,7 @@ internal sealed record ObjectSummary(
 
     public string VersionName => Version ?? "null";
 
-    /// <summary>The time at which a newer version replaced it; null while it is the latest.</summary>
+    /// <summary>The time at which a newer version replaced this one, or null if this is the latest version.</summary>
     public DateTimeOffset? Superseded { get; init; }
 
     /// <summary>Whether this version is a delete marker.</summary>
@@ -149,14 +149,14 @@ internal sealed record Part(int Number, Dictionary<ChecksumAlgorithm, byte[]> Ch
 /// <summary>The headers and attributes of a new object.</summary>
 internal sealed record ObjectMetadata(Dictionary<string, string> Headers, ObjectAttributes Attributes);
 
-/// <summary>A multipart upload in progress. <c>Token</c> is its id for clients; tokens sort by the time of their creation.</summary>
+/// <summary>A multipart upload in progress. <c>Token</c> is the upload id that clients see. Tokens sort by creation time.</summary>
 internal sealed record MultipartUpload(
     long Id, string Key, string Token, DateTimeOffset Created, ChecksumAlgorithm? Algorithm, bool IsComposite, ObjectMetadata Metadata)
 {
     public string? ChecksumType => Algorithm is null ? null : ObjectSummary.TypeName(IsComposite);
 }
 
-/// <summary>The stored form of an object's headers: one line each.</summary>
+/// <summary>Serializes an object's headers for storage, one per line.</summary>
 internal static class StoredHeaders
 {
     public static string Encode(Dictionary<string, string> headers) =>

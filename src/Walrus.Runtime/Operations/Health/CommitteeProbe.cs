@@ -9,7 +9,6 @@ using Walrus.Ledger.Committees;
 namespace Walrus.Grains.Health;
 
 /// <summary>The result of a health probe of a storage node.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Health">The node's report, or null if the probe failed.</param>
 /// <param name="Failure">The reason why the probe failed.</param>
 /// <param name="IsReachable">Whether the node responded at all. A node that refuses to report may still serve its slivers.</param>
@@ -62,7 +61,7 @@ internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients c
                 ? new ProbeResult(node, health, Failure: null, IsReachable: true)
                 : new ProbeResult(node, Health: null, "another node responds at its URL", IsReachable: false);
         }
-        // The ledger accepts any string as a URL, and any server may be listening there.
+        // Catch all exceptions, because the ledger accepts any string as a URL and the server at that URL may not be a storage node.
         catch (Exception failure)
         {
             string why = cancellationToken.IsCancellationRequested

@@ -18,7 +18,7 @@ internal static class FailureTolerance
     {
         List<HashSet<string>> groups = GroupByDisk(nodes, devices);
 
-        // A store needs one quorum that votes and one that accepts slivers. A recovering node does both.
+        // Storing a blob requires a quorum of nodes that vote and a quorum that accept slivers. A recovering node counts toward both.
         int writes = Math.Min(CountWithout(NodeHandicaps.StopsVotes), CountWithout(NodeHandicaps.StopsUploads));
         return new ToleranceBody(writes, CountReads(hasCompactBlobs), FullReads: hasCompactBlobs ? CountReads(isCompact: false) : null);
 
@@ -28,7 +28,7 @@ internal static class FailureTolerance
             NodeStatusBody[] readers = Array.FindAll(nodes, IsUpToDate);
             int withoutRepairs = Count(readers.Where(static node => node.Repairs == 0), groups, needed);
 
-            // Under load, many nodes briefly lack some blob. That alone does not mean that reads fail.
+            // Under load, many nodes are briefly missing a blob, which does not by itself make reads fail.
             return Math.Max(withoutRepairs, Math.Min(0, Count(readers, groups, needed)));
         }
 

@@ -36,7 +36,6 @@ internal sealed record Problem(string Name, ListenerRoles Stops = ListenerRoles.
 }
 
 /// <summary>A problem that the process currently has.</summary>
-/// <param name="Problem">The kind of problem.</param>
 /// <param name="Reason">
 /// The cause and the remedy, in one line. It may contain host and folder names, so it is shown only in the log and to the server's owner.
 /// </param>
@@ -44,7 +43,7 @@ internal sealed record ActiveProblem(Problem Problem, string Reason);
 
 /// <summary>
 /// Tracks the problems of this process. Each problem appears in <c>/health</c> on every listener and in the metric
-/// <c>walrus_health_problem</c>, which raises an alert. It is logged once when it begins and once when it ends.
+/// <c>walrus_health_problem</c>, which raises an alert. A problem is logged once when it begins and once when it ends.
 /// </summary>
 internal sealed partial class HealthRegistry : BackgroundService
 {

@@ -9,7 +9,7 @@ internal static class ClusterOutlook
 {
     public static OutlookBody[] Combine(ProcessStatusBody[] processes, OutlookBody redundancy)
     {
-        // Each process has its own disks, and may have its own accounts. For other entries, use the worst report.
+        // Disks and accounts can differ between processes, so they are listed separately. For other entries, use the worst report.
         (string Process, OutlookBody Entry)[] distinct =
         [
             .. from process in processes
@@ -42,8 +42,8 @@ internal static class ClusterOutlook
     }
 
     /// <summary>
-    /// Creates an entry for each process that reported no outlook. The entry warns of data loss if no reporting process has the same role
-    /// that renews blobs.
+    /// Creates an entry for each process that reported no outlook. The entry warns of data loss if that process has a role that renews
+    /// blobs and no reporting process has the same role.
     /// </summary>
     private static IEnumerable<OutlookBody> DescribeUnreported(ProcessStatusBody[] processes)
     {

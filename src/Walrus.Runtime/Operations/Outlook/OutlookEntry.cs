@@ -45,7 +45,9 @@ internal sealed record OutlookEntry(OutlookKind Kind, string Name, string Title,
     /// </summary>
     public double? Left { get; init; }
 
-    /// <summary>The account whose balance is <see cref="Left"/>. Only its payments for storage and fees then enter the history.</summary>
+    /// <summary>
+    /// The account whose balance is <see cref="Left"/>. If set, the history records only the account's payments for storage and fees.
+    /// </summary>
     public Address? Account { get; init; }
 
     /// <summary>Whether <see cref="Left"/> is space for slivers, whose use depends on the encoding.</summary>

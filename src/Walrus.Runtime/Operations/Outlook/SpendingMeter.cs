@@ -35,7 +35,7 @@ internal sealed class SpendingMeter(LedgerReplica replica, LedgerHistory history
         }
         catch (Exception gap) when (gap is EventsNotKeptException or EventsUnreadableException)
         {
-            // Without the events, a transfer cannot be told from a payment. The health board reports a damaged event log.
+            // Without the events, transfers cannot be distinguished from payments. The health checks report a damaged event log.
             return 0;
         }
     }

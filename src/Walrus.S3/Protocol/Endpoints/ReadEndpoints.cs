@@ -50,7 +50,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
         await reader.ForDownload(isLocked, length => response.HasStarted ? response.BodyWriter.GetMemory(length) : default).CopyToAsync(
             PartReceiver.Unwrap(content, EncryptionHeaders.ReadCustomerKey(request)), bytes => SendAsync(request, bytes), request.Aborted);
 
-        // Kestrel does not flush the end of a response whose length is known.
+        // Flush explicitly, because Kestrel does not flush the end of a response that has a known length.
         await response.BodyWriter.FlushAsync(request.Aborted);
     }
 
@@ -111,7 +111,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
         if (found.Segments.All(segment => segment.Extent == first?.Id))
             return ([.. Select(found).Select(segment => (segment, first!))], IsLocked(found));
 
-        // One transaction finds the object and its bytes, so an overwrite cannot come between them.
+        // Read the object and its extents in one transaction, so that they cannot be overwritten between the two reads.
         return await catalog.ReadAsync(async db =>
         {
             StoredObject current = await FindAgainAsync(db, request);
@@ -137,7 +137,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
             return;
         }
 
-        // A frame may have been decrypted right into the writer's memory.
+        // A frame may have been decrypted directly into the writer's buffer.
         if (writer.GetSpan().Overlaps(bytes.Span, out int offset) && offset == 0)
             writer.Advance(bytes.Length);
         else
@@ -170,7 +170,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
         if (part is not null && summary.IsMultipart)
             headers["x-amz-mp-parts-count"] = $"{found.Parts.Count}";
 
-        // Clients compare the checksum with the bytes that they get, so an arbitrary range has none.
+        // Omit the checksum for an arbitrary range, because clients compare it with the bytes that they receive.
         bool wantsChecksum = "ENABLED".Equals(request.Header("x-amz-checksum-mode"), StringComparison.OrdinalIgnoreCase);
         if (wantsChecksum && (part is not null || range.Length == summary.Size))
         {

@@ -14,7 +14,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Challenges;
 
-/// <summary>Nodes prove in every epoch that they hold the data.</summary>
+/// <summary>Tests that nodes prove in every epoch that they hold the data.</summary>
 public sealed class EpochChallengeTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

@@ -53,7 +53,7 @@ public sealed class OperatorsTests
         Assert.Equal(2, second.Ledger.Read(static machine => machine.Events(0, int.MaxValue).Count(item => item.Body is BlobRegistered)));
         Assert.Equal("after", await ReadAsync(second, after));
 
-        // Two operators together can rule out that a block was decided without them, but a single operator cannot.
+        // Two operators together can confirm that no block was decided without them, but a single operator cannot.
         BlobId unknown = new(new byte[32]);
         await Until("the blob is not found", async () => await QueryAsync(second, $"/v1/blobs/{unknown}") == HttpStatusCode.NotFound);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await QueryAsync(third, $"/v1/blobs/{unknown}"));

@@ -15,7 +15,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Ledger;
 
-/// <summary>Nodes keep their release and their availability up to date on the ledger.</summary>
+/// <summary>Tests that nodes keep their release and their availability up to date on the ledger.</summary>
 public sealed class NodeStatementTests
 {
     private static readonly WalrusNetworkOptions Options = new() { Nodes = 4, Shards = 12, WithoutNewRules = true };
