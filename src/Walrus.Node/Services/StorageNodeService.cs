@@ -339,7 +339,7 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     private static StorageNodeRefusalException Refuse(StorageNodeReason reason, string message) => new(reason, message);
 }
 
-/// <summary>The ledger's status of a blob, in the terms of HTTP API 7.4.</summary>
+/// <summary>Converts a blob's status on the ledger to the response format (HTTP API 7.4).</summary>
 internal static class BlobStatusView
 {
     public static BlobStatus Of(LedgerMachine machine, BlobId blob)

@@ -18,7 +18,7 @@ internal sealed class ContentStore(
 {
     private const long MaxQuiltFileBytes = 16 << 20, MaxPackFileBytes = 4 << 20, MaxBodyBytes = 1L << 40;
 
-    // One blob of a body is encoded while the previous blob is written.
+    // When a request body spans several blobs, the next blob is encoded while the previous one is written.
     private const int ConcurrentStores = 2;
 
     // The later buffers of a full body get less memory. They are larger and wait longer than compact ones, so they spill to disk.

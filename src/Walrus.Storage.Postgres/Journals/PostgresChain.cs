@@ -36,7 +36,7 @@ internal sealed class PostgresChain(string location, long from)
         return position < from ? null : new JournalRecord(position, bytes);
     }
 
-    /// <summary>Checks that the rows have reached the given head.</summary>
+    /// <summary>Checks that the journal has every row up to the given position.</summary>
     /// <exception cref="JournalCorruptedException">Rows are missing.</exception>
     public void RequireEnd(long head)
     {

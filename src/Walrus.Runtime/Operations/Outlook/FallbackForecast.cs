@@ -1,8 +1,8 @@
 namespace Walrus.Grains.Outlook;
 
 /// <summary>
-/// Corrects the forecasts of space while a node is down. Uploads then fall back from compact to full blobs, which the history would not
-/// show for hours.
+/// Adjusts the disk space forecast while a node is down. Uploads then fall back from compact to full blobs, and the extra usage would take
+/// hours to appear in the usage history.
 /// </summary>
 internal sealed class FallbackForecast
 {
