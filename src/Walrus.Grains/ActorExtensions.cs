@@ -263,7 +263,12 @@ public static class ActorExtensions
         });
         services.AddSingleton(provider => new BlobReader(
             provider.GetRequiredService<StorageNodeClients>(),
-            new MemoryBudget(parts.ReadMemory, parts.Clock.Underlying),
+            new MemoryBudget(parts.ReadMemory, parts.Clock.Underlying)
+            {
+                // A limit that the host has chosen is strict.
+                MaxOversizedBytes =
+                    parts.ReadMemory == MemoryPlan.Current.ReadBytes ? MemoryPlan.Current.OversizedReadBytes(MemoryPlan.AvailableBytes) : 0,
+            },
             provider.GetRequiredService<BoundedWork>(),
             parts.Clock.Underlying,
             observer: provider.GetRequiredService<PeerObservations>()));

@@ -55,6 +55,12 @@ public sealed class MemoryBudget
         }
     }
 
+    /// <summary>
+    /// The size up to which a request is granted although it exceeds the budget. It counts as three quarters of the budget, so that only
+    /// one such request runs at a time, and small requests continue beside it.
+    /// </summary>
+    internal long MaxOversizedBytes { get; init; }
+
     /// <summary>Whether more than half of the budget is free, so that a read may use extra memory for speed.</summary>
     internal bool IsAmple => FreeBytes > TotalBytes / 2;
 
@@ -95,8 +101,11 @@ public sealed class MemoryBudget
     private async ValueTask<MemoryLease> TakeAsync(long bytes, TimeSpan wait, Progress? progress, CancellationToken cancellation)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(bytes);
+        long limit = Math.Max(TotalBytes, MaxOversizedBytes);
+        if (bytes > limit)
+            throw new MemoryBudgetException(bytes, limit, $"{bytes} bytes of memory exceed the limit of {limit}.");
         if (bytes > TotalBytes)
-            throw new MemoryBudgetException(bytes, TotalBytes, $"{bytes} bytes of memory exceed the limit of {TotalBytes}.");
+            bytes = TotalBytes - TotalBytes / 4;
         WorkingShare? share = await PaceAsync(bytes, wait, cancellation).ConfigureAwait(false);
         try
         {

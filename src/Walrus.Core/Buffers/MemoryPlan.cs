@@ -73,6 +73,12 @@ internal sealed record MemoryPlan(long TotalBytes, int Nodes = 1, bool ServesCli
     /// <summary>Returns the memory for parity data that each of several concurrent encodings may use.</summary>
     public long ParityBytes(int encodings) => Math.Min(Share(ParityShare) / encodings, MaxParityBytes);
 
+    /// <summary>
+    /// Returns the memory that one read may use if it exceeds <see cref="ReadBytes"/>. Decoding a whole blob can be the only way to read
+    /// or repair it, so this follows the memory that the process can really get.
+    /// </summary>
+    public long OversizedReadBytes(long availableBytes) => Math.Clamp((availableBytes - ReservedBytes) / 2, 0, 2048 * MiB);
+
     /// <summary>Returns the size of a cache or a write buffer, given the size that it has when memory is plentiful.</summary>
     public int Cache(int fullBytes) => (int)(fullBytes * Share(CacheShare, max: FullCacheBytes) / FullCacheBytes);
 

@@ -34,6 +34,22 @@ public sealed class MemoryBudgetTests
     }
 
     [Fact]
+    public async Task Oversized_requests_run_one_at_a_time_beside_small_ones()
+    {
+        MemoryBudget budget = new(100, _time) { MaxOversizedBytes = 300 };
+        MemoryLease first = await budget.TakeAsync(300, Wait, Test);
+        using MemoryLease? small = budget.TryTake(25);
+        Task<MemoryLease> second = budget.TakeAsync(101, Wait, Test).AsTask();
+
+        Assert.NotNull(small);
+        Assert.False(second.IsCompleted);
+        first.Dispose();
+        (await second).Dispose();
+        Assert.Equal(75, budget.FreeBytes);
+        Assert.False((await Assert.ThrowsAsync<MemoryBudgetException>(() => budget.TakeAsync(301, Wait, Test).AsTask())).IsTransient);
+    }
+
+    [Fact]
     public async Task Requests_are_granted_in_order_and_within_the_budget()
     {
         MemoryBudget budget = new(100, _time);
