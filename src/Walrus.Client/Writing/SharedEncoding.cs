@@ -193,7 +193,7 @@ internal sealed class SharedEncoding(
         long bytes = BytesPerPair * pairs.Length;
         if (memory.FreeBytes < bytes)
             background.Evict();
-        MemoryLease lease = await memory.TakeAsync(bytes, job.Options.MemoryWait, stop).ConfigureAwait(false);
+        MemoryLease lease = await memory.TakeInTurnAsync(bytes, job.Options.MemoryWait, stop).ConfigureAwait(false);
         SliverBatch batch = new(Parameters, BlobSize, pairs, lease, Encoding);
         try
         {

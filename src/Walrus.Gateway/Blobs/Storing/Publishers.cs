@@ -40,6 +40,8 @@ internal sealed class Publishers
         BlobUploaderOptions options = services.GetService<BlobUploaderOptions>() ?? new BlobUploaderOptions
         {
             BackgroundTimeout = TimeSpan.FromSeconds(30),
+            // Background uploads can hold a quarter of the budget for as long as a batch may wait for memory.
+            BatchBytes = Math.Min(new BlobUploaderOptions().BatchBytes, settings.EncodeMemory - settings.EncodeMemory / 4),
             ParityBytes = parityBytes,
             BorrowedParityBytes = Math.Min(MemoryPlan.MaxParityBytes - parityBytes, settings.EncodeMemory),
             WaitsForStoppedNodes = services.GetService<GatewayOptions>()?.Development is null,
