@@ -11,9 +11,14 @@ internal static class MemoryOptions
         MemoryPlan plan = new(options.Memory ?? availableBytes, options.HostedNodes, ServesClients: options.Roles != ServerRoles.Node);
         if (plan.TotalBytes < plan.MinBytes)
         {
-            string remedy = options.Memory is null ? "Raise the memory limit of its container or service." : "Raise --memory.";
-            throw new OptionException(
-                $"This server needs at least {plan.MinBytes >> 20} MiB of memory, but may use only {plan.TotalBytes >> 20} MiB. {remedy}");
+            string need = $"This server needs at least {plan.MinBytes >> 20} MiB of memory";
+            if (availableBytes < plan.MinBytes)
+                throw new OptionException(
+                    $"{need}, but may use only {availableBytes >> 20} MiB. Raise the memory limit of its container or service.");
+
+            // The chart passes a pod's request as --memory, and a pod may use more than it requests.
+            warn($"{need}, so it will exceed the {plan.TotalBytes >> 20} MiB of --memory. Raise that option, or the pod's memory request.");
+            return plan with { TotalBytes = plan.MinBytes };
         }
 
         if (plan.TotalBytes > availableBytes)

@@ -1,4 +1,6 @@
+using Microsoft.Extensions.Configuration;
 using Walrus.Core.Buffers;
+using Walrus.Hosting.Options;
 
 namespace Walrus.Server.Tests;
 
@@ -29,17 +31,27 @@ public sealed class MemoryPlanTests
         Assert.Equal([2L << 30, 2L << 30, 256 * MiB, 64 * MiB], [plan.EncodeBytes, plan.ReadBytes, plan.RepairBytes, plan.Cache(64 * MiB)]);
     }
 
-    [Theory]
-    [InlineData("Walrus__Memory", "256MiB", "Raise --memory.")]
-    [InlineData("DOTNET_GCHeapHardLimit", "C000000", "Raise the memory limit")]
-    public async Task A_start_with_too_little_memory_says_how_much_it_needs(string variable, string value, string remedy)
+    [Fact]
+    public void A_small_memory_request_only_warns_if_the_process_can_get_more()
+    {
+        ServerOptions options = ServerOptions.From(new ConfigurationBuilder().Build()) with { Memory = 256 * MiB };
+        List<string> warnings = [];
+
+        MemoryPlan plan = MemoryOptions.Plan(options, availableBytes: 1024 * MiB, warnings.Add);
+
+        Assert.Equal(384 * MiB, plan.TotalBytes);
+        Assert.Contains("needs at least 384 MiB", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_start_with_too_little_memory_says_how_much_it_needs()
     {
         string[] arguments = [.. ServerProcessHandle.Arguments(ServerPorts.Find(), "memory")];
-        Dictionary<string, string> environment = new() { [variable] = value };
+        Dictionary<string, string> environment = new() { ["DOTNET_GCHeapHardLimit"] = "C000000" };
 
         (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync(arguments, environment);
 
         Assert.Equal(2, exitCode);
-        Assert.Contains($"needs at least 384 MiB of memory, but may use only 256 MiB. {remedy}", output, StringComparison.Ordinal);
+        Assert.Contains("at least 384 MiB of memory, but may use only 256 MiB. Raise the memory limit", output, StringComparison.Ordinal);
     }
 }
