@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Walrus.Cli.Output;
 using Walrus.Client.Buffers;
 using Walrus.Core.Encoding;
@@ -50,7 +51,7 @@ internal sealed class BlobFile : IDisposable
         FileStream encrypted = TemporaryFile.Create();
         try
         {
-            key.Encrypt(Source, idempotencyKey: Guid.NewGuid().ToString(), encrypted, cancellationToken);
+            key.Encrypt(Source, idempotencyKey: RandomNumberGenerator.GetHexString(32), encrypted, cancellationToken);
             return new BlobFile(encrypted);
         }
         catch

@@ -37,7 +37,9 @@ internal sealed class StoredObjects(StoreSession session)
     private static LedgerObject WithAttributes(LedgerObject item, BlobAttributes attributes)
     {
         BlobObject blob = BlobOf(item)! with { Attributes = attributes };
-        return item is SharedBlob shared ? shared with { Blob = blob } : blob;
+        if (item is SharedBlob shared)
+            return shared with { Blob = blob };
+        return blob;
     }
 
     private LedgerObject DetachAttributes(LedgerObject item) =>

@@ -1,7 +1,6 @@
 using System.Numerics;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
@@ -10,7 +9,6 @@ using Walrus.Grains.Outlook;
 using Walrus.Keeper.Indexing;
 using Walrus.Keeper.Watching;
 using Walrus.Keeper.Work;
-using Walrus.Server.Tests;
 
 namespace Walrus.Evm.Tests;
 

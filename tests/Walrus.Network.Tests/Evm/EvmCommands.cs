@@ -1,11 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
-using Walrus.Core.Identifiers;
-using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
-using Walrus.Evm.Contracts;
-using Walrus.Server.Tests;
 
 namespace Walrus.Evm.Tests;
 

@@ -7,7 +7,6 @@ using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Evm.Sending;
 using Walrus.Ledger.Evm;
-using Walrus.Server.Tests;
 using Walrus.Support.Servers;
 
 namespace Walrus.Evm.Tests;

@@ -1,10 +1,6 @@
-using System.Numerics;
 using System.Text.Json;
-using Walrus.Core.Identifiers;
-using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
-using Walrus.Server.Tests;
 using Walrus.Support.Servers;
 
 namespace Walrus.Evm.Tests;

@@ -2,8 +2,6 @@ using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
 using Walrus.Client.Json;
-using Walrus.Core.Identifiers;
-using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Server.Tests;

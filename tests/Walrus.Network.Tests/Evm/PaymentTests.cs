@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Numerics;
 using System.Text.Json;
 using Walrus.Cli.Evm;
 using Walrus.Core.Identifiers;

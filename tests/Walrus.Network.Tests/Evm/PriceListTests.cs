@@ -1,10 +1,5 @@
-using System.Numerics;
-using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
-using Walrus.Evm.Chains;
-using Walrus.Evm.Contracts;
 using Walrus.Keeper;
-using Walrus.Server.Tests;
 
 namespace Walrus.Evm.Tests;
 

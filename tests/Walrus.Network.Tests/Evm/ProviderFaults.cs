@@ -5,8 +5,6 @@ using System.Text.Json.Nodes;
 using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
-using Walrus.Evm.Contracts;
-using Walrus.Server.Tests;
 
 namespace Walrus.Evm.Tests;
 

@@ -1,14 +1,12 @@
 using System.Diagnostics;
 using System.Net;
 using System.Numerics;
-using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Grains.Health;
 using Walrus.Keeper.Indexing;
 using Walrus.Keeper.Work;
-using Walrus.Server.Tests;
 
 namespace Walrus.Evm.Tests;
 

@@ -1,16 +1,13 @@
-using System.Numerics;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Walrus.Client.Ledger;
-using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Evm;
 using Walrus.Ledger.Networks;
-using Walrus.Server.Tests;
 using static Walrus.Evm.Tests.EvmCommands;
 
 namespace Walrus.Evm.Tests;

@@ -1,17 +1,11 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Numerics;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Walrus.Core.Identifiers;
-using Walrus.Evm.Abi;
-using Walrus.Evm.Chains;
-using Walrus.Evm.Contracts;
-using Walrus.Server.Tests;
 
 namespace Walrus.Evm.Tests;
 

@@ -1,11 +1,9 @@
-using System.Numerics;
 using System.Text.Json.Nodes;
 using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Evm.Sending;
-using Walrus.Server.Tests;
 using Walrus.Support.Servers;
 
 namespace Walrus.Evm.Tests;

@@ -1,4 +1,3 @@
-using System.Numerics;
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Buffers;
@@ -8,9 +7,6 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard;
 using Walrus.Dashboard.Contents;
-using Walrus.Evm.Abi;
-using Walrus.Evm.Chains;
-using Walrus.Evm.Contracts;
 using Walrus.Evm.Sending;
 using Walrus.Gateway;
 using Walrus.Gateway.Tests.Evm;
@@ -19,7 +15,6 @@ using Walrus.Keeper.Work;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Renewing;
 using Walrus.S3;
-using Walrus.Server.Tests;
 using Walrus.Support.Servers;
 using Walrus.Testing;
 
