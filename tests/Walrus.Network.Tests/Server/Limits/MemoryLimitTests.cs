@@ -14,9 +14,9 @@ namespace Walrus.Server.Tests;
 [LinuxOnly]
 public sealed class MemoryLimitTests(ITestOutputHelper output) : IAsyncDisposable
 {
-    private const int PieceBytes = 256 << 10;
+    private const int PieceBytes = 256 << 10, SlowPieces = 20;
 
-    private static readonly TimeSpan SlowTime = TimeSpan.FromSeconds(20), PieceInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PieceInterval = TimeSpan.FromSeconds(1);
 
     private readonly DataFolder _data = new();
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromMinutes(10) };
@@ -47,7 +47,7 @@ public sealed class MemoryLimitTests(ITestOutputHelper output) : IAsyncDisposabl
         output.WriteLine($"The uploads took {Stopwatch.GetElapsedTime(start).TotalSeconds:F0} s.");
 
         foreach ((string path, byte[] content) in paths.Zip(contents))
-            Assert.True(await TryDownloadAsync(path, content, slowPhase: Task.CompletedTask));
+            Assert.True(await TryDownloadAsync(path, content, slowPieces: 0));
         AssertWithin(Limit);
     }
 
@@ -61,14 +61,13 @@ public sealed class MemoryLimitTests(ITestOutputHelper output) : IAsyncDisposabl
         byte[] content = RandomNumberGenerator.GetBytes(40_000_000);
         string path = await UploadAsync(content);
 
-        Task slowPhase = Task.Delay(SlowTime);
-        bool[] served = await Task.WhenAll(Enumerable.Range(0, 200).Select(_ => TryDownloadAsync(path, content, slowPhase)));
+        bool[] served = await Task.WhenAll(Enumerable.Range(0, 200).Select(_ => TryDownloadAsync(path, content, SlowPieces)));
         int refused = served.Count(static wasServed => !wasServed);
         output.WriteLine($"{refused} downloads were told to retry.");
 
         Assert.InRange(refused, 0, 175);
         for (int retry = 0; retry < refused; retry++)
-            Assert.True(await TryDownloadAsync(path, content, slowPhase));
+            Assert.True(await TryDownloadAsync(path, content, slowPieces: 0));
         AssertWithin(Limit);
     }
 
@@ -99,8 +98,8 @@ public sealed class MemoryLimitTests(ITestOutputHelper output) : IAsyncDisposabl
         return _s3 is null ? $"{path}/{JsonNode.Parse(body)!["newlyCreated"]!["blobObject"]!["blobId"]}" : path;
     }
 
-    /// <summary>Downloads and compares the content, at a limited rate during the slow phase. Returns false if told to retry.</summary>
-    private async Task<bool> TryDownloadAsync(string path, byte[] expected, Task slowPhase)
+    /// <summary>Downloads and compares the content, the first pieces at a limited rate. Returns false if told to retry.</summary>
+    private async Task<bool> TryDownloadAsync(string path, byte[] expected, int slowPieces)
     {
         using HttpRequestMessage request = CreateRequest(HttpMethod.Get, path, body: null);
         using HttpResponseMessage response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
@@ -115,7 +114,7 @@ public sealed class MemoryLimitTests(ITestOutputHelper output) : IAsyncDisposabl
             int count = Math.Min(PieceBytes, expected.Length - offset);
             await body.ReadExactlyAsync(piece.AsMemory(0, count));
             Assert.True(piece.AsSpan(0, count).SequenceEqual(expected.AsSpan(offset, count)), $"The bytes at {offset} differ.");
-            if (!slowPhase.IsCompleted)
+            if (offset / PieceBytes < slowPieces)
                 await pace.WaitForNextTickAsync();
         }
 
