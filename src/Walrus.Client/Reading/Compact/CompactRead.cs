@@ -19,6 +19,9 @@ internal sealed class CompactRead : IAsyncDisposable
     // Unverified rows up to this size are decoded on the caller's thread, because that is faster than waking another.
     private const int MaxInlineBytes = 1 << 20;
 
+    // Larger windows are assembled on worker threads, so that the caller's thread is free to decrypt and send.
+    private const int MaxOnDemandBytes = 2 << 20;
+
     private readonly VerifiedBlobMetadata _metadata;
     private readonly CompactGeometry _geometry;
     private readonly CompactFetcher _fetcher;
@@ -116,7 +119,8 @@ internal sealed class CompactRead : IAsyncDisposable
         if (!hasOwnColumns)
             await _fetcher.FillAsync(columns, cancellationToken).ConfigureAwait(false);
 
-        if (SkipsVerification && columns.ByIndex.Keys.All(column => column.Value < _geometry.SourceColumns))
+        bool assemblesOnDemand = SkipsVerification && (hasOwnColumns || WindowBytes <= MaxOnDemandBytes);
+        if (assemblesOnDemand && columns.ByIndex.Keys.All(column => column.Value < _geometry.SourceColumns))
         {
             Served.Add(columns.ByIndex.Values);
             return new SourceRows(_geometry, columns);

@@ -1,7 +1,6 @@
 using Walrus.Client.Buffers;
 using Walrus.Core.Buffers;
 using Walrus.Core.Compact;
-using Walrus.Core.ErasureCoding;
 
 namespace Walrus.Client.Reading;
 
@@ -31,9 +30,6 @@ internal sealed class SourceRows : IRowWindow
 {
     private const int PieceBytes = 256 << 10;
 
-    // Consecutive symbols are far apart in memory, so the processor cannot predict them. They are prefetched this many columns ahead.
-    private const int PrefetchDistance = 2;
-
     private readonly PooledBytes _piece = PooledBytes.Rent(PieceBytes);
     private readonly FetchedSliver[] _owned;
     private readonly ReadOnlyMemory<byte>[] _columns;
@@ -57,7 +53,6 @@ internal sealed class SourceRows : IRowWindow
         for (Span<byte> rest = piece.Span; !rest.IsEmpty; symbol++, skipped = 0)
         {
             (int row, int column) = Math.DivRem(symbol, _columns.Length);
-            Prefetch(row, column + PrefetchDistance);
             int count = Math.Min(_symbolSize - skipped, rest.Length);
             _columns[column].Span.Slice(row * _symbolSize + skipped, count).CopyTo(rest);
             rest = rest[count..];
@@ -70,13 +65,5 @@ internal sealed class SourceRows : IRowWindow
     {
         _owned.DisposeAll();
         _piece.Dispose();
-    }
-
-    private unsafe void Prefetch(int row, int column)
-    {
-        if (column >= _columns.Length || _columns[column].IsEmpty)
-            return;
-        fixed (byte* symbol = _columns[column].Span[(row * _symbolSize)..])
-            SymbolPacker.Prefetch(symbol, _symbolSize);
     }
 }
