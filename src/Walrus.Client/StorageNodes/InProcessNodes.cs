@@ -35,4 +35,7 @@ internal interface IInProcessNode
 }
 
 /// <summary>Unverified slivers in their untagged form. They are valid until the buffers are disposed.</summary>
-internal sealed record LentSlivers(IDisposable Buffers, List<ReadOnlyMemory<byte>> Slivers);
+internal sealed record LentSlivers(IDisposable Buffers, List<ReadOnlyMemory<byte>> Slivers) : IDisposable
+{
+    public void Dispose() => Buffers.Dispose();
+}

@@ -182,11 +182,32 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         },
         cancellationToken);
 
-    private static async ValueTask<T?> TryLendAsync<T>(Func<ValueTask<T?>> read, CancellationToken cancellationToken) where T : class
+    /// <summary>
+    /// Reads on another thread, because a call to a hung disk cannot be canceled. The reader can then continue with other nodes.
+    /// </summary>
+    private static async Task<T?> ReadInBackgroundAsync<T>(Func<ValueTask<T?>> read, CancellationToken cancellationToken)
+        where T : class, IDisposable
+    {
+        Task<T?> reading = Task.Run(() => read().AsTask(), cancellationToken);
+        try
+        {
+            return await reading.WaitAsync(cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            DisposeLateResultAsync().Ignore();
+            throw;
+        }
+
+        async Task DisposeLateResultAsync() => (await reading)?.Dispose();
+    }
+
+    private async ValueTask<T?> TryLendAsync<T>(Func<ValueTask<T?>> read, CancellationToken cancellationToken) where T : class, IDisposable
     {
         try
         {
-            return await read();
+            // Without --disks, the nodes of a process share one disk, so none of them could replace a hung one.
+            return _node.Store is ISplitStore ? await ReadInBackgroundAsync(read, cancellationToken) : await read();
         }
         catch (Exception)
         {

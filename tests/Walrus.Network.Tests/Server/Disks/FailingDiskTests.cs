@@ -68,6 +68,18 @@ public sealed class FailingDiskTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_first_read_that_meets_a_hung_disk_continues_on_the_other_disks()
+    {
+        SimulatedDisk[] disks = await StartAsync();
+        await _server.StoreAsync(4, length: 1_800_000);
+
+        disks[0].Hang(DiskCalls.Reads);
+        await _server.AssertAllBlobsReadAsync();
+
+        disks[0].Resume();
+    }
+
+    [Fact]
     public async Task Adding_the_recommended_number_of_disks_restores_writes()
     {
         SimulatedDisk[] disks = await StartAsync();
