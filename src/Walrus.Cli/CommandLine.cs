@@ -59,8 +59,8 @@ internal static class CommandLine
         CommandGroup[] groups = [.. CreateBlobGroups(console), .. CreateOtherGroups(console)];
         foreach (Command command in groups.SelectMany(static group => group.Commands))
             root.Subcommands.Add(command);
-        root.Options.Add(SharedOptions.Json);
-        foreach (Option option in ConfigurationOptions.All)
+        root.Options.Add(SharedOptions.Json());
+        foreach (Option option in ConfigurationOptions.CreateAll())
             root.Options.Add(option);
         GroupedHelp.ShowIn(root, groups);
         return root;

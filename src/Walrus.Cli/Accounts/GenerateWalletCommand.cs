@@ -39,7 +39,7 @@ internal static class GenerateWalletCommand
                     output => new FieldReport().Add("address", address.ToString()).Add("key file", file)
                         .Add("balance", parsed.Has(faucet) ? $"{Gift} WAL" : null).WriteText(output),
                     json => new FieldReport().Add("walletAddress", address.ToString()).Add("path", file).WriteJson(json)),
-                parsed.Has(SharedOptions.Json));
+                parsed.WantsJson());
             return ExitCodes.Done;
         });
         return command;

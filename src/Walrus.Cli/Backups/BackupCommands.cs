@@ -46,7 +46,8 @@ internal static class BackupCommands
 
         command.SetAction(parsed =>
         {
-            IEnumerable<string> own = options.Append(SharedOptions.Json).SelectMany(option => Repeat(parsed, option));
+            Option<string> json = parsed.GlobalOption(SharedOptions.JsonName);
+            IEnumerable<string> own = options.Append(json).SelectMany(option => Repeat(parsed, option));
             string[] arguments = [command.Name, parsed.GetRequiredValue(file), .. parsed.GetValue(serverOptions) ?? [], .. own];
             return Run(console, parsed.GetValue(server) ?? DevelopmentServer.Find(AppContext.BaseDirectory), arguments);
         });

@@ -32,7 +32,7 @@ internal static class BenchCommand
                 parsed.Number(size, 0),
                 (int)parsed.Number(threads, 1),
                 (int)parsed.Number(repeat, 5));
-            console.Write(new BenchRun(plan).ToReport(), parsed.Has(SharedOptions.Json));
+            console.Write(new BenchRun(plan).ToReport(), parsed.WantsJson());
             return ExitCodes.Done;
         });
         return command;

@@ -22,7 +22,7 @@ internal static class BenchTableCommand
             {
                 File.WriteAllBytes(small, new byte[1024]);
                 Goal[] goals = [.. new GoalMeasurements(new ProcessBenchRunner(), small).Measure()];
-                console.Write(new GoalTable(Machine(), goals), parsed.Has(SharedOptions.Json));
+                console.Write(new GoalTable(Machine(), goals), parsed.WantsJson());
             }
             finally
             {

@@ -33,7 +33,7 @@ internal static class BlobIdCommand
                 : parsed.FindGateway(url) is { } gateway ? NetworkShards.Fetch(gateway, console) : LocalGateway.FindShards(console);
             RedStuffParameters parameters = network ?? parsed.Parameters(shards);
             BlobEncoder encoder = new(parameters) { EncodingType = EncodingOption.Read(parsed, encoding) };
-            console.Write(Compute(parsed.GetValue(file)!, encoder, console), parsed.Has(SharedOptions.Json));
+            console.Write(Compute(parsed.GetValue(file)!, encoder, console), parsed.WantsJson());
             if (!isGiven && network is null)
                 console.Error.WriteLine($"Note: computed for {parameters.Shards} shards, as in the public networks. "
                     + "For another network, use --n-shards or --url.");

@@ -17,7 +17,7 @@ internal static class ConvertBlobIdCommand
         command.SetAction(parsed =>
         {
             _ = BlobId.TryParseLedgerNumber(parsed.GetValue(number)!, out BlobId id);
-            console.Write(new Report(id), parsed.Has(SharedOptions.Json));
+            console.Write(new Report(id), parsed.WantsJson());
             return ExitCodes.Done;
         });
         return command;

@@ -23,7 +23,7 @@ internal static class UpCommand
             string file = parsed.GetValue(server) ?? DevelopmentServer.Find(AppContext.BaseDirectory);
             if (!File.Exists(file))
                 throw new CommandFailedException($"There is no file '{file}'.", "Correct --server.");
-            return Run(console, file, parsed.GetValue(options) ?? [], parsed.Has(SharedOptions.Json));
+            return Run(console, file, parsed.GetValue(options) ?? [], parsed.WantsJson());
         });
         return command;
     }

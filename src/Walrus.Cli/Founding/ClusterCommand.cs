@@ -150,7 +150,7 @@ internal static class ClusterCommand
     {
         command.SetAction(parsed => Network.Gateway.Run(async cancellationToken =>
             console.Write(
-                await ClusterAccess.UseAsync(registry => work(registry, parsed, cancellationToken)), parsed.Has(SharedOptions.Json))));
+                await ClusterAccess.UseAsync(registry => work(registry, parsed, cancellationToken)), parsed.WantsJson())));
         return command;
     }
 

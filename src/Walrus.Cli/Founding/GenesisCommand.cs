@@ -93,7 +93,7 @@ internal static class GenesisCommand
                 : Found(plan, parsed.GetValue(keys)!);
             if (parsed.GetValue(skew) is { } given)
                 genesis = genesis.With(GovernedParameter.ChallengeSkewMillis, SkewOf(given)!.Value);
-            console.Write(Write(genesis, parsed.GetValue(output)!, parsed.GetValue(keys), console.Error), parsed.Has(SharedOptions.Json));
+            console.Write(Write(genesis, parsed.GetValue(output)!, parsed.GetValue(keys), console.Error), parsed.WantsJson());
         });
         return command;
     }

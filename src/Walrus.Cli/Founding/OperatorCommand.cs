@@ -47,7 +47,7 @@ internal static class OperatorCommand
             made.Write(file);
             FieldReport report = new FieldReport().Add("name", node).Add("nodeAccount", made.Node.Account.ToString())
                 .Add("gatewayAccount", made.Gateway.ToString()).Add("file", file).Add("keys", folder);
-            console.Write(report, parsed.Has(SharedOptions.Json));
+            console.Write(report, parsed.WantsJson());
         });
         return command;
     }
@@ -63,7 +63,7 @@ internal static class OperatorCommand
             if (!HasKey(folder, node))
                 throw new CommandFailedException($"'{folder}' has no key of node {node}.", "Name the server's key folder with --keys.");
             VotingPermit.Write(folder, node);
-            console.Write(new FieldReport().Add("permit", VotingPermit.PathOf(folder, node)), parsed.Has(SharedOptions.Json));
+            console.Write(new FieldReport().Add("permit", VotingPermit.PathOf(folder, node)), parsed.WantsJson());
         });
         return command;
     }

@@ -30,7 +30,7 @@ internal static class StatusCommand
             });
             Action<TextWriter, NetworkStatusBody> write = parsed.Has(jobs) ? WriteJobs : Write;
             Report report = new(output => write(output, status!), json => ApiJson.Write(json, status!));
-            console.Write(report, parsed.Has(SharedOptions.Json));
+            console.Write(report, parsed.WantsJson());
             return status!.Status switch
             {
                 NetworkStatusBody.Healthy => ExitCodes.Done,

@@ -20,7 +20,7 @@ internal static class NetworkCommand
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
-            console.Write(await work(gateway, parsed, cancellationToken), parsed.Has(SharedOptions.Json));
+            console.Write(await work(gateway, parsed, cancellationToken), parsed.WantsJson());
         }));
         return command;
     }

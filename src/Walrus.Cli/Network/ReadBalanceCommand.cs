@@ -60,7 +60,7 @@ internal static class ReadBalanceCommand
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
             ulong frost = amount is null ? 0 : parsed.Frost(amount) ?? 0;
             console.Write(
-                await work(new ReadChannelClient(gateway.Http, account), frost, cancellationToken), parsed.Has(SharedOptions.Json));
+                await work(new ReadChannelClient(gateway.Http, account), frost, cancellationToken), parsed.WantsJson());
         }));
         return command;
     }

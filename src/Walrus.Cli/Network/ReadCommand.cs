@@ -67,7 +67,7 @@ internal static class ReadCommand
             else if (key is not null)
                 copy = ThroughTemporaryFile(copy, DecryptRangeAsync);
             BlobId wanted = await gateway.Ledger.ResolveBlobAsync(parsed.GetValue(blob)!, cancellationToken);
-            await ReadAsync(console, copy, wanted, parsed.GetValue(output), parsed.Has(SharedOptions.Json), cancellationToken);
+            await ReadAsync(console, copy, wanted, parsed.GetValue(output), parsed.WantsJson(), cancellationToken);
 
             async Task<long> DecryptRangeAsync(Stream stored, Stream destination, CancellationToken stop)
             {

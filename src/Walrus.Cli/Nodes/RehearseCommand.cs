@@ -34,7 +34,7 @@ internal static class RehearseCommand
                 throw new CommandFailedException($"The file '{parsed.GetValue(token)}' must hold one line of text.", OtherToken);
             // A large node needs minutes to read its data, so the request has no timeout.
             console.Write(
-                await RehearseAsync(gateway.Uploads, parsed.GetValue(index), secret, cancellationToken), parsed.Has(SharedOptions.Json));
+                await RehearseAsync(gateway.Uploads, parsed.GetValue(index), secret, cancellationToken), parsed.WantsJson());
         }));
         return command;
     }

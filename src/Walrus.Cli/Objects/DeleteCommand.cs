@@ -50,7 +50,7 @@ internal static class DeleteCommand
             List<Deletion> done = [];
             foreach (Deletion deletion in found)
                 done.Add(agreed ? await deletion.CarryOutAsync(session, remains, cancellationToken) : deletion with { IsAborted = true });
-            return Report(console, done, parsed.Has(SharedOptions.Json));
+            return Report(console, done, parsed.WantsJson());
         });
     }
 

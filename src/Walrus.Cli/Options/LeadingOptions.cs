@@ -26,6 +26,6 @@ internal static class LeadingOptions
     /// </summary>
     private static int LengthOf(string argument) =>
         WithValue.Contains(argument) ? 2
-        : argument == SharedOptions.Json.Name || WithValue.Any(name => argument.StartsWith(name + "=", StringComparison.Ordinal)) ? 1
+        : argument == SharedOptions.JsonName || WithValue.Any(name => argument.StartsWith(name + "=", StringComparison.Ordinal)) ? 1
         : 0;
 }

@@ -9,8 +9,19 @@ internal static class SharedOptions
     /// <summary>The number of shards in the public networks.</summary>
     public const int PublicShards = 1000;
 
-    /// <summary>The option that prints the result as JSON. Every command supports it.</summary>
-    public static readonly Option<string> Json = Flag.Create("--json", "Print the result as JSON.");
+    public const string JsonName = "--json";
+
+    /// <summary>Creates the option that prints the result as JSON. Every command supports it.</summary>
+    public static Option<string> Json() => Flag.Create(JsonName, "Print the result as JSON.");
+
+    public static bool WantsJson(this ParseResult parsed) => parsed.Has(parsed.GlobalOption(JsonName));
+
+    /// <summary>
+    /// Finds an option of the root command. These options cannot be static fields, because an option keeps every command tree alive that it
+    /// has been added to.
+    /// </summary>
+    public static Option<string> GlobalOption(this ParseResult parsed, string name) =>
+        (Option<string>)parsed.RootCommandResult.Command.Options.First(option => option.Name == name);
 
     /// <summary>Creates a required option for the number of shards.</summary>
     public static Option<string> RequiredShards() => Shards("Shards of the network, 4 to 1000.", required: true);

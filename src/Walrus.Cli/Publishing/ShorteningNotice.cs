@@ -27,7 +27,7 @@ internal sealed class ShorteningNotice(WalrusSite site, SiteShortening change)
     /// <c>--yes</c> is specified. In particular, <c>--yes</c> never accepts the offer.
     /// </summary>
     public static bool MayOffer(CommandConsole console, ParseResult parsed, KeepOption keep, Option<string> yes) =>
-        console.ReadAnswer is not null && parsed.GetValue(keep.Option) is null && !parsed.Has(yes) && !parsed.Has(SharedOptions.Json);
+        console.ReadAnswer is not null && parsed.GetValue(keep.Option) is null && !parsed.Has(yes) && !parsed.WantsJson();
 
     public FieldReport ToJson() => new FieldReport()
         .Add("previousEndEpoch", change.PreviousEndEpoch.Value)

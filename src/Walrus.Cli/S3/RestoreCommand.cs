@@ -105,7 +105,7 @@ internal sealed class RestoreCommand(CommandConsole console)
         if (result is { Failed: 0, Unpaid: 0 })
             return report;
 
-        console.Write(report, parsed.Has(SharedOptions.Json));
+        console.Write(report, parsed.WantsJson());
         throw result.Unpaid > 0
             ? new CommandFailedException(
                 $"{result.Unpaid} versions can be read, but nothing extends their blobs yet. {result.UnpaidReason}",

@@ -133,7 +133,7 @@ internal static class S3Command
             await s3.VerifyAsync(parsed.GetValue(bucket), report.Add, cancellationToken);
             if (report.Failure is not { } failure)
                 return report;
-            console.Write(report, parsed.Has(SharedOptions.Json));
+            console.Write(report, parsed.WantsJson());
             throw failure;
         });
     }
@@ -168,7 +168,7 @@ internal static class S3Command
                 console.Network is null ? HttpHandlers.Create(static handler => handler.AllowAutoRedirect = false) : null;
             HttpMessageHandler network = console.Network ?? sockets!;
             S3Environment server = await locator.FindAsync(parsed, console, network, cancellationToken);
-            console.Write(await work(server, network, parsed, cancellationToken), parsed.Has(SharedOptions.Json));
+            console.Write(await work(server, network, parsed, cancellationToken), parsed.WantsJson());
         }));
         return command;
     }

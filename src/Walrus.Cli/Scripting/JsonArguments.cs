@@ -32,7 +32,7 @@ internal static class JsonArguments
 
         foreach (JsonProperty field in fields.Concat(json.EnumerateObject()))
             Add(command, [.. command.Options, .. root.Options.Where(static option => option.Recursive)], field, options, arguments);
-        return [.. names, .. options, SharedOptions.Json.Name, "--", .. arguments];
+        return [.. names, .. options, SharedOptions.JsonName, "--", .. arguments];
     }
 
     private static bool IsNamed(Argument argument, string name) =>

@@ -23,7 +23,7 @@ internal static class DecodeCommand
             using Interruption interruption = new();
             SliverFolder slivers = SliverFolder.Open(parsed.GetValue(folder)!, parsed.Parameters(shards));
             FieldReport report = Decode(slivers, parsed.GetValue(file)!, console, interruption.Token);
-            console.Write(report, parsed.Has(SharedOptions.Json));
+            console.Write(report, parsed.WantsJson());
             return ExitCodes.Done;
         });
         return command;

@@ -31,7 +31,7 @@ internal static class EncodeCommand
             Encoding encoding = new(new BlobEncoder(parsed.Parameters(shards)), blob.Source, console, interruption.Token);
             VerifiedBlobMetadata metadata = parsed.GetValue(folder) is { } path ? encoding.ToFolder(path) : encoding.ToNowhere();
             SliverDigests? sums = parsed.Has(digests) ? encoding.Digests() : null;
-            console.Write(ToReport(metadata, sums), parsed.Has(SharedOptions.Json));
+            console.Write(ToReport(metadata, sums), parsed.WantsJson());
             return ExitCodes.Done;
         });
         return command;

@@ -58,7 +58,7 @@ internal static class StoreCommand
 
             if (key is not null && outcomes.Exists(static outcome => outcome.Failure is not null))
                 console.Error.WriteLine("Warning: each encrypted store creates a new blob, so a retry cannot reuse a payment.");
-            return FileOutcome.Report(outcomes, network, options.PayerOf(parsed, store, owner), console, parsed.Has(SharedOptions.Json));
+            return FileOutcome.Report(outcomes, network, options.PayerOf(parsed, store, owner), console, parsed.WantsJson());
         });
     }
 

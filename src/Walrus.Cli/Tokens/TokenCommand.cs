@@ -62,7 +62,7 @@ internal sealed class TokenCommand
                 new Report(
                     output => output.WriteLine(string.Join(Environment.NewLine, tokens)),
                     new FieldReport().Add("tokens", tokens).WriteJson),
-                parsed.Has(SharedOptions.Json));
+                parsed.WantsJson());
             return ExitCodes.Done;
         });
         return command;

@@ -23,7 +23,7 @@ internal static class VerifyChallengeCommand
             ChallengeTranscript transcript = EvidenceFiles.Read(parsed.GetValue(file)!, LedgerFiles.ReadTranscript);
             if (parsed.GetValue(genesis) is { } path)
                 RequireNetwork(transcript, EvidenceFiles.ReadGenesis(path));
-            console.Write(new Verdict("The transcript is valid.", new ChallengeReport(Verify(transcript))), parsed.Has(SharedOptions.Json));
+            console.Write(new Verdict("The transcript is valid.", new ChallengeReport(Verify(transcript))), parsed.WantsJson());
             return Task.CompletedTask;
         }));
         return command;

@@ -29,7 +29,7 @@ internal static class VerifyLedgerCommand
         {
             Genesis? expected = parsed.GetValue(genesis) is { } path ? EvidenceFiles.ReadGenesis(path) : null;
             LedgerAuditReport report = await VerifyAsync(console, parsed.GetValue(source)!, expected, cancellationToken);
-            console.Write(new Verdict("The ledger is valid.", ToReport(report)), parsed.Has(SharedOptions.Json));
+            console.Write(new Verdict("The ledger is valid.", ToReport(report)), parsed.WantsJson());
         }));
         return command;
     }

@@ -37,7 +37,7 @@ internal static class VerifyProofCommand
             BlobId wanted = parsed.GetValue(blob) is { } text ? BlobId.Parse(text) : proof.Evidence.BlobId;
             AvailabilityStatement statement = Verify(proof, network, wanted, new ProofDemand((ulong)parsed.Number(height, 0)));
             string verdict = $"The proof is valid: the blob was certified at height {statement.Height}.";
-            console.Write(new Verdict(verdict, ToReport(statement, proof, network)), parsed.Has(SharedOptions.Json));
+            console.Write(new Verdict(verdict, ToReport(statement, proof, network)), parsed.WantsJson());
         }));
         return command;
     }

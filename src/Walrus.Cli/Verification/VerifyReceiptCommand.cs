@@ -27,7 +27,7 @@ internal static class VerifyReceiptCommand
         {
             S3ReceiptBody receipt = EvidenceFiles.Read(parsed.GetRequiredValue(file), LedgerFiles.ReadReceipt);
             Genesis network = EvidenceFiles.ReadGenesis(parsed.GetRequiredValue(genesis));
-            console.Write(Verify(receipt, network), parsed.Has(SharedOptions.Json));
+            console.Write(Verify(receipt, network), parsed.WantsJson());
             return Task.CompletedTask;
         }));
         return command;
