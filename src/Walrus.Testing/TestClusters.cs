@@ -55,7 +55,7 @@ internal static class TestClusters
                 { Scope: IMeterFactory factory } when factory != own => MetricStreamConfiguration.Drop,
                 // Each instrument preallocates all its series, which takes 26 MB per silo with the default limit.
                 { Name: "Microsoft.Orleans" or "System.Runtime" } => new MetricStreamConfiguration { CardinalityLimit = 50 },
-                _ => null,
+                _ => new MetricStreamConfiguration { CardinalityLimit = 400 },
             });
         });
 

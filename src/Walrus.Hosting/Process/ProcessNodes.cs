@@ -29,7 +29,9 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
 
     private readonly Listeners _listeners = new(options);
     private readonly StorageFactory _storage = new(options);
-    private readonly ConcurrentBag<ISliverStore> _stores = [];
+
+    // A ConcurrentBag would keep the stores, and through them a stopped server, alive in thread-local storage.
+    private readonly ConcurrentQueue<ISliverStore> _stores = [];
     private readonly List<string> _faults = [];
 
     /// <summary>An error message for each node that could not be opened.</summary>
@@ -158,7 +160,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         ISliverStore store = Disks is null
             ? await _storage.OpenSliversAsync(node.Name, cancellationToken)
             : await Disks.OpenStoreAsync(node.Name, cancellationToken);
-        _stores.Add(store);
+        _stores.Enqueue(store);
         LocalNode local = new()
         {
             Name = node.Name,
