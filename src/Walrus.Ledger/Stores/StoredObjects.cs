@@ -34,13 +34,12 @@ internal sealed class StoredObjects(StoreSession session)
 
     private static BlobObject? BlobOf(LedgerObject? item) => item is SharedBlob shared ? shared.Blob : item as BlobObject;
 
-    private static LedgerObject WithAttributes(LedgerObject item, BlobAttributes attributes)
+    private static LedgerObject WithAttributes(LedgerObject item, BlobAttributes attributes) => item switch
     {
-        BlobObject blob = BlobOf(item)! with { Attributes = attributes };
-        if (item is SharedBlob shared)
-            return shared with { Blob = blob };
-        return blob;
-    }
+        SharedBlob shared => shared with { Blob = shared.Blob with { Attributes = attributes } },
+        BlobObject blob => blob with { Attributes = attributes },
+        _ => item,
+    };
 
     private LedgerObject DetachAttributes(LedgerObject item) =>
         BlobOf(item) is { } blob && _attributes.Detach((blob.Id, blob.BlobId), blob.Attributes) is { } placeholder
