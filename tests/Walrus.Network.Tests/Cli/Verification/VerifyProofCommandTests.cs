@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Walrus.Cli.Tests.Support;
 using Walrus.Client.S3;
@@ -111,6 +110,5 @@ public sealed class VerifyProofCommandTests
         return (json.RootElement.GetProperty("proof").GetBytesFromBase64(), json.RootElement.GetProperty("genesis").GetBytesFromBase64());
     }
 
-    private static string ExampleFile([CallerFilePath] string source = "") =>
-        Path.Combine(Path.GetDirectoryName(source)!, "..", "..", "..", "docs", "examples", "availability-proof.json");
+    private static string ExampleFile() => Repository.Find("docs/examples/availability-proof.json");
 }

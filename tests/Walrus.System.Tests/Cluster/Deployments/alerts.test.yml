@@ -1,5 +1,5 @@
 # Each rule of deploy/alerts.yml, by what Prometheus would see. Run: promtool test rules FILE
-rule_files: [../../../deploy/alerts.yml]
+rule_files: [../../../../deploy/alerts.yml]
 tests:
   - name: A healthy network raises nothing
     interval: 1m

@@ -9,7 +9,7 @@ const BUILDERS = { next: ['next', 'out'], astro: ['astro', 'dist'], sveltekit: [
 const app = process.argv[2];
 const [program, output] = BUILDERS[app];
 const source = join(import.meta.dirname, app);
-const tools = join(import.meta.dirname, '../../../../artifacts/frameworks');
+const tools = join(import.meta.dirname, '../../../../../artifacts/frameworks');
 
 const hash = createHash('sha256').update(readFileSync(join(tools, 'node_modules', program, 'package.json')));
 for (const path of readdirSync(source, { recursive: true }).sort()) {
