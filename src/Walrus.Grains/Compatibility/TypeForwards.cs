@@ -69,3 +69,6 @@ using Walrus.Grains.Time;
 [assembly: TypeForwardedTo(typeof(TranscriptGatherer))]
 [assembly: TypeForwardedTo(typeof(TranscriptKeeper))]
 [assembly: TypeForwardedTo(typeof(WrongNetworkException))]
+
+// Orleans generates this public type.
+[assembly: TypeForwardedTo(typeof(OrleansCodeGen.Walrus.Grains.Placement.Codec_NodePinned))]
