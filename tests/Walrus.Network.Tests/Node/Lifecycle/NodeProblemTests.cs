@@ -44,7 +44,8 @@ public sealed class NodeProblemTests : IAsyncLifetime
         await _network.Holder.StakeAsync(newcomer, 1_000_000_000);
         Assert.StartsWith("Node node-4 has too little stake", await ReportedAsync(registry, "node_idle"), StringComparison.Ordinal);
         await _network.Holder.StakeAsync(newcomer, 400_000_000_000_000_000);
-        Assert.Empty(registry.Check());
+        // The network does not wait for a newcomer at startup, so the node may not have begun to follow the ledger yet.
+        await Until("the node has no problem", () => registry.Check() is []);
 
         ulong balance = _network.Ledger.Read(machine => machine.FindAccount(Local(4).Account.Address)!.Balance);
         await newcomer.SubmitAsync(new TransferWal(_network.Holder.Address, balance));
