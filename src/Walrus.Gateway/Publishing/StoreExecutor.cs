@@ -54,7 +54,7 @@ internal sealed partial class StoreExecutor(
         StoreStep.Certify certify => WithinEpochAsync(certify.Committee, (_, _) => CertifyAsync(certify.Registration), cancellationToken),
         StoreStep.EnsureReadable check => EnsureReadableAsync(check, cancellationToken),
         StoreStep.Extend extend => ExtendAsync(extend, cancellationToken),
-        StoreStep.ReportCreated found => CompleteAsync(Created(found.Object, found.SharedBlob, FromScratch, cost: 0)),
+        StoreStep.ReportCreated found => ReportCreatedAsync(found),
         StoreStep.ReportExisting copy => CompleteAsync(
             new PublishOutcome.AlreadyCertified(store.Blob, copy.Event is null ? null : Reference(copy.Event), copy.Object, copy.End)),
         StoreStep.ReportInvalid invalid => CompleteAsync(new PublishOutcome.MarkedInvalid(store.Blob, Reference(invalid.Event))),
@@ -139,6 +139,14 @@ internal sealed partial class StoreExecutor(
             _outcome = new PublishOutcome.AlreadyCertified(store.Blob, null, owned.Id, owned.End);
         else
             _outcome = Created(owned.Id, shared: null, operation, cost);
+    }
+
+    private Task ReportCreatedAsync(StoreStep.ReportCreated step)
+    {
+        // If the object was deleted or burned after the decision, the grain decides again.
+        if (replica.Read(machine => machine.FindBlobObject(step.SharedBlob ?? step.Object)) is { } found)
+            _outcome = PublishOutcome.NewlyCreated.Of(found, FromScratch, cost: 0, step.SharedBlob);
+        return Task.CompletedTask;
     }
 
     private Task CompleteAsync(PublishOutcome outcome)

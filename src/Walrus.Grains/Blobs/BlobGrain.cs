@@ -39,6 +39,8 @@ internal sealed partial class BlobGrain(LedgerReplica replica, ILedgerOrderer le
     public async Task<StoreTurn> JoinAsync(StoreClaim claim, bool wait)
     {
         long joinedAt = _time.GetTimestamp();
+
+        // The caller has found that the object of a shared result no longer exists, so that result must not be shared again.
         if (claim.Deleted is { } deleted)
             _finished.RemoveAll(store => store.Result.Created?.Id == deleted);
         Task? timeout = null;
@@ -89,7 +91,7 @@ internal sealed partial class BlobGrain(LedgerReplica replica, ILedgerOrderer le
         if (progress.Registration is not { } registration || facts.IsCertified(registration.Object))
             return null;
 
-        // If the registration has expired, start again only if the client asked for later epochs too.
+        // A reused registration may end before the epochs that the client asked for. If such a one expires, register again.
         if (facts.FindExpiry(registration.Object) is { } end)
             return registration.MissingEpochs > 0 ? null : new StoreStep.ReportExpired(end);
 
@@ -147,11 +149,14 @@ internal sealed partial class BlobGrain(LedgerReplica replica, ILedgerOrderer le
 
     private SharedResult? FindResult(StoreClaim claim, long joinedAt) => _finished.FindLast(store =>
     {
+        if (store.Fingerprint != claim.Fingerprint)
+            return false;
+
+        // A failure is shared only with requests that were already waiting. A success is shared with every request that had begun at the
+        // time, and with a later retry that has the same idempotency key.
         TimeSpan ago = _time.GetElapsedTime(store.FinishedAt, joinedAt);
-        // A success is also shared with a client that was still uploading at the time. A failure is shared only with requests that were
-        // already waiting.
-        return store.Fingerprint == claim.Fingerprint
-            && (store.Result.Created is null ? ago < claim.Age && ago < MaxWait : ago < claim.Age || claim.HasKey);
+        bool overlaps = ago < claim.Age;
+        return store.Result.Created is null ? overlaps && ago < MaxWait : overlaps || claim.HasKey;
     })?.Result;
 
     private ObjectId[] ListCreatedObjects() => [.. _finished.Select(static store => store.Result.Created?.Id).OfType<ObjectId>()];

@@ -13,7 +13,9 @@ internal sealed partial class EpochDriver(
     LedgerReplica replica, LedgerWakeUps wakeUps, IGrainFactory grains, NetworkClock clock, ILogger<EpochDriver> logger) : BackgroundService
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
+
+    // The first retry comes soon, because a round of a short epoch must open within a second or two.
+    private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(250), LaterRetry = TimeSpan.FromSeconds(1);
 
     // If its process dies or is partitioned, the grain is reactivated on another silo within this time.
     private static readonly TimeSpan NormalOutage = TimeSpan.FromSeconds(30);
@@ -24,13 +26,15 @@ internal sealed partial class EpochDriver(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await replica.WaitForPositionAsync(1, stoppingToken);
+        bool isRetrying = false;
         while (!stoppingToken.IsCancellationRequested)
         {
             Task moved = wakeUps.Next();
             TimeSpan? untilDue = await WakeAsync(stoppingToken);
             using CancellationTokenSource awake = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
             TimeProvider time = untilDue is null ? clock.Underlying : clock;
-            await Task.WhenAny(moved, Task.Delay(untilDue ?? PauseAfterFailure, time, awake.Token));
+            Task pause = Task.Delay(untilDue ?? (isRetrying ? LaterRetry : FirstRetry), time, awake.Token);
+            isRetrying = await Task.WhenAny(moved, pause) == pause && untilDue is null;
             await awake.CancelAsync();
         }
     }

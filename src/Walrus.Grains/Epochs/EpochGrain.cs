@@ -26,7 +26,10 @@ internal interface IChallengeRounds : IGrainWithIntegerKey
     Task<bool> OpenRoundAsync(byte round, byte[] preimage, long position);
 }
 
-/// <summary>Runs one epoch: the rotation of the committee (control plane 4.4) and the storage challenge (proof of storage 2).</summary>
+/// <summary>
+/// Runs one epoch: the rotation of the committee (control plane 4.4) and the storage challenge (proof of storage 2). These references
+/// are to the pages in docs/spec.
+/// </summary>
 /// <remarks>
 /// <list type="number">
 /// <item>The new committee takes over its shards. If that takes too long, the grain raises an alarm.</item>
@@ -93,6 +96,8 @@ internal sealed partial class EpochGrain(
         EpochReport rotation = InspectRotation();
         if (!IsDue(rotation.Due))
             return;
+
+        // The stage is Open while the nodes vote, and Closing once the next committee has been selected.
         Func<Task> step = rotation.Stage switch
         {
             EpochStage.Syncing => _sync.RaiseAsync,
