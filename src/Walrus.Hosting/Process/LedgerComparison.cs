@@ -98,7 +98,8 @@ internal sealed class LedgerComparison(ServerOptions options)
             throw Refuse(ahead[0], end?.Height ?? 0);
         return new Outcome(end, ahead, newRestore) { FromBeforeRestore = [.. traces.Where(IsFromBeforeRestore)] };
 
-        // A journal that was restored manually has no restore marker. Only a data folder can then identify the owner of the slivers.
+        // A manually restored journal has no restore marker. In that case, slivers that are ahead of the journal count as older than the
+        // restore only if the server has a data folder.
         bool IsFromBeforeRestore(LedgerTrace trace) => restored is { } moment
             ? ahead.Contains(trace) || (long)(trace.Last?.TimestampMs ?? 0) < moment.ToUnixTimeMilliseconds()
             : ahead.Contains(trace) && options.DataFolder is not null;

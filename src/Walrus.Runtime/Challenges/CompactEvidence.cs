@@ -44,7 +44,7 @@ internal sealed class CompactEvidence(
         return new CompactTranscript(blobs, [.. listed], [.. wrongBlobs.Select(blob => BcsFormat.ToBytes(_metadata[blob].Metadata))]);
     }
 
-    // The metadata comes from the disputing members, because a member that lacks it does not judge the blob's symbols.
+    // Fetch the metadata from the disputing members. A member can dispute a blob's symbols only if it has the metadata.
     private async Task<BlobId?> FindWrongBlobAsync(
         ShardIndex shard, CompactAnswer answer, ObjectId[] accusers, CancellationToken cancellationToken)
     {

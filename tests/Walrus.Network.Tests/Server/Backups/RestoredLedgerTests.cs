@@ -80,7 +80,7 @@ public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposa
 
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task A_restored_folder_does_not_start_with_a_database_that_the_restore_did_not_use()
+    public async Task A_restored_server_requires_take_over_to_use_another_database()
     {
         await _network.StartAsync();
         await _network.RunAsync("backup", "one");
