@@ -31,4 +31,6 @@ public sealed class WalrusBucketResource : Resource, IResourceWithParent<WalrusR
 
     /// <summary>The bucket's settings in the format of the server's <c>--s3-buckets</c> option, such as <c>+public</c>.</summary>
     internal List<ReferenceExpression> Settings { get; } = [];
+
+    internal List<(string Name, ReferenceExpression Url, ParameterResource? Token)> Webhooks { get; } = [];
 }

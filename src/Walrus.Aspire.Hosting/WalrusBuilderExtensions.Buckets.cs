@@ -88,6 +88,31 @@ public static partial class WalrusBuilderExtensions
         return WithSetting(builder, ReferenceExpression.Create($"+cors={endpoint.Property(EndpointProperty.Url)}"));
     }
 
+    /// <summary>Posts an event to another resource whenever an object in the bucket is created or removed.</summary>
+    /// <param name="path">The path at that endpoint, such as <c>/events</c>.</param>
+    /// <param name="token">A parameter whose value is sent as a bearer token, or null to send none.</param>
+    /// <example><code>photos.WithWebhook(api.GetEndpoint("http"), "/events");</code></example>
+    public static IResourceBuilder<WalrusBucketResource> WithWebhook(
+        this IResourceBuilder<WalrusBucketResource> builder, EndpointReference endpoint, string path,
+        IResourceBuilder<ParameterResource>? token = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(endpoint);
+        ArgumentNullException.ThrowIfNull(path);
+        if (!path.StartsWith('/'))
+            throw new ArgumentException($"Invalid path '{path}': expected one such as /events.", nameof(path));
+
+        // The name depends only on the two resources, so that a backlog keeps its target when the port or the path changes.
+        WalrusBucketResource bucket = builder.Resource;
+        string name = $"{bucket.Name}_{endpoint.Resource.Name}";
+        if (bucket.Webhooks.Exists(webhook => webhook.Name == name))
+            throw new InvalidOperationException($"The bucket '{bucket.Name}' already has a webhook at '{endpoint.Resource.Name}'.");
+
+        string escapedPath = path.Replace(",", "%2C", StringComparison.Ordinal);
+        bucket.Webhooks.Add((name, ReferenceExpression.Create($"{endpoint.Property(EndpointProperty.Url)}{escapedPath}"), token?.Resource));
+        return WithSetting(builder, ReferenceExpression.Create($"+notify={name}"));
+    }
+
     private static IResourceBuilder<WalrusBucketResource> WithSetting(
         IResourceBuilder<WalrusBucketResource> builder, ReferenceExpression setting)
     {
@@ -110,6 +135,23 @@ public static partial class WalrusBuilderExtensions
         }
 
         return text.Build();
+    }
+
+    /// <summary>Sets <c>--s3-webhooks</c> and their tokens, if any bucket has a webhook.</summary>
+    private static void DeclareWebhooks(Dictionary<string, object> variables, List<WalrusBucketResource> buckets)
+    {
+        ReferenceExpressionBuilder urls = new(), tokens = new();
+        foreach ((string name, ReferenceExpression url, ParameterResource? token) in buckets.SelectMany(static bucket => bucket.Webhooks))
+        {
+            urls.Append($"{(urls.IsEmpty ? "" : ",")}{name}={url}");
+            if (token is not null)
+                tokens.Append($"{(tokens.IsEmpty ? "" : ",")}{name}={token}");
+        }
+
+        if (!urls.IsEmpty)
+            variables["Walrus__S3Webhooks"] = urls.Build();
+        if (!tokens.IsEmpty)
+            variables["Walrus__S3WebhookTokens"] = tokens.Build();
     }
 
     // Copies the network's state to the bucket, because health checks run only in the Running state. Aspire does this for the children of a

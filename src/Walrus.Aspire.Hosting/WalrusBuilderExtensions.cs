@@ -118,6 +118,7 @@ public static partial class WalrusBuilderExtensions
         (variables["Walrus__S3AccessKey"], variables["Walrus__S3SecretKey"]) = resource.RootKey!.Value;
         if (resource.Buckets.Count > 0)
             variables["Walrus__S3Buckets"] = DeclareBuckets(resource.Buckets);
+        DeclareWebhooks(variables, resource.Buckets);
         if (context.ExecutionContext.IsRunMode)
         {
             (variables["Walrus__Data"], variables["Walrus__NodeBasePort"]) = (resource.Data, Text(FindNodePorts(resource.Nodes)));

@@ -6,7 +6,7 @@ namespace Walrus.S3;
 /// <summary>The instruments of the S3 interface. docs/reference/metrics.md describes them.</summary>
 internal sealed class S3Metrics
 {
-    private readonly Counter<long> _requests, _tasks;
+    private readonly Counter<long> _requests, _tasks, _webhookRequests;
     private readonly Histogram<double> _duration;
     private readonly Gauge<double> _fundedEpochs, _fundedTime, _unsavedTime;
     private readonly Gauge<long> _waitingFiles;
@@ -18,6 +18,7 @@ internal sealed class S3Metrics
         _duration = meters.CreateDuration("walrus.s3.requests.duration", "Duration of S3 requests, by operation.");
         _tasks = meter.CreateCounter<long>(
             "walrus.s3.chores", "{item}", "Files, blobs and snapshots that maintenance has handled, by chore and result.");
+        _webhookRequests = meter.CreateCounter<long>("walrus.s3.webhook.requests", "{request}", "Requests to webhooks, by result.");
         _fundedEpochs = meter.CreateGauge<double>(
             "walrus.s3.funded.epochs", "{epoch}", "Epochs for which the S3 account can pay for its blobs.");
         _fundedTime = meter.CreateGauge<double>("walrus.s3.funded.time", "s", "How long the S3 account can pay for its blobs.");
@@ -34,6 +35,8 @@ internal sealed class S3Metrics
     }
 
     public void CountTask(string task, string result, long items) => _tasks.Add(items, new("chore", task), new("result", result));
+
+    public void CountWebhookRequest(string target, string result) => _webhookRequests.Add(1, new("target", target), new("result", result));
 
     public void RecordAccount(double fundedEpochs, TimeSpan epoch, TimeSpan unsaved, long waitingFiles)
     {

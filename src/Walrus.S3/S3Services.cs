@@ -7,6 +7,7 @@ using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Moving;
+using Walrus.S3.Notifications;
 using Walrus.S3.Protocol;
 using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Endpoints;
@@ -44,11 +45,17 @@ internal static class S3Services
         if (setup.Settings.Buckets.Count > 0)
             services.AddJob<DeclaredBuckets>();
 
+        services.AddSingleton<WebhookClient>().AddSingleton<WebhookDriver>();
+        services.AddHostedService(static provider => provider.GetRequiredService<WebhookDriver>());
+        services.AddJob<WebhookMonitor>().AddJob<EventFeed>();
+        services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<WebhookMonitor>());
+
         services.AddSingleton<Authenticator>().AddSingleton<BucketEndpoints>().AddSingleton<ListEndpoints>().AddSingleton<ReadEndpoints>();
         services.AddSingleton<PartReceiver>().AddSingleton<WriteEndpoints>().AddSingleton<MultipartEndpoints>();
         services.AddSingleton<DeleteEndpoints>().AddSingleton<FormEndpoint>().AddSingleton<CrossOrigin>().AddSingleton<MinioProbes>();
         services.AddSingleton<BucketSettingEndpoints>().AddSingleton<ObjectSettingEndpoints>().AddSingleton<LockEndpoints>();
         services.AddSingleton<ManagementEndpoints>().AddSingleton<RequestBudget>().AddSingleton<RequestAccess>();
+        services.AddSingleton<NotificationEndpoints>();
         services.AddSingleton<StatusEndpoint>().AddSingleton<WebsiteEndpoint>().AddSingleton<S3Routes>().AddSingleton<S3Api>();
     }
 }

@@ -35,6 +35,24 @@ public sealed record S3Settings
 
     /// <summary>The buckets to create at startup if they do not exist. Their declared settings are applied at every startup.</summary>
     internal IReadOnlyList<DeclaredBucket> Buckets { get; init; } = [];
+
+    /// <summary>The targets to which buckets may send their events.</summary>
+    internal IReadOnlyList<Webhook> Webhooks { get; init; } = [];
+
+    internal NotificationLimits Notifications { get; init; } = new();
+}
+
+/// <summary>The limits of event notifications. Only tests change them.</summary>
+internal sealed record NotificationLimits
+{
+    /// <summary>The number of undelivered events that a bucket may have for one webhook. Further events are counted as lost.</summary>
+    public long MaxBacklog { get; init; } = 2_000_000;
+
+    /// <summary>The time within which a webhook must respond, and a listener must accept a page of events.</summary>
+    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The pause after the first failure of a delivery, which then doubles.</summary>
+    public TimeSpan FirstRetry { get; init; } = TimeSpan.FromMilliseconds(250);
 }
 
 /// <summary>An S3 access key with its secret.</summary>

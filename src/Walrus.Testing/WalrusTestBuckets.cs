@@ -8,8 +8,11 @@ using Walrus.Client.Founding;
 using Walrus.Gateway;
 using Walrus.Hosting.S3;
 using Walrus.S3;
+using Walrus.S3.Access;
+using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
+using Walrus.S3.Notifications;
 using Walrus.S3.Protocol;
 
 namespace Walrus.Testing;
@@ -24,6 +27,8 @@ public sealed class WalrusTestBuckets
     private readonly WalrusNetwork _network;
     private readonly Lazy<Task<WebApplication>> _memory;
     private readonly ConcurrentQueue<S3Host> _listeners = new();
+    private readonly ConcurrentQueue<WalrusBucketWatcher> _watchers = new();
+    private int _webhooks;
 
     internal WalrusTestBuckets(WalrusNetwork network, WalrusNetworkOptions options, string folder)
     {
@@ -74,6 +79,53 @@ public sealed class WalrusTestBuckets
         CancellationToken cancellationToken = default) =>
         DeclareAsync(name, publicReads, versioning, corsOrigins, BucketEncoding.Compact, cancellationToken);
 
+    /// <summary>Starts to watch a bucket. The watcher receives every change that is made after this call has completed.</summary>
+    /// <param name="prefix">The start of the keys to watch.</param>
+    /// <param name="suffix">The end of the keys to watch.</param>
+    /// <exception cref="ArgumentException">The bucket does not exist.</exception>
+    public async Task<WalrusBucketWatcher> WatchAsync(
+        string bucket, string prefix = "", string suffix = "", CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(prefix);
+        ArgumentNullException.ThrowIfNull(suffix);
+        EventFilter filter = EventFilter.All with { Prefix = prefix, Suffix = suffix };
+        Subscription subscription = new(Service<AccessKeys>().Root, await GetBucketAsync(bucket), filter);
+        WalrusBucketWatcher watcher = new(await Service<EventFeed>().ListenAsync(subscription, cancellationToken));
+        _watchers.Enqueue(watcher);
+        return watcher;
+    }
+
+    /// <summary>Makes a bucket post all its events to a URL, as a server does for a webhook of <c>--s3-webhooks</c>.</summary>
+    /// <param name="token">The bearer token, or null to send none.</param>
+    /// <exception cref="ArgumentException">The bucket does not exist, or the URL is not an absolute HTTP URL.</exception>
+    public async Task AddWebhookAsync(string bucket, Uri url, string? token = null, CancellationToken cancellationToken = default)
+    {
+        if (url is not { IsAbsoluteUri: true, Scheme: "http" or "https" })
+            throw new ArgumentException($"Invalid URL '{url}': expected one such as http://127.0.0.1:5000/events.", nameof(url));
+
+        Bucket found = await GetBucketAsync(bucket);
+        string name = $"webhook-{Interlocked.Increment(ref _webhooks)}";
+        NotificationRule rule = new(name, NotificationRule.ArnOf(name), name, EventFilter.All);
+        Service<WebhookClient>().Add(new Webhook(name, url, token));
+        await Service<CatalogDatabase>().RequireUpgradeAsync("A webhook", cancellationToken);
+        await Service<CatalogDatabase>().WriteAsync(AddRuleAsync, cancellationToken);
+
+        async Task AddRuleAsync(SqlSession db)
+        {
+            Bucket now = await db.RequireBucketAsync(found);
+            await db.SaveSettingsAsync(now, now.Settings with { Notifications = [.. now.Settings.Notifications ?? [], rule] });
+        }
+    }
+
+    private T Service<T>() where T : notnull => _network.Services(0).GetRequiredService<T>();
+
+    private async Task<Bucket> GetBucketAsync(string bucket)
+    {
+        ArgumentNullException.ThrowIfNull(bucket);
+        return await Service<CatalogDatabase>().QueryAsync(db => db.FindBucketAsync(bucket))
+            ?? throw new ArgumentException($"The bucket '{bucket}' does not exist.", nameof(bucket));
+    }
+
     private async Task DeclareAsync(
         string name, bool publicReads, bool versioning, IEnumerable<string>? corsOrigins, BucketEncoding? encoding,
         CancellationToken cancellationToken)
@@ -101,6 +153,8 @@ public sealed class WalrusTestBuckets
 
     internal async Task CloseAsync()
     {
+        while (_watchers.TryDequeue(out WalrusBucketWatcher? watcher))
+            await watcher.DisposeAsync();
         while (_listeners.TryDequeue(out S3Host? listener))
             await listener.DisposeAsync();
         if (_memory.IsValueCreated)

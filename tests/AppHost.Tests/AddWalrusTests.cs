@@ -80,6 +80,26 @@ public sealed class AddWalrusTests : IDisposable
     }
 
     [Fact]
+    public async Task Webhooks_are_passed_to_the_server_with_their_tokens()
+    {
+        JsonNode variables = (await PublishAsync(storage =>
+        {
+            IDistributedApplicationBuilder application = storage.ApplicationBuilder;
+            EndpointReference web = application.AddContainer("web", "web").WithHttpEndpoint(targetPort: 80).GetEndpoint("http");
+            var photos = storage.AddBucket("photos").WithWebhook(web, "/events?kinds=a,b", application.AddParameter("token", secret: true));
+            storage.AddBucket("logs").WithWebhook(web, "/logs");
+            Assert.Throws<InvalidOperationException>(() => photos.WithWebhook(web, "/again"));
+            Assert.Throws<ArgumentException>("path", () => photos.WithWebhook(web, "events"));
+        }))["storage"]!["env"]!;
+
+        Assert.Equal("photos+notify=photos_web,logs+notify=logs_web", (string?)variables["Walrus__S3Buckets"]);
+        Assert.Equal(
+            "photos_web={web.bindings.http.url}/events?kinds=a%2Cb,logs_web={web.bindings.http.url}/logs",
+            (string?)variables["Walrus__S3Webhooks"]);
+        Assert.Equal("photos_web={token.value}", (string?)variables["Walrus__S3WebhookTokens"]);
+    }
+
+    [Fact]
     public async Task The_network_and_its_buckets_can_be_published_as_connection_strings()
     {
         JsonNode resources = await PublishAsync(storage =>

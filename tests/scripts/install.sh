@@ -56,7 +56,8 @@ fetch() {
     Helm) command -v helm >/dev/null || from_conda_forge helm helm kubernetes-helm ;;
     Kubernetes) from_conda_forge kubernetes kube-apiserver kubernetes-server kubernetes-client etcd ;;
     LatestS3Clients)
-      from_npm s3-sdks @aws-sdk/client-s3@3.1194.0 @aws-sdk/lib-storage@3.1193.0 @aws-sdk/s3-request-presigner@3.1184.0 minio@8.0.7
+      from_npm s3-sdks @aws-sdk/client-s3@3.1194.0 @aws-sdk/lib-storage@3.1193.0 @aws-sdk/s3-request-presigner@3.1184.0 minio@8.0.7 \
+        zod@4.6.7 @aws-lambda-powertools/parser@2.35.0
       from_conda_forge s3-clients tofu awscli boto3 rclone restic s5cmd minio-client s3cmd django django-storages opentofu
       # s3fs pins its own boto3.
       from_conda_forge s3-python python minio 's3fs>=2025' boto3

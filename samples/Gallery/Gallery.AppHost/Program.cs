@@ -3,13 +3,18 @@ var builder = DistributedApplication.CreateBuilder(args);
 // Small files normally wait a minute to be packed together. Here they go to the storage nodes at once.
 var storage = builder.AddWalrus("storage").WithEnvironment("Walrus__S3Inline", "0");
 var photos = storage.AddBucket("photos");
+var token = builder.AddParameter("event-token", new GenerateParameterDefault { Special = false }, secret: true);
 
-builder.AddProject<Projects.Gallery>("gallery")
+var gallery = builder.AddProject<Projects.Gallery>("gallery")
     .WithReference(photos).WaitFor(photos)
     .WithEnvironment("Gallery__Gateway", storage.GetEndpoint("http"))
     .WithEnvironment("Gallery__Dashboard", storage.GetEndpoint("dashboard"))
     .WithEnvironment("Gallery__Examples", "examples")
+    .WithEnvironment("Gallery__EventToken", token)
     .WithHttpEndpoint().WithHttpHealthCheck("/")
-    .OnResourceReady((gallery, _, _) => Console.Out.WriteLineAsync($"Open the gallery: {gallery.GetEndpoint("http").Url}"));
+    .OnResourceReady((ready, _, _) => Console.Out.WriteLineAsync($"Open the gallery: {ready.GetEndpoint("http").Url}"));
+
+// The gallery deletes a photo's thumbnail when it learns that the photo is gone.
+photos.WithWebhook(gallery.GetEndpoint("http"), "/events", token);
 
 builder.Build().Run();

@@ -3,14 +3,14 @@ using System.Net.Http.Json;
 using Amazon.Runtime;
 using Amazon.S3;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.TestHost;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Testing;
 using Xunit;
 
 namespace Gallery.Tests;
 
-/// <summary>Each test runs its own gallery and storage network in memory, so it needs no port or container.</summary>
+/// <summary>Each test runs its own gallery and storage network in one process, so it needs no container.</summary>
 public sealed class GalleryTests : IAsyncLifetime
 {
     private static readonly string Examples = Path.Combine(AppContext.BaseDirectory, "examples");
@@ -33,18 +33,21 @@ public sealed class GalleryTests : IAsyncLifetime
         _album = new Album(s3, "photos", new HttpClient(buckets.CreateHandler()));
 
         WebApplicationBuilder builder = WebApplication.CreateBuilder();
-        builder.WebHost.UseTestServer();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.SetMinimumLevel(LogLevel.Error);
         _app = builder.Build();
         _app.MapGallery(
             _album, new Inspector(_network.Gateway, new HttpClient(_network.CreateVerifyingOptions().NodeHandler!), dashboard: null));
+        _app.MapBucketEvents(_album, token: "secret");
         await _app.StartAsync();
-        _browser = _app.GetTestClient();
+        _browser = new HttpClient { BaseAddress = new Uri(_app.Urls.Single()) };
+        await buckets.AddWebhookAsync("photos", new Uri(_browser.BaseAddress, "/events"), token: "secret");
         _browser.DefaultRequestHeaders.Add("X-Requested-With", "test");
     }
 
     public async ValueTask DisposeAsync()
     {
+        _browser.Dispose();
         await _app.DisposeAsync();
         await _network.DisposeAsync();
     }
@@ -84,7 +87,9 @@ public sealed class GalleryTests : IAsyncLifetime
         Assert.Equal((HttpStatusCode.PartialContent, 70_000L), (part.StatusCode, part.Content.Headers.ContentRange?.From));
         Assert.Equal(Film[70_000..], await part.Content.ReadAsByteArrayAsync());
 
+        await using WalrusBucketWatcher thumbnails = await _network.S3.WatchAsync("photos", prefix: Album.Thumbnails);
         await _browser.DeleteAsync(film);
+        Assert.Equal("s3:ObjectRemoved:Delete", (await thumbnails.NextAsync()).Name);
         Assert.Equal(20, (await ListAsync()).Length);
         Assert.Equal(HttpStatusCode.NotFound, (await _browser.GetAsync($"{film}/thumbnail")).StatusCode);
     }
@@ -103,6 +108,7 @@ public sealed class GalleryTests : IAsyncLifetime
         await UploadAsync(new string('n', 201), Picture, HttpStatusCode.BadRequest);
         _browser.DefaultRequestHeaders.Clear();
         await UploadAsync("from another site", Picture, HttpStatusCode.Forbidden);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await _browser.PostAsync("/events", new StringContent("{}"))).StatusCode);
         Assert.Equal(Name, Assert.Single(await ListAsync()).Photo.Name);
     }
 

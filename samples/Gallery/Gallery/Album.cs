@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Amazon.S3.Util;
 
 namespace Gallery;
 
@@ -75,10 +76,23 @@ internal sealed class Album(IAmazonS3 s3, string bucket, HttpClient http)
         s3.GetObjectAsync(
             new() { BucketName = bucket, Key = key, ByteRange = range is null ? null : new ByteRange(range) }, cancellationToken);
 
-    public async Task DeleteAsync(string id)
+    /// <summary>Deletes a photo. The resulting event then deletes its thumbnail, even if this process stops in between.</summary>
+    public Task DeleteAsync(string id) => s3.DeleteObjectAsync(bucket, Originals + id);
+
+    /// <summary>
+    /// Deletes the thumbnail of a photo that this gallery, another S3 tool or a lifecycle rule has removed. An event may arrive late or
+    /// twice, so the bucket decides whether the photo is gone.
+    /// </summary>
+    public async Task HandleAsync(S3EventNotification.S3EventNotificationRecord change)
     {
-        await s3.DeleteObjectAsync(bucket, Originals + id);
-        await s3.DeleteObjectAsync(bucket, Thumbnails + id);
+        string key = WebUtility.UrlDecode(change.S3.Object.Key);
+        bool isCreation = change.EventName.Value.Contains("ObjectCreated:", StringComparison.Ordinal);
+        if (isCreation || !key.StartsWith(Originals, StringComparison.Ordinal))
+            return;
+
+        string id = key[Originals.Length..];
+        if (await FindAsync(id) is null)
+            await s3.DeleteObjectAsync(bucket, Thumbnails + id);
     }
 
     private async Task<Photo?> FindAsync(string id)

@@ -1,5 +1,8 @@
+using System.Security.Cryptography;
+using System.Text;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Amazon.S3.Util;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Gallery;
@@ -8,7 +11,7 @@ namespace Gallery;
 internal static class GalleryEndpoints
 {
     private const long MaxUploadBytes = 100 << 20;
-    private const string Id = "{id:regex(^[0-9a-f]+$)}";
+    private const string Id = "{id:regex(^[0-9a-f]+$)}", EventsPath = "/events";
 
     public static void MapGallery(this WebApplication app, Album album, Inspector inspector)
     {
@@ -27,6 +30,18 @@ internal static class GalleryEndpoints
         app.MapGet($"/photos/{Id}/thumbnail", (string id, HttpContext http) => SendAsync(album, Album.Thumbnails + id, http));
         app.MapDelete($"/photos/{Id}", album.DeleteAsync);
     }
+
+    /// <summary>Receives the bucket's events. If the handler fails, the server sends the event again.</summary>
+    public static void MapBucketEvents(this WebApplication app, Album album, string token) => app.MapPost(EventsPath, async http =>
+    {
+        byte[] sent = Encoding.UTF8.GetBytes($"{http.Request.Headers.Authorization}");
+        if (!CryptographicOperations.FixedTimeEquals(sent, Encoding.UTF8.GetBytes($"Bearer {token}")))
+            throw new BadHttpRequestException("Events need the webhook's token.", StatusCodes.Status401Unauthorized);
+
+        using StreamReader body = new(http.Request.Body);
+        foreach (var change in S3EventNotification.ParseJson(await body.ReadToEndAsync(http.RequestAborted)).Records)
+            await album.HandleAsync(change);
+    });
 
     /// <summary>Forwards the browser's Range header to S3, so that videos support seeking.</summary>
     private static async Task SendAsync(Album album, string key, HttpContext http)
@@ -52,7 +67,7 @@ internal static class GalleryEndpoints
         try
         {
             // Another site cannot make a browser send this header.
-            if (HttpMethods.IsPost(http.Request.Method) && http.Request.Headers.XRequestedWith.Count == 0)
+            if (HttpMethods.IsPost(http.Request.Method) && http.Request.Path != EventsPath && http.Request.Headers.XRequestedWith is [])
                 throw new BadHttpRequestException("Uploads need the header X-Requested-With.", StatusCodes.Status403Forbidden);
             await next(http);
         }

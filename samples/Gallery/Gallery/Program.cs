@@ -17,4 +17,6 @@ using HttpClient gateway = new() { BaseAddress = builder.Configuration.GetRequir
 using HttpClient nodes = new() { Timeout = TimeSpan.FromSeconds(3) };
 WebApplication app = builder.Build();
 app.MapGallery(album, new Inspector(gateway, nodes, builder.Configuration.GetValue<Uri>("Gallery:Dashboard")));
+if (builder.Configuration["Gallery:EventToken"] is { } token)
+    app.MapBucketEvents(album, token);
 await app.RunAsync();

@@ -24,6 +24,7 @@ internal static class S3Command
         new Command("snapshot", "Saves all names and keys on the network now.")
             .Calls(console, static async (s3, _, cancellationToken) => Describe(await s3.TakeSnapshotAsync(cancellationToken))),
         new Command("hold", "Manages the holds of `walrus backup --hold`. Needs the root key.") { ReleaseHold(console) },
+        WebhookCommand.Create(console),
         new RestoreCommand(console).Create(),
         ReceiptCommand.Create(console),
         Verify(console),
@@ -183,6 +184,7 @@ internal static class S3Command
         "NoSuchLockRecord" => "Name the buckets.key that locked the versions with --old-key.",
         "UpgradeIncomplete" => "`walrus status` lists the processes.",
         "NoSuchHold" => "`walrus s3 status` shows the holds.",
+        "NoSuchWebhook" => "`walrus s3 status` shows the webhooks.",
         "NoSuchEntity" => "`walrus s3 key list` shows the keys.",
         "DatabaseIsCurrent" or "NoSuchSnapshot" or "QuotaExceeded" => "`walrus s3 status` shows the account and the last snapshot.",
         "SlowDown" or "ServiceUnavailable" or "InternalError" or "RequestTimeTooSkewed" => "Run the command again once that is resolved.",

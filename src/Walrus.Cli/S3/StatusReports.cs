@@ -48,6 +48,8 @@ internal static class StatusReports
             text.Add($"hold {hold.Id}", $"{hold.Name}, until {HumanText.Time(hold.Ends)}: {space}");
         }
 
+        foreach (S3WebhookBody webhook in status.Webhooks ?? [])
+            text.Add($"webhook {webhook.Name}", webhook.DescribeBacklog() + DescribeError(webhook));
         return new Report(text.WriteText, json => JsonSerializer.Serialize(json, status, S3Json.Default.S3StatusBody));
     }
 
@@ -76,6 +78,14 @@ internal static class StatusReports
 
         long? Sum(Func<S3BucketBody, long?> value) => status.Buckets.Sum(value);
     }
+
+    private static string DescribeError(S3WebhookBody webhook) => webhook switch
+    {
+        { HasUrl: false } => "; --s3-webhooks has no URL for it",
+        { IsFailing: true } => $"; failing: {webhook.LastError}",
+        { LastErrorAt: { } time } => $"; last error at {HumanText.Time(time)}: {webhook.LastError}",
+        _ => "",
+    };
 
     private static int PercentDone(S3SpaceBody space) =>
         (int)(100 - 100.0 * space.ConvertingBytes / (space.FullBytes + space.CompactBytes));

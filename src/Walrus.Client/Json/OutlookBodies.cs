@@ -7,7 +7,7 @@ namespace Walrus.Client.Json;
 /// <summary>A forecast for one resource that can run out, with the recommended action.</summary>
 internal sealed record OutlookBody(
     [Description(
-        "disk, capacity, account, gas, renewals, site, collection, endowment, challenge, repair, handover, redundancy or process.")]
+        "disk, capacity, account, gas, renewals, site, collection, endowment, challenge, repair, handover, webhook, redundancy or process.")]
     string Kind,
     string Name,
     string Title,
@@ -58,6 +58,7 @@ internal sealed record OutlookBody(
         null when Level == Unknown => Kind == Process || IsContent() ? "unknown" : "too little history",
         null when NeedsAction() => "at risk",
         null when Kind is "repair" or "handover" => "under way",
+        null when Kind == "webhook" => "within its limit",
         null => Kind is Redundancy or "renewals" or "challenge" ? "good" : "no end in sight",
     };
 

@@ -88,6 +88,12 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         RequireEmpty(await SendAsync(request, PageTimeout, cancellationToken));
     }
 
+    public Task<S3EventCountBody> RetryEventsAsync(string webhook, CancellationToken cancellationToken) =>
+        ChangeEventsAsync($"/_walrus/webhooks/{webhook}/retry", [], cancellationToken);
+
+    public Task<S3EventCountBody> ClearEventsAsync(string webhook, bool includesWaiting, CancellationToken cancellationToken) =>
+        ChangeEventsAsync($"/_walrus/webhooks/{webhook}/clear", new() { ["waiting"] = $"{includesWaiting}" }, cancellationToken);
+
     public Task<S3SnapshotBody> TakeSnapshotAsync(CancellationToken cancellationToken) =>
         RunLongAsync("/_walrus/snapshot", cancellationToken);
 
@@ -287,6 +293,13 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         // Browsers would remove the "." and ".." segments. Escaping the slashes prevents that, and keeps the signature valid.
         int path = link.IndexOf('/', origin.Scheme.Length + "://".Length) + 1;
         return link[..path] + link[path..].Replace("/", "%2F", StringComparison.Ordinal);
+    }
+
+    private async Task<S3EventCountBody> ChangeEventsAsync(
+        string path, Dictionary<string, string> query, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Post, path, query);
+        return ReadJson(await SendAsync(request, PageTimeout, cancellationToken), S3Json.Default.S3EventCountBody, static _ => true);
     }
 
     /// <summary>

@@ -51,7 +51,34 @@ internal sealed record S3StatusBody(
     public long? FreeingBytes { get; init; }
 
     public S3RoomBody? Room { get; init; }
+
+    public S3WebhookBody[]? Webhooks { get; init; }
 }
+
+/// <summary>A target of event notifications. For other keys than the root key, the counts cover only the key's own buckets.</summary>
+/// <param name="HasUrl">False if buckets name this target, but the server's options do not.</param>
+internal sealed record S3WebhookBody(string Name, bool HasUrl, long Waiting)
+{
+    /// <summary>The number of events that the target has rejected repeatedly.</summary>
+    public long SetAside { get; init; }
+
+    /// <summary>The number of events that did not fit into a backlog.</summary>
+    public long Lost { get; init; }
+
+    /// <summary>The largest number of undelivered events of any bucket.</summary>
+    public long LargestBacklog { get; init; }
+
+    public bool IsFailing { get; init; }
+
+    public string? LastError { get; init; }
+
+    public DateTimeOffset? LastErrorAt { get; init; }
+
+    public string DescribeBacklog() => $"{Waiting} waiting, {SetAside} set aside, {Lost} lost";
+}
+
+/// <summary>The response to <c>POST /_walrus/webhooks/NAME/retry</c> and <c>clear</c>: the number of events affected.</summary>
+internal sealed record S3EventCountBody(long Events);
 
 /// <summary>An estimate of the bytes that can still be stored, in either full or compact buckets.</summary>
 internal sealed record S3RoomBody(long FullBytes, long CompactBytes);
@@ -175,6 +202,7 @@ internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool 
 [JsonSerializable(typeof(S3KeyBody[]))]
 [JsonSerializable(typeof(S3StatusBody))]
 [JsonSerializable(typeof(S3SizeBody))]
+[JsonSerializable(typeof(S3EventCountBody))]
 [JsonSerializable(typeof(S3PlacementBody))]
 [JsonSerializable(typeof(S3SnapshotBody))]
 [JsonSerializable(typeof(S3RestoreBody))]

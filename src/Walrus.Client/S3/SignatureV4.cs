@@ -35,9 +35,9 @@ internal sealed class SignatureV4
     /// <summary>Percent-encodes everything but unreserved characters and slashes.</summary>
     public static string EncodePath(string path) => Uri.EscapeDataString(path).Replace("%2F", "/", StringComparison.Ordinal);
 
-    public static string EncodeQuery(IEnumerable<KeyValuePair<string, string>> query) => string.Join('&', query
+    public static string EncodeQuery(IEnumerable<KeyValuePair<string, string>> query, bool sortsValues = true) => string.Join('&', query
         .Select(static pair => (Name: Uri.EscapeDataString(pair.Key), Value: Uri.EscapeDataString(pair.Value)))
-        .OrderBy(static pair => pair.Name, StringComparer.Ordinal).ThenBy(static pair => pair.Value, StringComparer.Ordinal)
+        .OrderBy(static pair => pair.Name, StringComparer.Ordinal).ThenBy(pair => sortsValues ? pair.Value : "", StringComparer.Ordinal)
         .Select(static pair => $"{pair.Name}={pair.Value}"));
 
     public static string Hash(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
@@ -45,13 +45,13 @@ internal sealed class SignatureV4
     /// <summary>Signs a request. The path and query must be decoded, and the headers must be sorted and have lower-case names.</summary>
     public string SignRequest(
         string method, string path, IEnumerable<KeyValuePair<string, string>> query,
-        IReadOnlyCollection<KeyValuePair<string, string>> headers, string payload)
+        IReadOnlyCollection<KeyValuePair<string, string>> headers, string payload, bool sortsValues = true)
     {
         string values = string.Concat(headers.Select(
             static header => $"{header.Key}:{string.Join(' ', header.Value.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))}\n"));
         string names = string.Join(';', headers.Select(static header => header.Key));
-        return Sign(
-            Algorithm, Hash(Encoding.UTF8.GetBytes($"{method}\n{EncodePath(path)}\n{EncodeQuery(query)}\n{values}\n{names}\n{payload}")));
+        string request = $"{method}\n{EncodePath(path)}\n{EncodeQuery(query, sortsValues)}\n{values}\n{names}\n{payload}";
+        return Sign(Algorithm, Hash(Encoding.UTF8.GetBytes(request)));
     }
 
     public string SignChunk(string previous, string chunkHash) => Sign($"{Algorithm}-PAYLOAD", $"{previous}\n{Hash([])}\n{chunkHash}");

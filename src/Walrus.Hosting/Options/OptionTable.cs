@@ -258,6 +258,10 @@ internal static class OptionTable
     public static readonly TypedOption<IReadOnlyList<DeclaredBucket>?> S3Buckets = Optional(
         "s3-buckets", new ValueFormat<IReadOnlyList<DeclaredBucket>?>(DeclaredBucket.Expected, DeclaredBucket.TryParseList), "none",
         "buckets that are created at the start if they are missing, each with optional settings");
+    public static readonly TypedOption<IReadOnlyDictionary<string, Uri>?> S3Webhooks = Optional(
+        "s3-webhooks", WebhookOptions.Urls, "none", "targets to which buckets may send their events, as NAME=URL");
+    public static readonly TypedOption<IReadOnlyDictionary<string, string>?> S3WebhookTokens = Optional(
+        "s3-webhook-tokens", WebhookOptions.Tokens, "none", "their bearer tokens, as NAME=TOKEN; set Walrus__S3WebhookTokens");
     public static readonly TypedOption<TimeSpan> S3Day = Add(
         "s3-day", Duration(TimeSpan.FromSeconds(1)), S3Defaults.Day, "length of a day in lifecycle rules, to try them out; needs --dev");
     public static readonly TypedOption<int?> S3Refill = Optional(

@@ -38,6 +38,9 @@ internal sealed class CatalogDatabase(
         public bool IsAbandoned => Client.IsCancellationRequested || Done.Task.IsCompleted;
     }
 
+    /// <summary>Raised with a webhook's name after this process has committed events for it.</summary>
+    public event Action<string>? EventsQueued;
+
     /// <summary>The number of failures so far. After a failure, the database may have been replaced by a backup or an empty one.</summary>
     public long Failures => Volatile.Read(ref _failures);
 
@@ -188,24 +191,17 @@ internal sealed class CatalogDatabase(
         CatalogSchema.AnnounceRelease(db, engine);
         CatalogIdentity? identity = null;
         db.Prefetch(CatalogIdentity.Query, row => (identity, db.LastId) = (CatalogIdentity.Read(row), row.GetInt64("last_id")));
+        EventBatch events = db.Events = new EventBatch(clock.Underlying.GetUtcNow(), setup.Settings.Notifications.MaxBacklog);
+        if (_isUpgraded)
+            events.Prefetch(db);
         foreach (PendingWrite write in batch)
-        {
-            db.Execute("SAVEPOINT one");
-            try
-            {
-                await (write.Outcome = ApplyAsync(db, write));
-            }
-            catch (Exception refusal) when (refusal is not DbException)
-            {
-                db.Execute("ROLLBACK TO one");
-            }
-
-            db.Execute("RELEASE one");
-        }
+            await ApplyOrRollBackAsync(db, write);
 
         if (identity is null)
             await db.FlushAsync();
         RequireSameDatabase(identity!);
+        if (identity!.Version == CatalogSchema.Version)
+            await events.WriteAsync(db);
 
         // Always write a row, so that the commit waits for a standby. Even unchanged results may depend on an unconfirmed commit.
         db.Execute("UPDATE state SET last_id = $1", db.LastId);
@@ -214,6 +210,25 @@ internal sealed class CatalogDatabase(
 
         // Rejected writes also wait for the commit, because the rejection may depend on an earlier write in the batch.
         Array.ForEach(batch, static write => write.Done.TrySetFromTask(write.Outcome));
+        foreach (string target in events.Targets)
+            EventsQueued?.Invoke(target);
+    }
+
+    private static async Task ApplyOrRollBackAsync(SqlSession db, PendingWrite write)
+    {
+        int earlierEvents = db.Events.Count;
+        db.Execute("SAVEPOINT one");
+        try
+        {
+            await (write.Outcome = ApplyAsync(db, write));
+        }
+        catch (Exception refusal) when (refusal is not DbException)
+        {
+            db.Execute("ROLLBACK TO one");
+            db.Events.Truncate(earlierEvents);
+        }
+
+        db.Execute("RELEASE one");
     }
 
     /// <summary>

@@ -23,7 +23,7 @@ internal static class CatalogSchema
 
     // Append a step for each change, and never edit a released one. A new column needs a default, so that older snapshots still load.
     private static readonly Func<ISqlEngine, string>[] Migrations =
-        [CreateTables, static _ => AddReclaiming, AddSettingsAndVersions, AddPermanentLocks, AddEncodings];
+        [CreateTables, static _ => AddReclaiming, AddSettingsAndVersions, AddPermanentLocks, AddEncodingsAndEvents];
 
     private const string AddReclaiming = """
         ALTER TABLE state ADD COLUMN snapshot_token text;
@@ -141,14 +141,16 @@ internal static class CatalogSchema
 
     // From this version on, an extent with a first_column but no end_column is in a pack, at that byte offset. Downloads therefore use
     // the same query before and after the upgrade, which another process may make at any moment.
-    private static string AddEncodings(ISqlEngine engine) => $"""
+    private static string AddEncodingsAndEvents(ISqlEngine engine) => $"""
         ALTER TABLE blob ADD COLUMN compact bigint NOT NULL DEFAULT 0;
         ALTER TABLE blob ADD COLUMN mergeable bigint NOT NULL DEFAULT 0;
         ALTER TABLE blob ADD COLUMN merges bigint NOT NULL DEFAULT 0;
         ALTER TABLE blob ADD COLUMN moved bigint NOT NULL DEFAULT 0;
         {MovableBlobs.CreateIndexes};
         {SpaceTable.Create(engine)};
-        {SpaceTable.Recount}
+        {SpaceTable.Recount};
+        {EventFeedTable.Create(engine)};
+        {WebhookTable.Create}
         """;
 
     private static string AddPermanentLocks(ISqlEngine engine) => $"""

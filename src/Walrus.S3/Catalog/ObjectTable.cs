@@ -167,12 +167,21 @@ internal static class ObjectTable
     }
 
     /// <summary>Deletes a key for a request that specifies no version. Returns the delete marker if the bucket is versioned.</summary>
-    public static async Task<ObjectSummary?> DeleteKeyAsync(this SqlSession db, KeyState state, DateTimeOffset now)
+    public static async Task<ObjectSummary?> DeleteKeyAsync(this SqlSession db, KeyState state, DateTimeOffset now, EventOrigin origin)
     {
         if (state.Bucket.Settings.Versioning != Versioning.Off)
-            return await db.PutObjectAsync(state, StoredObject.Marker(state.Key, now));
+        {
+            ObjectSummary marker = await db.PutObjectAsync(state, StoredObject.Marker(state.Key, now));
+            db.Events.AddMarker(state, marker, origin);
+            return marker;
+        }
+
         if (state.Current is { } current)
+        {
             db.Remove(state.Bucket, current, now, bypassesGovernance: false);
+            db.Events.AddDeletion(state.Bucket, current.Summary, origin);
+        }
+
         return null;
     }
 

@@ -68,6 +68,9 @@ internal abstract class SqlSession : IAsyncDisposable
     /// <summary>The highest id in use. A write loads it with its first round trip.</summary>
     public long? LastId { get; set; }
 
+    /// <summary>The changes to objects that may cause events. Only writes through <see cref="CatalogDatabase"/> have a batch.</summary>
+    public EventBatch Events { get; set; } = null!;
+
     /// <summary>The SQL fragment that tests whether a column is in the <c>long[]</c> parameter <c>$1</c>.</summary>
     public abstract string InList { get; }
 

@@ -56,6 +56,8 @@ internal sealed partial class DeclaredBuckets(
         BucketEncoding encoding = declared.Encoding ?? before?.Encoding ?? setup.Settings.Encoding;
         if (encoding == BucketEncoding.Compact && before?.Encoding != encoding)
             await compact.RequireSupportAsync(cancellationToken);
+        if (declared.Webhooks is not [])
+            await catalog.RequireUpgradeAsync("A notification configuration", cancellationToken);
 
         await catalog.WriteAsync(db => SaveAsync(db, declared, encoding), cancellationToken);
         if (before is not null && before.Encoding != encoding)

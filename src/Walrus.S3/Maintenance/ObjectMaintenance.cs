@@ -135,13 +135,16 @@ internal sealed class ObjectMaintenance(
 
         if (version.Summary is { Superseded: null, IsMarker: false })
         {
-            await db.DeleteKeyAsync(state, Now);
+            await db.DeleteKeyAsync(state, Now, EventOrigin.Lifecycle);
             return;
         }
 
         bool hidesVersions = version.Summary.Superseded is null && await db.HasOlderVersionAsync(bucket, version.Summary);
-        if (!hidesVersions && version.Summary.Attributes.FindLock(Now, bypassesGovernance: false) is null)
-            await db.DeleteVersionAsync(state.Bucket, version, Now, bypassesGovernance: false);
+        if (hidesVersions || version.Summary.Attributes.FindLock(Now, bypassesGovernance: false) is not null)
+            return;
+
+        await db.DeleteVersionAsync(state.Bucket, version, Now, bypassesGovernance: false);
+        db.Events.AddDeletion(state.Bucket, version.Summary, EventOrigin.Lifecycle);
     }
 
     /// <summary>

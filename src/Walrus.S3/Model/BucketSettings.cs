@@ -81,6 +81,8 @@ internal sealed record BucketSettings
 
     public Tag[]? Tags { get; init; }
 
+    public NotificationRule[]? Notifications { get; init; }
+
     /// <summary>Whether new objects are encrypted even while the bucket is open.</summary>
     public bool EncryptsAll { get; init; }
 
@@ -114,4 +116,5 @@ internal sealed record BucketSettings
     UseStringEnumConverter = true, IgnoreReadOnlyProperties = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
 [JsonSerializable(typeof(BucketSettings))]
 [JsonSerializable(typeof(ObjectAttributes))]
+[JsonSerializable(typeof(ObjectEvent))]
 internal sealed partial class StoredJson : JsonSerializerContext;

@@ -3,19 +3,22 @@ using System.Text.Json.Nodes;
 namespace Walrus.S3.Model;
 
 /// <summary>
-/// A bucket that is declared in <c>--s3-buckets</c>. Public reads become one policy statement and the origins become one CORS rule, both
-/// with a reserved id. They can therefore be updated without affecting anything that users have configured.
+/// A bucket that is declared in <c>--s3-buckets</c>. Public reads become a policy statement, the origins become a CORS rule, and each
+/// webhook becomes a notification rule. All have a reserved id, so they can be updated without affecting what users have configured.
 /// </summary>
 internal sealed record DeclaredBucket(string Name, bool HasPublicReads, bool HasVersioning, string[] Origins)
 {
     public const string Expected =
-        "different bucket names such as backups+encoding=compact,photos+public+versioning+cors=https://app.example";
+        "different bucket names such as backups+encoding=compact,photos+public+versioning+cors=https://app.example+notify=inbox";
 
     private const int MaxPolicyBytes = 20 << 10;
-    private const string Label = "DeclaredAtStart", CorsPrefix = "cors=", EncodingPrefix = "encoding=";
+    private const string Label = "DeclaredAtStart", CorsPrefix = "cors=", EncodingPrefix = "encoding=", NotifyPrefix = "notify=";
 
     /// <summary>The declared encoding. If it is null, a new bucket gets the server's default and an existing one keeps its own.</summary>
     public BucketEncoding? Encoding { get; init; }
+
+    /// <summary>The names of the webhooks that receive all of the bucket's events.</summary>
+    public string[] Webhooks { get; init; } = [];
 
     /// <summary>Parses a comma-separated list of buckets. Returns null if any entry is invalid.</summary>
     public static DeclaredBucket[]? TryParseList(string text)
@@ -43,6 +46,7 @@ internal sealed record DeclaredBucket(string Name, bool HasPublicReads, bool Has
         {
             Policy = ApplyToPolicy(settings),
             Cors = rules is [] ? null : rules,
+            Notifications = ApplyToNotifications(settings),
             Versioning = HasVersioning ? Versioning.Enabled : settings.Versioning,
         };
     }
@@ -52,12 +56,27 @@ internal sealed record DeclaredBucket(string Name, bool HasPublicReads, bool Has
         string[] words = entry.Split('+'), others = [.. words.Skip(1).Where(static word => word is not ("public" or "versioning"))];
         string[] origins = [.. ValuesOf(CorsPrefix).Select(TryParseOrigin).OfType<string>()];
         BucketEncoding? encoding = BucketEncodingNames.TryParse(ValuesOf(EncodingPrefix).FirstOrDefault());
-        if (!Bucket.IsValidName(words[0]) || origins.Length + (encoding is null ? 0 : 1) != others.Length)
+        string[] webhooks = [.. ValuesOf(NotifyPrefix).Where(Webhook.IsValidName)];
+        if (!Bucket.IsValidName(words[0]) || origins.Length + webhooks.Length + (encoding is null ? 0 : 1) != others.Length)
             return null;
-        return new(words[0], words.Skip(1).Contains("public"), words.Skip(1).Contains("versioning"), origins) { Encoding = encoding };
+        return new(words[0], words.Skip(1).Contains("public"), words.Skip(1).Contains("versioning"), origins)
+        {
+            Encoding = encoding,
+            Webhooks = [.. webhooks.Distinct()],
+        };
 
         IEnumerable<string> ValuesOf(string prefix) =>
             others.Where(word => word.StartsWith(prefix, StringComparison.Ordinal)).Select(word => word[prefix.Length..]);
+    }
+
+    private NotificationRule[]? ApplyToNotifications(BucketSettings settings)
+    {
+        NotificationRule[] rules =
+        [
+            .. (settings.Notifications ?? []).Where(static rule => !rule.Id.StartsWith($"{Label}-", StringComparison.Ordinal)),
+            .. Webhooks.Select(static name => new NotificationRule($"{Label}-{name}", NotificationRule.ArnOf(name), name, EventFilter.All)),
+        ];
+        return rules is [] ? null : rules;
     }
 
     private string? ApplyToPolicy(BucketSettings settings)

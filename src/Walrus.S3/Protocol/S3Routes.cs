@@ -17,7 +17,8 @@ internal sealed record S3Operation(string Name, S3Action? Action, Func<S3Request
 internal sealed class S3Routes(
     BucketEndpoints buckets, BucketSettingEndpoints settings, ListEndpoints lists, ReadEndpoints reads, WriteEndpoints writes,
     DeleteEndpoints deletes, ObjectSettingEndpoints versions, MultipartEndpoints multipart, FormEndpoint forms, CrossOrigin cors,
-    ManagementEndpoints management, StatusEndpoint status, LockEndpoints locks, WebsiteEndpoint website, RequestBudget budget)
+    ManagementEndpoints management, StatusEndpoint status, LockEndpoints locks, WebsiteEndpoint website,
+    NotificationEndpoints notifications, RequestBudget budget)
 {
     public S3Operation Find(S3Request request)
     {
@@ -34,8 +35,12 @@ internal sealed class S3Routes(
         } ?? throw Unknown(request, method, subresource);
     }
 
-    private S3Operation? ForService(string method, string subresource) =>
-        (method, subresource) is ("GET", "") ? Route("ListBuckets", S3Action.ListAllMyBuckets, buckets.ListAsync) : null;
+    private S3Operation? ForService(string method, string subresource) => (method, subresource) switch
+    {
+        ("GET", "") => Route("ListBuckets", S3Action.ListAllMyBuckets, buckets.ListAsync),
+        ("GET", "events") => Route("ListenNotification", S3Action.ListAllMyBuckets, notifications.ListenAsync),
+        _ => null,
+    };
 
     private S3Operation? ForBucket(string method, string subresource) => (method, subresource) switch
     {
@@ -46,6 +51,8 @@ internal sealed class S3Routes(
         ("GET", "versions") => Route("ListObjectVersions", S3Action.ListBucketVersions, lists.ListVersionsAsync),
         ("GET", "walrus") => Route("GetBucketSize", S3Action.ListBucketVersions, buckets.GetSizeAsync),
         ("GET", "uploads") => Route("ListMultipartUploads", S3Action.ListBucketMultipartUploads, lists.ListUploadsAsync),
+        ("GET", "events") => Route("ListenNotification", S3Action.ListBucket, notifications.ListenAsync),
+        ("PUT", "notification") => Route("PutBucketSetting", S3Action.PutBucketNotification, notifications.PutRulesAsync),
         ("POST", "delete") => new("DeleteObjects", S3Action.DeleteObject, deletes.DeleteManyAsync) { Kind = RequestKind.Deletes },
 
         // The key and the signature are in the body, so the form endpoint checks PutObject itself.
@@ -114,6 +121,10 @@ internal sealed class S3Routes(
         ("POST", ["snapshot"]) => Route("Snapshot", S3Action.Administer, management.TakeSnapshotAsync),
         ("POST", ["holds"]) => Route("CreateHold", S3Action.Administer, management.CreateHoldAsync),
         ("DELETE", ["holds", string id]) => Route("ReleaseHold", S3Action.Administer, request => management.ReleaseHoldAsync(request, id)),
+        ("POST", ["webhooks", string name, "retry"]) =>
+            Route("RetryEvents", S3Action.Administer, request => notifications.RetryAsync(request, name)),
+        ("POST", ["webhooks", string name, "clear"]) =>
+            Route("ClearEvents", S3Action.Administer, request => notifications.ClearAsync(request, name)),
         ("GET", ["extents"]) => Route("ReadExtents", S3Action.Administer, management.ReadExtentsAsync),
         ("GET", ["extents", string id]) => Route("ReadExtent", S3Action.Administer, request => management.ReadExtentAsync(request, id)),
         ("GET", ["blobs", string id]) => Route("ReadBlob", S3Action.Administer, request => management.ReadBlobAsync(request, id)),

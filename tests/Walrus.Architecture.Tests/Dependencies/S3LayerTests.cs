@@ -14,7 +14,8 @@ public sealed class S3LayerTests
         ["Catalog"] = ["Model"],
         ["Content"] = ["Model", "Catalog"],
         ["Maintenance"] = ["Model", "Catalog", "Content"],
-        ["Protocol"] = ["Model", "Access", "Catalog", "Content", "Maintenance"],
+        ["Notifications"] = ["Model", "Access", "Catalog", "Maintenance"],
+        ["Protocol"] = ["Model", "Access", "Catalog", "Content", "Maintenance", "Notifications"],
     };
 
     private static readonly (string Path, string Layer, string Text)[] Sources =

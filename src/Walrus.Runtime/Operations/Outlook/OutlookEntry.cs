@@ -25,6 +25,7 @@ internal enum OutlookKind
     Challenge,
     Repair,
     Handover,
+    Webhook,
 }
 
 /// <summary>A resource that can run out. The strings are public, so they must not contain paths, bucket names or private URLs.</summary>

@@ -62,8 +62,8 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         },
         ["accelerate"] = new(S3Action.GetAccelerateConfiguration, static request => request.AnswerAsync("AccelerateConfiguration")),
         ["logging"] = AlwaysEmpty("BucketLoggingStatus", "logging", S3Action.GetBucketLogging, S3Action.PutBucketLogging),
-        ["notification"] = AlwaysEmpty(
-            "NotificationConfiguration", "notifications", S3Action.GetBucketNotification, S3Action.PutBucketNotification),
+        ["notification"] = new(S3Action.GetBucketNotification, static request => request.AnswerAsync(
+            NotificationDocument.Describe(request.Bucket.Settings.Notifications))),
         ["policyStatus"] = new(S3Action.GetBucketPolicyStatus, static request => request.AnswerAsync(
             "PolicyStatus", Field("IsPublic", AccessRules.IsPublic(request.Bucket)))),
         ["acl"] = new(
@@ -159,7 +159,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    private Task ChangeAsync(S3Request request, Func<Bucket, BucketSettings> change) => catalog.WriteAsync(
+    public Task ChangeAsync(S3Request request, Func<Bucket, BucketSettings> change) => catalog.WriteAsync(
         async db =>
         {
             Bucket now = await db.RequireBucketAsync(request.Bucket);

@@ -78,10 +78,12 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog, IEmergencySpace? 
         if (entry.ETag is { } etag && !Conditions.Matches(etag, (target ?? throw S3Exception.NoSuchKey(entry.Key)).Summary.ETag))
             throw S3Exception.PreconditionFailed("If-Match");
         if (entry.Version is null)
-            return await db.DeleteKeyAsync(state, request.Now);
+            return await db.DeleteKeyAsync(state, request.Now, request.EventOrigin);
+        if (target is null)
+            return null;
 
-        if (target is not null)
-            await db.DeleteVersionAsync(state.Bucket, target, request.Now, entry.Permit.BypassesGovernance);
-        return target is { Summary.IsMarker: true } ? target.Summary : null;
+        await db.DeleteVersionAsync(state.Bucket, target, request.Now, entry.Permit.BypassesGovernance);
+        db.Events.AddDeletion(state.Bucket, target.Summary, request.EventOrigin);
+        return target.Summary.IsMarker ? target.Summary : null;
     }
 }

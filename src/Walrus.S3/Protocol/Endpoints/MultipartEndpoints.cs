@@ -150,7 +150,9 @@ internal sealed class MultipartEndpoints(
         StoredObject assembled = list.Assemble(request, upload, uploaded.Select(static entry => entry.Part), Now);
         Conditions.RequireForWrite(request, current?.Summary);
         await db.DeleteUploadAsync(upload.Id, kept: assembled.Parts);
-        return await db.PutObjectAsync(state, assembled);
+        ObjectSummary created = await db.PutObjectAsync(state, assembled);
+        db.Events.AddCreation(state.Bucket, EventNames.CompleteUpload, created, request.EventOrigin);
+        return created;
     }
 
     private async Task<(MultipartUpload, int)> StartPartAsync(S3Request request)

@@ -4,12 +4,14 @@ using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
+using Walrus.S3.Notifications;
 using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Serves <c>GET /_walrus/status</c>: what the caller's buckets hold, what they cost, and how much more fits.</summary>
-internal sealed class StatusEndpoint(S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, CompactStores compact)
+internal sealed class StatusEndpoint(
+    S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, CompactStores compact, WebhookMonitor webhooks)
 {
     public async Task GetAsync(S3Request request)
     {
@@ -27,7 +29,8 @@ internal sealed class StatusEndpoint(S3Setup setup, CatalogDatabase catalog, Blo
         List<SpaceRow>? space = await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion ? await db.ListSpaceAsync() : null;
         ILookup<long, SpaceRow>? spaceByBucket = space?.ToLookup(static group => group.Bucket);
         List<S3BucketBody> buckets = [];
-        foreach (Bucket bucket in (await db.ListBucketsAsync()).Where(request.Caller.Reaches))
+        Dictionary<long, Bucket> own = (await db.ListBucketsAsync()).Where(request.Caller.Reaches).ToDictionary(static bucket => bucket.Id);
+        foreach (Bucket bucket in own.Values)
             buckets.Add(await DescribeAsync(db, bucket, usage.GetValueOrDefault(bucket.Id) ?? new(), spaceByBucket?[bucket.Id].ToList()));
 
         long units = BucketUsage.Sum(usage.Values).Units;
@@ -44,6 +47,7 @@ internal sealed class StatusEndpoint(S3Setup setup, CatalogDatabase catalog, Blo
             ReusableBytes = spare,
             FreeingBytes = freeing,
             Room = EstimateRoom((double)unsold + spare + (freeing ?? 0)),
+            Webhooks = space is null ? null : await webhooks.ReadAsync(db, includes: bucket => isRoot || own.ContainsKey(bucket)),
         };
     }
 

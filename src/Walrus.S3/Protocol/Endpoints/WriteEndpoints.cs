@@ -126,6 +126,14 @@ internal sealed class WriteEndpoints(
         ObjectAttributes attributes = stored.Summary.Attributes;
         RequireReplaceable(request, state.Bucket, state.Current, stored.Summary.Size);
         await BucketSettingEndpoints.RequireUsersAsync(db, attributes.Acl, state.Bucket.Owner, attributes.Owner);
-        return await db.PutObjectAsync(state, stored);
+        ObjectSummary created = await db.PutObjectAsync(state, stored);
+        string eventName = request switch
+        {
+            { Source: not null } => EventNames.Copy,
+            { Http.Request.Method: "POST" } => EventNames.Post,
+            _ => EventNames.Put,
+        };
+        db.Events.AddCreation(state.Bucket, eventName, created, request.EventOrigin);
+        return created;
     }
 }

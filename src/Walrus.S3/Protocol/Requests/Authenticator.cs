@@ -105,9 +105,14 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
     private static SignatureChain VerifyV4(S3Request request, ClaimV4 claim, string secret)
     {
         SignatureV4 signer = CreateSigner(claim.Credential, secret, claim.Time, claim.ErrorCode);
-        IEnumerable<KeyValuePair<string, string>> query = request.Query.Where(static pair => pair.Key != SignatureParameter);
-        string expected = signer.SignRequest(
-            request.Http.Request.Method, request.Path, query, ReadSignedHeaders(request, claim), claim.Payload);
+        IEnumerable<KeyValuePair<string, string>> query = request.Parameters.Where(static pair => pair.Key != SignatureParameter);
+        KeyValuePair<string, string>[] headers = ReadSignedHeaders(request, claim);
+        string method = request.Http.Request.Method;
+        string expected = signer.SignRequest(method, request.Path, query, headers, claim.Payload);
+
+        // Amazon's SDKs sort the values of a repeated parameter, but minio-go signs them in their original order.
+        if (request.Parameters.Length > request.Query.Count && !SignatureChain.Matches(expected, claim.Signature))
+            expected = signer.SignRequest(method, request.Path, query, headers, claim.Payload, sortsValues: false);
         SignatureChain.Require(expected, claim.Signature, Mismatch);
         CopyQueryToHeaders(request);
         return new SignatureChain(signer, expected);

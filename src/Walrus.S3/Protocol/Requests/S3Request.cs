@@ -24,6 +24,9 @@ internal sealed class S3Request
 
     public const string MetadataDirective = "x-amz-metadata-directive", TaggingDirective = "x-amz-tagging-directive";
 
+    /// <summary>The parameter of the listening call, which is the only one that may be repeated.</summary>
+    public const string EventsParameter = "events";
+
     private const int MaxKeyBytes = 1024;
 
     /// <summary>The query parameters that select a different operation on a bucket or object.</summary>
@@ -49,7 +52,8 @@ internal sealed class S3Request
         string? inHost = FindBucket(http.Request.Headers.Host.ToString().Split(':')[0], setup.Settings.Domains);
         IsWebsite = inHost?.EndsWith(S3Settings.WebsiteLabel, StringComparison.Ordinal) == true;
         inHost = IsWebsite ? inHost![..^S3Settings.WebsiteLabel.Length] : inHost;
-        Query = ParseQuery(IsWebsite ? null : target.ElementAtOrDefault(1));
+        Parameters = SplitQuery(IsWebsite ? null : target.ElementAtOrDefault(1));
+        Query = ToDictionary(Parameters, repeatable: EventsParameter);
         (BucketName, Key) = inHost is null ? Split(Path[1..]) : (inHost, Path[1..]);
         RawResource = inHost is null ? rawPath : $"/{inHost}{rawPath}";
         IsForm = Key.Length == 0 && Query.Count == 0;
@@ -68,6 +72,11 @@ internal sealed class S3Request
     public string Path { get; }
 
     public Dictionary<string, string> Query { get; }
+
+    /// <summary>The query's parameters in their original order, with repetitions.</summary>
+    public KeyValuePair<string, string>[] Parameters { get; }
+
+    public IEnumerable<string> EventTypes => Parameters.Where(static pair => pair.Key == EventsParameter).Select(static pair => pair.Value);
 
     public string BucketName { get; }
 
@@ -97,6 +106,8 @@ internal sealed class S3Request
     public RequestSource From { get; }
 
     public string Origin => $"{(From.IsSecure ? "https" : "http")}://{Header("Host")}";
+
+    public EventOrigin EventOrigin => new(Caller.Key?.User, From.Address, Header("User-Agent"), Http.TraceIdentifier);
 
     // S3Api sets the following properties as it validates the request.
     public Caller Caller { get; set; } = Caller.Anonymous;
@@ -204,18 +215,7 @@ internal sealed class S3Request
             : throw new S3Exception(400, "InvalidURI", $"'{text}' is not percent-encoded UTF-8, or contains a zero byte.");
     }
 
-    public static Dictionary<string, string> ParseQuery(string? text)
-    {
-        Dictionary<string, string> query = [];
-        foreach (string pair in text?.Replace('+', ' ').Split('&', StringSplitOptions.RemoveEmptyEntries) ?? [])
-        {
-            string[] sides = pair.Split('=', 2);
-            if (!query.TryAdd(Decode(sides[0]), sides.Length > 1 ? Decode(sides[1]) : ""))
-                throw S3Exception.InvalidArgument($"The query has the parameter '{sides[0]}' twice.");
-        }
-
-        return query;
-    }
+    public static Dictionary<string, string> ParseQuery(string? text) => ToDictionary(SplitQuery(text), repeatable: null);
 
     public static string RequireKeyLength(string key) => Encoding.UTF8.GetByteCount(key) is > MaxKeyBytes and var bytes
         ? throw new S3Exception(400, "KeyTooLongError", $"The key has {bytes} bytes in UTF-8; the limit is {MaxKeyBytes}.")
@@ -227,6 +227,28 @@ internal sealed class S3Request
         _ when text == ObjectTable.NullVersion || ObjectTable.RowOf(text) is not null => text,
         _ => throw S3Exception.InvalidValue("versionId", text, "an id from a listing of versions, or null"),
     };
+
+    private static KeyValuePair<string, string>[] SplitQuery(string? text)
+    {
+        string[] pairs = text?.Replace('+', ' ').Split('&', StringSplitOptions.RemoveEmptyEntries) ?? [];
+        return Array.ConvertAll(pairs, static pair =>
+        {
+            string[] sides = pair.Split('=', 2);
+            return KeyValuePair.Create(Decode(sides[0]), sides.Length > 1 ? Decode(sides[1]) : "");
+        });
+    }
+
+    private static Dictionary<string, string> ToDictionary(KeyValuePair<string, string>[] parameters, string? repeatable)
+    {
+        Dictionary<string, string> query = [];
+        foreach ((string name, string value) in parameters)
+        {
+            if (!query.TryAdd(name, value) && name != repeatable)
+                throw S3Exception.InvalidArgument($"The query has the parameter '{name}' twice.");
+        }
+
+        return query;
+    }
 
     private static string? FindBucket(string host, IReadOnlyList<string> domains)
     {

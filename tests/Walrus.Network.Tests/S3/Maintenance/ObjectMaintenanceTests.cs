@@ -144,7 +144,7 @@ public sealed class ObjectMaintenanceTests(Networks networks)
     }
 
     /// <summary>Backdates the objects, because they use the machine's clock, which a test cannot advance.</summary>
-    private static Task AgeAsync(TestBucket bucket, int days) => bucket.Service<CatalogDatabase>().WriteAsync(
+    internal static Task AgeAsync(TestBucket bucket, int days) => bucket.Service<CatalogDatabase>().WriteAsync(
         db =>
         {
             long age = (long)TimeSpan.FromDays(days).TotalMilliseconds;

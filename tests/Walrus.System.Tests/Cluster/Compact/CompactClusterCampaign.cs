@@ -46,7 +46,7 @@ public sealed class CompactClusterCampaign(PostgresServer postgres, ITestOutputH
     }
 
     [Fact]
-    public async Task Compact_buckets_are_refused_until_every_process_is_upgraded()
+    public async Task Compact_buckets_and_notifications_are_refused_until_every_process_is_upgraded()
     {
         await using S3Cluster cluster = new(await postgres.CreateDatabaseAsync("compact_upgrade"), Nodes, gateways: 2) { Epoch = "30s" };
         await cluster.StartAllAsync(await ReleasedServer.BuildAsync(ReleasedServer.Release12));
@@ -90,10 +90,16 @@ public sealed class CompactClusterCampaign(PostgresServer postgres, ITestOutputH
 
     private static async Task AssertRefusedAsync(S3Client s3)
     {
+        byte[] rule = """
+            <NotificationConfiguration><QueueConfiguration><Queue>arn:walrus:sqs::inbox:webhook</Queue>
+            <Event>s3:ObjectCreated:*</Event></QueueConfiguration></NotificationConfiguration>
+            """u8.ToArray();
         Func<Task>[] requests =
         [
             () => s3.CreateBucketAsync("early", isPublic: false, CancellationToken.None, "compact"),
             () => s3.SetEncodingAsync("photos", "compact", CancellationToken.None),
+            () => s3.CallAsync(new(HttpMethod.Get, "photos") { Query = new() { ["events"] = "s3:ObjectCreated:*" } }, default),
+            () => s3.CallAsync(new(HttpMethod.Put, "photos") { Query = new() { ["notification"] = "" }, Body = rule }, default),
         ];
         foreach (Func<Task> request in requests)
             Assert.Equal("UpgradeIncomplete", (await Assert.ThrowsAsync<S3ClientException>(request)).Code);

@@ -1,0 +1,69 @@
+using System.Data.Common;
+using System.Text.Json;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>An event with its sequence number, which grows with every change and is the same for all its recipients.</summary>
+internal sealed record StoredEvent(long Sequence, long Bucket, ObjectEvent Event)
+{
+    public const string Columns = "sequence, bucket, document";
+
+    public static StoredEvent Read(DbDataReader row) =>
+        new(row.GetInt64(0), row.GetInt64(1), JsonSerializer.Deserialize(row.GetString(2), StoredJson.Default.ObjectEvent)!);
+
+    public string Encode() => JsonSerializer.Serialize(Event, StoredJson.Default.ObjectEvent);
+}
+
+/// <summary>
+/// The table <c>event_feed</c>, through which the listeners of every process see recent changes. Writers append to it only for the buckets
+/// in the table <c>listened_bucket</c>. Snapshots and backups contain neither table.
+/// </summary>
+internal static class EventFeedTable
+{
+    public const long AllBuckets = 0;
+
+    /// <summary>Selects the last sequence number, with each listened bucket and the end of its subscription.</summary>
+    public const string StateQuery = "SELECT last_event, l.bucket, l.ends FROM state LEFT JOIN listened_bucket l ON 1 = 1";
+
+    public static string Create(ISqlEngine engine) => $"""
+        ALTER TABLE state ADD COLUMN last_event bigint NOT NULL DEFAULT 0;
+        CREATE TABLE listened_bucket (bucket bigint PRIMARY KEY, ends bigint NOT NULL);
+        CREATE TABLE event_feed (sequence {engine.Id}, bucket bigint NOT NULL, document text NOT NULL)
+        """;
+
+    public static Task<long> ReadLastSequenceAsync(this SqlSession db) => db.NumberAsync("SELECT last_event FROM state");
+
+    public static void SaveLastSequence(this SqlSession db, long sequence) => db.Execute("UPDATE state SET last_event = $1", sequence);
+
+    /// <summary>Makes writers append a bucket's changes to the feed until at least the given time.</summary>
+    public static void Subscribe(this SqlSession db, long bucket, DateTimeOffset ends) => db.Execute(
+        "INSERT INTO listened_bucket AS l VALUES ($1, $2) ON CONFLICT (bucket) DO UPDATE SET ends = $2 WHERE l.ends < $2", bucket, ends);
+
+    public static void AppendToFeed(this SqlSession db, StoredEvent change) =>
+        db.Execute("INSERT INTO event_feed VALUES ($1, $2, $3)", change.Sequence, change.Bucket, change.Encode());
+
+    public static Task<List<StoredEvent>> ReadFeedAsync(this SqlSession db, long bucket, long after, long last, int limit) => db.QueryAsync(
+        $"""
+        SELECT {StoredEvent.Columns} FROM event_feed WHERE sequence > $2 AND sequence <= $3 AND $1 IN (bucket, {AllBuckets})
+        ORDER BY sequence LIMIT $4
+        """,
+        StoredEvent.Read, bucket, after, last, limit);
+
+    /// <summary>Returns whether <see cref="TrimFeed"/> has anything to delete.</summary>
+    public static async Task<bool> CanTrimFeedAsync(this SqlSession db, long last, DateTimeOffset now) => await db.NumberAsync(
+        "SELECT sequence FROM event_feed WHERE sequence <= $1 UNION ALL SELECT ends FROM listened_bucket WHERE ends < $2 LIMIT 1",
+        last, now) != 0;
+
+    /// <summary>Deletes the subscriptions that have ended, and a limited number of the events up to a sequence number.</summary>
+    public static void TrimFeed(this SqlSession db, long last, DateTimeOffset now, int limit)
+    {
+        db.Execute("DELETE FROM listened_bucket WHERE ends < $1", now);
+        db.Execute(
+            """
+            DELETE FROM event_feed WHERE sequence <= (
+                SELECT max(sequence) FROM (SELECT sequence FROM event_feed WHERE sequence <= $1 ORDER BY sequence LIMIT $2) oldest)
+            """,
+            last, limit);
+    }
+}

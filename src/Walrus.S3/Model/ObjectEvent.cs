@@ -1,0 +1,63 @@
+using System.Net;
+
+namespace Walrus.S3.Model;
+
+/// <summary>The cause of a change. <c>User</c> is null for an anonymous request.</summary>
+internal sealed record EventOrigin(string? User, IPAddress? Address, string? UserAgent, string? RequestId)
+{
+    /// <summary>The name under which Amazon S3 reports the changes that lifecycle rules make.</summary>
+    public const string Service = "s3.amazonaws.com";
+
+    public static readonly EventOrigin Lifecycle = new(Service, Address: null, UserAgent: null, RequestId: null);
+}
+
+/// <summary>A change to an object. Events wait in the catalog as JSON, so properties must never be renamed.</summary>
+/// <param name="Name">One of <see cref="EventNames"/>.</param>
+/// <param name="Owner">The bucket's owner.</param>
+internal sealed record ObjectEvent(string Name, DateTimeOffset Time, string Bucket, string Owner, string Key)
+{
+    /// <summary>The size of a new object, or null for a deletion.</summary>
+    public long? Size { get; init; }
+
+    public string? ETag { get; init; }
+
+    public string? Version { get; init; }
+
+    /// <summary>Whether only noncurrent versions or delete markers changed, so that the key may not appear in a plain listing.</summary>
+    public bool IsNoncurrent { get; init; }
+
+    /// <summary>The id of the notification rule that selected the event, or null for a listener.</summary>
+    public string? Rule { get; init; }
+
+    public string? User { get; init; }
+
+    public string? Address { get; init; }
+
+    public string? UserAgent { get; init; }
+
+    public string? RequestId { get; init; }
+}
+
+/// <summary>The event types, with Amazon's names.</summary>
+internal static class EventNames
+{
+    public const string Put = "s3:ObjectCreated:Put", Post = "s3:ObjectCreated:Post", Copy = "s3:ObjectCreated:Copy";
+    public const string CompleteUpload = "s3:ObjectCreated:CompleteMultipartUpload";
+    public const string Delete = "s3:ObjectRemoved:Delete", MarkDeleted = "s3:ObjectRemoved:DeleteMarkerCreated";
+    public const string Expire = "s3:LifecycleExpiration:Delete", MarkExpired = "s3:LifecycleExpiration:DeleteMarkerCreated";
+
+    public static readonly string[] Families = ["s3:ObjectCreated:*", "s3:ObjectRemoved:*", "s3:LifecycleExpiration:*"];
+
+    private static readonly string[] Sent = [Put, Post, Copy, CompleteUpload, Delete, MarkDeleted, Expire, MarkExpired];
+
+    // MinIO's clients ask for these by default, so they are accepted although they are never sent.
+    private static readonly string[] Ignored =
+    [
+        "s3:ObjectAccessed:*", "s3:ObjectAccessed:Get", "s3:ObjectAccessed:Head", "s3:BucketCreated:*", "s3:BucketRemoved:*",
+        "s3:ReducedRedundancyLostObject",
+    ];
+
+    public static string RequireKnown(string name) => Families.Contains(name) || Sent.Contains(name) || Ignored.Contains(name)
+        ? name
+        : throw S3Exception.InvalidValue("Event", name, $"{string.Join(", ", Families)}, or one of their subtypes");
+}

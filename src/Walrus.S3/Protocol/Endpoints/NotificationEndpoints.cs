@@ -1,0 +1,147 @@
+using System.Buffers;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Hosting;
+using Walrus.Client.S3;
+using Walrus.Grains.Time;
+using Walrus.S3.Catalog;
+using Walrus.S3.Model;
+using Walrus.S3.Notifications;
+using Walrus.S3.Protocol.Admission;
+using Walrus.S3.Protocol.Documents;
+using Walrus.S3.Protocol.Requests;
+
+namespace Walrus.S3.Protocol.Endpoints;
+
+/// <summary>Sets a bucket's notification rules, streams events to listeners, and lets the operator manage undelivered events.</summary>
+internal sealed class NotificationEndpoints(
+    S3Setup setup, CatalogDatabase catalog, BucketSettingEndpoints settings, WebhookClient webhooks, WebhookDriver driver, EventFeed feed,
+    RequestBudget budget, NetworkClock clock, IHostApplicationLifetime lifetime)
+{
+    // A listener's access is checked at least this often, even if there are no events.
+    private const int MaxPingSeconds = 10;
+
+    // Other writes wait for each page.
+    private const int EventsPerPage = 2000;
+
+    public async Task PutRulesAsync(S3Request request)
+    {
+        NotificationRule[]? rules = NotificationDocument.Read(request.Document);
+        if (rules is not null)
+            await catalog.RequireUpgradeAsync("A notification configuration", request.Aborted);
+
+        // Clients send existing rules back with each change, so a target that has lost its URL must not block the change.
+        IEnumerable<string> existing = request.Bucket.Settings.Notifications?.Select(static rule => rule.Target) ?? [];
+        if (rules?.FirstOrDefault(rule => !webhooks.Knows(rule.Target) && !existing.Contains(rule.Target)) is { } unknown)
+        {
+            throw S3Exception.InvalidArgument(
+                $"The server has no webhook named '{unknown.Target}'. 'walrus s3 status' lists the webhooks, and the operator adds one "
+                + "with --s3-webhooks.");
+        }
+
+        await settings.ChangeAsync(request, bucket => bucket.Settings with { Notifications = rules });
+    }
+
+    /// <summary>Serves MinIO's listening call, which returns one line of JSON for each event until the client disconnects.</summary>
+    public async Task ListenAsync(S3Request request)
+    {
+        var ping = TimeSpan.FromSeconds(Math.Min(request.Number("ping", min: 1) ?? MaxPingSeconds, MaxPingSeconds));
+        using EventListener listener = await feed.ListenAsync(ReadSubscription(request), request.Aborted);
+        request.Response.ContentType = "application/x-ndjson";
+        request.Response.Headers.CacheControl = "no-store";
+        request.Response.Headers["X-Accel-Buffering"] = "no";
+
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(request.Aborted, lifetime.ApplicationStopping);
+        try
+        {
+            List<StoredEvent>? events = [];
+            while (events is not null && await TrySendAsync(request, events, ending.Token))
+                events = await listener.ReadAsync(ping, ending.Token);
+        }
+        catch (OperationCanceledException) when (lifetime.ApplicationStopping.IsCancellationRequested)
+        {
+            // The response ends normally, so that the client connects to another server.
+        }
+    }
+
+    /// <summary>Queues the events that were set aside again.</summary>
+    public async Task RetryAsync(S3Request request, string target)
+    {
+        Backlog total = await SumBacklogsAsync(request, target);
+        await ChangeEventsAsync(request, target, areSetAside: true, total.SetAside, WebhookTable.MoveEventsAsync);
+        driver.Wake(target);
+        await request.Response.WriteAsJsonAsync(new S3EventCountBody(total.SetAside), S3Json.Default.S3EventCountBody);
+    }
+
+    /// <summary>Discards the events that were set aside, and on request those that are waiting. It also resets the lost count.</summary>
+    public async Task ClearAsync(S3Request request, string target)
+    {
+        if (!bool.TryParse(request.Parameter("waiting") ?? "false", out bool includesWaiting))
+            throw S3Exception.InvalidValue("waiting", request.Parameter("waiting"), "true or false");
+
+        Backlog total = await SumBacklogsAsync(request, target);
+        long waiting = includesWaiting ? total.Waiting : 0;
+        await ChangeEventsAsync(request, target, areSetAside: true, total.SetAside, WebhookTable.DeleteEventsAsync);
+        await ChangeEventsAsync(request, target, areSetAside: false, waiting, WebhookTable.DeleteEventsAsync);
+        await catalog.WriteAsync(db => db.ResetLostCount(target), request.Aborted);
+        await request.Response.WriteAsJsonAsync(new S3EventCountBody(total.SetAside + waiting), S3Json.Default.S3EventCountBody);
+    }
+
+    private Subscription ReadSubscription(S3Request request)
+    {
+        // A link would keep working after it has expired.
+        if (request.Caller.Key is not { } key || request.IsPresigned)
+            throw S3Exception.AccessDenied("Listening for events needs a request that is signed in its Authorization header.");
+
+        string[] types = [.. request.EventTypes.Distinct().Select(EventNames.RequireKnown)];
+        string prefix = S3Request.RequireKeyLength(request.Parameter("prefix") ?? "");
+        string suffix = S3Request.RequireKeyLength(request.Parameter("suffix") ?? "");
+        return new Subscription(key, request.BucketName is "" ? null : request.Bucket, new EventFilter(types, prefix, suffix))
+        {
+            Source = request.From,
+            PayAsync = steps => budget.PayAsync(request, steps),
+        };
+    }
+
+    /// <summary>Sends events, or a keep-alive if there are none. Returns false if the client has stopped reading.</summary>
+    private async Task<bool> TrySendAsync(S3Request request, List<StoredEvent> events, CancellationToken cancellationToken)
+    {
+        if (events is [])
+            request.Response.BodyWriter.Write(EventJson.KeepAlive);
+        foreach (StoredEvent stored in events)
+            EventJson.WriteLine(request.Response.BodyWriter, stored, setup.Settings.Region);
+
+        using CancellationTokenSource timeout = new(setup.Settings.Notifications.RequestTimeout, clock.Underlying);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return !(await request.Response.BodyWriter.FlushAsync(either.Token)).IsCompleted;
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            request.Http.Abort();
+            return false;
+        }
+    }
+
+    private async Task<Backlog> SumBacklogsAsync(S3Request request, string target)
+    {
+        await catalog.RequireUpgradeAsync("A webhook", request.Aborted);
+        List<Backlog> own = (await catalog.QueryAsync(WebhookTable.ListBacklogsAsync)).FindAll(backlog => backlog.Target == target);
+        if (own is [] && !webhooks.Knows(target))
+            throw new S3Exception(404, "NoSuchWebhook", $"The server has no webhook named '{target}'.");
+        return new Backlog(target, Bucket: 0, own.Sum(static one => one.Waiting), own.Sum(static one => one.SetAside), Lost: 0);
+    }
+
+    /// <summary>Changes the oldest events a page at a time. The count is fixed, so that new events cannot prolong the request.</summary>
+    private async Task ChangeEventsAsync(
+        S3Request request, string target, bool areSetAside, long count, Func<SqlSession, string, long[], bool, Task> change)
+    {
+        for (long left = count; left > 0; left -= EventsPerPage)
+        {
+            int limit = (int)Math.Min(left, EventsPerPage);
+            await catalog.WriteAsync(
+                async db => await change(db, target, await db.ListSequencesAsync(target, areSetAside, limit), areSetAside),
+                request.Aborted);
+        }
+    }
+}

@@ -1,0 +1,240 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Client.S3;
+using Walrus.Grains.Time;
+using Walrus.S3.Access;
+using Walrus.S3.Catalog;
+using Walrus.S3.Model;
+using Walrus.S3.Notifications;
+using Walrus.S3.Protocol.Requests;
+using Walrus.Support.Servers;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Notifications;
+
+/// <summary>Tests MinIO's listening call, and the watcher of the test network.</summary>
+public sealed class ListenerTests(Networks networks)
+{
+    private const string Changes = "events=s3:ObjectRemoved:*&events=s3:ObjectCreated:*&events=s3:BucketCreated:*&ping=1";
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task A_listener_gets_later_changes_that_match_in_the_format_of_MinIO(Database database)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync(database), other = await networks.CreateBucketAsync(database);
+        await bucket.PutAsync("in/before.txt", [1]);
+        using EventStream listener = await ListenAsync(bucket, $"{Changes}&prefix=in/&suffix=.txt");
+
+        foreach (string key in (string[])["out/a.txt", "in/a.jpg", "in/é a+b.txt"])
+            await bucket.PutAsync(key, [1], "User-Agent: mc-mirror:target");
+        await other.PutAsync("in/other.txt", [1]);
+        await bucket.DeleteAsync("in/before.txt");
+
+        ReceivedEvent created = (await listener.NextAsync())!;
+        Assert.Equal("s3:ObjectCreated:Put in/é a+b.txt", $"{created}");
+        Assert.Equal("mc-mirror:target", (string?)created.Record["source"]!["userAgent"]);
+        Assert.Equal("s3:ObjectRemoved:Delete in/before.txt", $"{await listener.NextAsync()}");
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Repeated_parameters_may_be_signed_in_either_order_but_not_changed(bool sortsValues)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        using HttpRequestMessage changed = Sign(bucket, $"/{bucket.Name}", Changes, sortsValues);
+        changed.RequestUri = new Uri($"{changed.RequestUri}&events=s3:LifecycleExpiration:*");
+
+        using EventStream listener = await EventStream.OpenAsync(bucket, Sign(bucket, $"/{bucket.Name}", Changes, sortsValues));
+
+        (await bucket.SendAsync(changed)).Is("403 SignatureDoesNotMatch");
+    }
+
+    [Fact]
+    public async Task Anonymous_callers_links_strangers_and_unknown_events_are_refused()
+    {
+        TestBucket open = await networks.CreateBucketAsync(isPublic: true), closed = await networks.CreateBucketAsync();
+        TestBucket stranger = await closed.WithNewKeyAsync("user=stranger");
+        S3Signer signer = new(new Uri(open.Network.S3.Url), open.Key!.AccessKey, open.Key.SecretKey, TimeProvider.System);
+        Uri link = signer.Presign(HttpMethod.Get, $"/{open.Name}", TimeSpan.FromHours(1), new() { ["events"] = "s3:ObjectCreated:*" });
+
+        (await (open with { Key = null }).SendAsync("GET ?events=s3:ObjectCreated:*")).Is("403 AccessDenied");
+        (await (open with { Key = null }).SendAsync("GET /?events=s3:ObjectCreated:*")).Is("403 AccessDenied");
+        (await open.SendAsync(new HttpRequestMessage(HttpMethod.Get, link))).Is("403 AccessDenied");
+        (await stranger.SendAsync("GET ?events=s3:ObjectCreated:*")).Is("403 AccessDenied");
+        (await open.SendAsync("GET ?events=put")).Is("400 InvalidArgument");
+        (await open.SendAsync("GET ?events=s3:ObjectCreated:*&ping=0")).Is("400 InvalidArgument");
+    }
+
+    [Fact]
+    public async Task A_listener_sees_only_what_a_listing_would_show_it()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync(), alice = await bucket.WithNewKeyAsync("user=alice");
+        await bucket.SetAsync("?versioning", "VersioningConfiguration", "<Status>Enabled</Status>");
+        string version = (await bucket.PutAsync("alice/hidden", [1])).Headers["x-amz-version-id"];
+        await bucket.DeleteAsync("alice/hidden");
+        await bucket.SetPolicyAsync(
+            AllowListing("""{"StringLike": {"s3:prefix": "alice/*"}}"""), AllowListing("""{"StringEquals": {"s3:delimiter": "/"}}"""));
+
+        // Alice may list the top level with a delimiter, which must not let her see the keys below it.
+        await alice.GetAsync("?delimiter=/");
+        (await alice.SendAsync("GET ?events=s3:ObjectCreated:*&delimiter=/")).Is("403 AccessDenied");
+        using EventStream listener = await ListenAsync(alice, $"{Changes}&prefix=alice/");
+        await bucket.PutAsync("bob/a", [1]);
+        await bucket.DeleteAsync($"alice/hidden?versionId={version}");
+        await bucket.DeleteAsync("alice/hidden");
+        await bucket.PutAsync("alice/a", [1]);
+
+        ReceivedEvent seen = (await listener.NextAsync())!;
+        Assert.Equal(("alice/a", ""), (seen.Key, (string?)seen.Record["userIdentity"]!["principalId"]));
+        (await bucket.SendAsync("DELETE ?policy")).Is("204");
+        await bucket.PutAsync("alice/b", [1]);
+        Assert.Null(await listener.NextAsync());
+    }
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task A_listener_on_the_whole_server_sees_its_own_buckets_until_its_key_is_deleted(Database database)
+    {
+        TestBucket foreign = await networks.CreateBucketAsync(database, isPublic: true);
+        TestBucket own = await foreign.WithNewKeyAsync($"user={foreign.Name}") with { Name = networks.NewName() };
+        using EventStream listener = await EventStream.OpenAsync(own, Sign(own, "/", Changes));
+
+        await own.PutAsync("", []);
+        await foreign.PutAsync("foreign", [1]);
+        await own.PutAsync("own", [1]);
+        Assert.Equal("own", (await listener.NextAsync())!.Key);
+
+        (await foreign.SendAsync($"DELETE /_walrus/keys/{own.Key!.AccessKey}")).Is("204");
+        await (own with { Key = foreign.Key }).PutAsync("secret", [1]);
+        Assert.Null(await listener.NextAsync());
+    }
+
+    [Fact]
+    public async Task A_watcher_returns_each_change_and_ends_with_its_bucket()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await using WalrusBucketWatcher watcher = await bucket.Network.S3.WatchAsync(bucket.Name, suffix: ".jpg");
+
+        await bucket.PutAsync("a.txt", [1]);
+        Reply stored = await bucket.PutAsync("a.jpg", [1, 2]);
+        await bucket.DeleteAsync("a.txt");
+        await bucket.DeleteAsync("a.jpg");
+        await bucket.DeleteAsync("");
+
+        WalrusBucketEvent created = await watcher.NextAsync();
+        Assert.Equal(("s3:ObjectCreated:Put", "a.jpg", 2), (created.Name, created.Key, created.Size));
+        Assert.Equal((stored.Headers["ETag"].Trim('"'), null), (created.ETag, created.VersionId));
+        Assert.Equal("s3:ObjectRemoved:Delete a.jpg", $"{await watcher.NextAsync()}");
+        await Assert.ThrowsAsync<InvalidOperationException>(() => watcher.NextAsync());
+        await Assert.ThrowsAsync<ArgumentException>("bucket", () => bucket.Network.S3.WatchAsync(bucket.Name));
+    }
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task Old_events_leave_the_feed_and_a_listener_that_could_miss_them_ends(Database database)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        FakeTimeProvider time = new(DateTimeOffset.UtcNow);
+        EventFeed feed = ActivatorUtilities.CreateInstance<EventFeed>(network.Services(0), new NetworkClock(time));
+        using EventListener listener = await feed.ListenAsync(new(bucket.Service<AccessKeys>().Root, null, EventFilter.All), default);
+        await bucket.PutAsync("old", [1]);
+        await feed.StepAsync(default);
+        await bucket.PutAsync("new", [1]);
+
+        time.Advance(TimeSpan.FromMinutes(4));
+        while ((await feed.StepAsync(default)).HasMore)
+            Assert.Null(await listener.ReadAsync(TimeSpan.Zero, default));
+        await bucket.PutAsync("unheard", [1]);
+
+        Assert.Equal((1, 0), (await bucket.CountRowsAsync("event_feed"), await bucket.CountRowsAsync("listened_bucket")));
+    }
+
+    [Fact]
+    public async Task Listeners_are_limited_and_one_that_does_not_read_loses_its_place()
+    {
+        using WebhookTarget unused = new();
+        await using WalrusNetwork network = await networks.StartAsync(
+            Database.Sqlite, unused, static limits => limits with { RequestTimeout = TimeSpan.FromMilliseconds(500) });
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.SetAsync("?versioning", "VersioningConfiguration", "<Status>Enabled</Status>");
+        Subscription subscription = new(bucket.Service<AccessKeys>().Root, Bucket: null, EventFilter.All);
+        EventFeed feed = bucket.Service<EventFeed>();
+        await Task.WhenAll(Enumerable.Range(1, EventFeed.MaxListenersPerUser - 1).Select(_ => feed.ListenAsync(subscription, default)));
+        using Socket stalled = await ListenWithoutReadingAsync(bucket);
+        (await bucket.SendAsync("GET ?events=s3:ObjectCreated:*")).Is("503 SlowDown");
+
+        // Each round adds about 1.6 MB of events, until they have filled the buffers of the connection.
+        string keys = string.Concat(Enumerable.Range(0, 1000).Select(static key => $"<Object><Key>{key:D1000}</Key></Object>"));
+        await Until("the listener is disconnected", async () =>
+        {
+            (await bucket.SendAsync("POST ?delete", $"<Delete><Quiet>true</Quiet>{keys}</Delete>".ToUtf8())).Is("200");
+            return await Record.ExceptionAsync(() => feed.ListenAsync(subscription, default)) is null;
+        });
+    }
+
+    private static string AllowListing(string condition) =>
+        $$"""{"Effect": "Allow", "Principal": {"AWS": "alice"}, "Action": "s3:ListBucket", "Resource": "ARN", "Condition": {{condition}}}""";
+
+    private static Task<EventStream> ListenAsync(TestBucket bucket, string query) =>
+        EventStream.OpenAsync(bucket, Sign(bucket, $"/{bucket.Name}", query));
+
+    private static async Task<Socket> ListenWithoutReadingAsync(TestBucket bucket)
+    {
+        using HttpRequestMessage request = Sign(bucket, $"/{bucket.Name}", Changes);
+        IEnumerable<string> headers = request.Headers.NonValidated.Select(static header => $"{header.Key}: {header.Value}\r\n");
+        Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveBufferSize = 4096 };
+        await socket.ConnectAsync(IPAddress.Loopback, (await bucket.Network.ListenAsync()).S3.Port);
+        await socket.SendAsync($"GET {request.RequestUri!.PathAndQuery} HTTP/1.1\r\n{string.Concat(headers)}\r\n".ToUtf8());
+        byte[] status = new byte[12];
+        await new NetworkStream(socket).ReadExactlyAsync(status);
+        Assert.Equal("HTTP/1.1 200".ToUtf8(), status);
+        return socket;
+    }
+
+    /// <summary>Signs a query with repeated parameters, which <see cref="S3Signer"/> does not support.</summary>
+    private static HttpRequestMessage Sign(TestBucket bucket, string path, string query, bool sortsValues = true)
+    {
+        SignatureV4 signer = new(bucket.Key!.SecretKey, DateTimeOffset.UtcNow);
+        KeyValuePair<string, string>[] headers =
+            [new("host", "localhost"), new(RequestBody.PayloadHeader, SignatureV4.UnsignedPayload), new("x-amz-date", signer.Time)];
+        var parameters = query.Split('&').Select(static pair => S3Request.ParseQuery(pair).Single());
+        string signature = signer.SignRequest("GET", path, parameters, headers, SignatureV4.UnsignedPayload, sortsValues);
+        string authorization = $"{SignatureV4.Algorithm} Credential={bucket.Key.AccessKey}/{signer.Scope}, "
+            + $"SignedHeaders={string.Join(';', headers.Select(static header => header.Key))}, Signature={signature}";
+        HttpRequestMessage request = new(HttpMethod.Get, $"{bucket.Network.S3.Url}{path}?{query}");
+        foreach ((string name, string value) in headers.Append(new("Authorization", authorization)))
+            request.Headers.TryAddWithoutValidation(name, value);
+        return request;
+    }
+
+    /// <summary>The response to a listening call.</summary>
+    private sealed class EventStream(HttpResponseMessage response, StreamReader lines) : IDisposable
+    {
+        private const string KeepAlive = """{"Records":[]}""";
+
+        public static async Task<EventStream> OpenAsync(TestBucket bucket, HttpRequestMessage request)
+        {
+            using HttpMessageInvoker http = new(bucket.Network.S3.CreateHandler());
+            HttpResponseMessage response = await http.SendAsync(request, default);
+            StreamReader lines = new(await response.Content.ReadAsStreamAsync());
+            Assert.Equal(KeepAlive, await lines.ReadLineAsync());
+            return new EventStream(response, lines);
+        }
+
+        /// <summary>Returns the next event, or null if the server has ended the response.</summary>
+        public async Task<ReceivedEvent?> NextAsync()
+        {
+            using CancellationTokenSource limit = new(TimeSpan.FromMinutes(2));
+            string? line;
+            do
+                line = await lines.ReadLineAsync(limit.Token);
+            while (line == KeepAlive);
+            return line is null ? null : new ReceivedEvent(line);
+        }
+
+        public void Dispose()
+        {
+            lines.Dispose();
+            response.Dispose();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using Microsoft.Extensions.Time.Testing;
+using Walrus.S3.Notifications;
+
+namespace Walrus.S3.Tests.Notifications;
+
+public sealed class RetryScheduleTests
+{
+    private readonly FakeTimeProvider _time = new();
+    private readonly RetrySchedule _schedule;
+
+    public RetryScheduleTests() => _schedule = new RetrySchedule(new NotificationLimits().FirstRetry, _time);
+
+    [Theory]
+    [InlineData(307), InlineData(401), InlineData(403), InlineData(404), InlineData(408), InlineData(429), InlineData(500), InlineData(503)]
+    public void An_outage_never_sets_an_event_aside_and_its_pauses_are_bounded(int status)
+    {
+        for (int round = 0; round < 100; round++)
+            Assert.Empty(Record((1, status)).SetAside);
+
+        Assert.Equal(TimeSpan.FromSeconds(8), _schedule.Pause);
+        Assert.False(_schedule.IsDue(1));
+        _time.Advance(TimeSpan.FromSeconds(32));
+        Assert.True(_schedule.IsDue(1));
+        Assert.Equal(TimeSpan.Zero, _schedule.Pause);
+    }
+
+    [Fact]
+    public void An_event_is_set_aside_at_its_eighth_rejection_without_pausing_the_target()
+    {
+        for (int round = 1; round < 8; round++)
+            Assert.Empty(Record((1, 400)).SetAside);
+
+        Assert.Equal([1], Record((1, 400)).SetAside);
+        Assert.Equal((TimeSpan.Zero, false), (_schedule.Pause, _schedule.HasFailures));
+    }
+
+    [Theory, InlineData(404, true), InlineData(429, false), InlineData(500, false)]
+    public void Only_a_client_error_sets_an_event_aside_while_others_are_accepted(int status, bool isSetAside)
+    {
+        long[] setAside = [.. Enumerable.Range(2, 9).SelectMany(other => Record((1, status), (other, 200)).SetAside)];
+
+        Assert.Equal(isSetAside ? [1] : [], setAside);
+        Assert.Equal(TimeSpan.Zero, _schedule.Pause);
+    }
+
+    [Fact]
+    public void Events_that_are_no_longer_waiting_are_forgotten()
+    {
+        Record((1, 500));
+
+        _schedule.KeepOnly([2]);
+
+        Assert.False(_schedule.HasFailures);
+    }
+
+    private RoundOutcome Record(params (long Sequence, int Status)[] round) =>
+        _schedule.Record(round.ToDictionary(static sent => sent.Sequence, static sent => Attempt.Of(sent.Status)));
+}

@@ -1,0 +1,159 @@
+using Walrus.Cli.Tests.S3;
+using Walrus.Client.S3;
+using Walrus.Grains.Outlook;
+using Walrus.S3.Notifications;
+using Walrus.Support.Servers;
+using Walrus.Testing;
+using static Walrus.S3.Tests.Notifications.Notifying;
+
+namespace Walrus.S3.Tests.Notifications;
+
+/// <summary>Tests the delivery to webhooks that fail in different ways.</summary>
+public sealed class WebhookDeliveryTests(Networks networks)
+{
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task Events_outlast_a_refusing_silent_and_resetting_target_and_a_crash_and_arrive_in_order(Database database)
+    {
+        using WebhookTarget target = new();
+        await using WalrusNetwork network = await networks.StartAsync(
+            database, target, static limits => limits with { RequestTimeout = TimeSpan.FromSeconds(1) });
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).NotifyAsync(Rule());
+        (TargetMode Mode, string Error)[] outages =
+            [(TargetMode.Refusing, "refused"), (TargetMode.Silent, "did not respond"), (TargetMode.Resetting, "connection failed")];
+        foreach ((int index, (TargetMode mode, string error)) in outages.Index())
+        {
+            await target.SetModeAsync(mode);
+            await Task.WhenAll(Enumerable.Range(0, 20).Select(key => bucket.PutAsync($"{key}", new byte[index])));
+            S3WebhookBody failing = await bucket.UntilWebhookAsync(
+                $"the target is {mode}", webhook => webhook.LastError?.Contains(error, StringComparison.Ordinal) == true);
+            Assert.Equal((20 * (index + 1), 0, true), (failing.Waiting, failing.SetAside, failing.IsFailing));
+        }
+
+        await network.KillSiloAsync(0);
+        await target.SetModeAsync(TargetMode.Responding);
+        await network.RestartSiloAsync(0);
+
+        Assert.False((await bucket.UntilDeliveredAsync()).IsFailing);
+        ILookup<string, int> sizes = target.Accepted.ToLookup(static one => one.Key, static one => (int)one["size"]!);
+        Assert.Equal(20, sizes.Count);
+        Assert.All(sizes, static key => Assert.Equal([0, 1, 2], key.Distinct()));
+        Assert.All(sizes, static key => Assert.Equal(key.Order(), key));
+    }
+
+    [Fact]
+    public async Task A_silent_target_delays_no_other_target()
+    {
+        using WebhookTarget silent = await WebhookTarget.StartAsync(TargetMode.Silent), healthy = await WebhookTarget.StartAsync();
+        await using WalrusNetwork network = await networks.StartAsync(
+            Database.Sqlite, silent, static limits => limits with { RequestTimeout = TimeSpan.FromHours(1) });
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).NotifyAsync(Rule());
+        await network.S3.AddWebhookAsync(bucket.Name, healthy.Url, "own");
+
+        await bucket.PutAsync("first", [1]);
+        await Until("the silent target has been called", () => silent.Requests == 1);
+        await bucket.PutAsync("second", [1]);
+
+        Assert.Equal("Bearer own", (await healthy.WaitForAsync(2))[0].Headers["Authorization"]);
+        Assert.Equal(2, (await bucket.GetWebhookAsync()).Waiting);
+    }
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task A_rejected_event_is_set_aside_and_the_operator_can_retry_or_discard_it(Database database)
+    {
+        using WebhookTarget target = await WebhookTarget.StartAsync();
+        await using WalrusNetwork network = await networks.StartAsync(database, target);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).NotifyAsync(Rule());
+        target.StatusOf = static received => (int?)received["size"] == 0 ? 422 : 200;
+
+        await bucket.PutAsync("key", []);
+        await bucket.PutAsync("key", [1]);
+
+        Assert.Equal(1, (await bucket.UntilDeliveredAsync()).SetAside);
+        Assert.Equal((RetrySchedule.MaxRejections + 1, 1), (target.Requests, target.Accepted.Length));
+        await Until("the health check reports it", () => bucket.Problems() is ["s3_events_undelivered"]);
+        Assert.Contains("0 waiting, 1 set aside, 0 lost; last error", await RunAsync(network, "status"), StringComparison.Ordinal);
+
+        Assert.Matches(@"queued\W+1", await RunAsync(network, "webhook", "retry", "inbox"));
+        await Until("the event is retried", () => target.Requests == 2 * RetrySchedule.MaxRejections + 1);
+        await bucket.UntilDeliveredAsync();
+        Assert.Matches(@"discarded\W+1", await RunAsync(network, "webhook", "clear", "inbox"));
+        await Until("the problem has ended", () => bucket.Problems() is []);
+        Assert.Equal(0, await bucket.CountRowsAsync("webhook_event") + await bucket.CountRowsAsync("webhook_backlog"));
+    }
+
+    [Fact]
+    public async Task An_event_that_keeps_failing_delays_only_its_own_key()
+    {
+        using WebhookTarget target = await WebhookTarget.StartAsync();
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await bucket.NotifyAsync(Rule(bucket.AddWebhook(target)));
+        target.StatusOf = static received => (int?)received["size"] == 0 ? 500 : 200;
+
+        await bucket.PutAsync("stuck", []);
+        await bucket.PutAsync("stuck", [1]);
+        await bucket.PutAsync("other", [1]);
+
+        await bucket.UntilWebhookAsync("the other key is delivered", static webhook => webhook.Waiting == 2, bucket.Name);
+        Assert.Equal(["ObjectCreated:Put other"], target.Accepted.Describe());
+        target.StatusOf = static _ => 200;
+        await bucket.UntilDeliveredAsync(bucket.Name);
+    }
+
+    [Fact]
+    public async Task A_redirect_is_not_followed_and_the_status_shows_no_URL()
+    {
+        using WebhookTarget target = await WebhookTarget.StartAsync(), elsewhere = await WebhookTarget.StartAsync();
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, target);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).NotifyAsync(Rule());
+        TestBucket stranger = await bucket.WithNewKeyAsync("user=stranger");
+        (target.StatusOf, target.Location) = (static _ => 307, elsewhere.Url);
+
+        await bucket.PutAsync("key", [1]);
+        await Until("the request has been repeated", () => target.Requests > 1);
+
+        Assert.Equal(0, elsewhere.Requests);
+        Assert.Contains("redirects are not followed", (await bucket.GetWebhookAsync()).LastError, StringComparison.Ordinal);
+        Assert.DoesNotMatch($"swordfish|token=|:{target.Url.Port}/", (await bucket.GetAsync("/_walrus/status")).Text);
+        Assert.Equal(0, (await stranger.GetWebhookAsync()).Waiting);
+        (await stranger.SendAsync("POST /_walrus/webhooks/inbox/clear?waiting=true")).Is("403 AccessDenied");
+        (await stranger.SendAsync("PUT ?notification", "<NotificationConfiguration/>"u8.ToArray())).Is("403 AccessDenied");
+        (await bucket.SendAsync("POST /_walrus/webhooks/typo/retry")).Is("404 NoSuchWebhook");
+    }
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task A_full_backlog_loses_events_visibly_but_affects_neither_puts_nor_other_buckets(Database database)
+    {
+        using WebhookTarget target = new();
+        await using WalrusNetwork network = await networks.StartAsync(database, target, static limits => limits with { MaxBacklog = 5 });
+        TestBucket busy = await (await TestBucket.CreateAsync(network, "busy")).NotifyAsync(Rule());
+        TestBucket quiet = await (await TestBucket.CreateAsync(network, "quiet")).NotifyAsync(Rule());
+
+        for (int key = 0; key < 8; key++)
+            await busy.PutAsync($"{key}", [1]);
+        await quiet.PutAsync("key", [1]);
+
+        S3WebhookBody full = await busy.GetWebhookAsync();
+        Assert.Equal((6, 3, 5), (full.Waiting, full.Lost, full.LargestBacklog));
+        await Until("the health check reports it", () => busy.Problems().Contains("s3_events_undelivered"));
+        OutlookEntry entry = Assert.Single(await busy.Service<WebhookMonitor>().ReadOutlookAsync(default));
+        Assert.True(entry.IsAtRisk);
+        await Until("the metrics count the loss", async () => (await network.Gateway.GetStringAsync("/metrics")).Split('\n').Any(IsLoss));
+
+        Assert.Matches(@"discarded\W+6", await RunAsync(network, "webhook", "clear", "inbox", "--waiting"));
+        Assert.Equal("0 waiting, 0 set aside, 0 lost", (await busy.GetWebhookAsync()).DescribeBacklog());
+
+        static bool IsLoss(string line) => line.StartsWith("walrus_s3_webhook_events{", StringComparison.Ordinal)
+            && line.Contains("state=\"lost\"", StringComparison.Ordinal) && line.Contains("} 3", StringComparison.Ordinal);
+    }
+
+    private static async Task<string> RunAsync(WalrusNetwork network, params string[] arguments)
+    {
+        using DataFolder data = new();
+        string endpoint = (await network.ListenAsync()).S3.GetLeftPart(UriPartial.Authority);
+        string key = $"AWS_ACCESS_KEY_ID={network.S3.AccessKey}\nAWS_SECRET_ACCESS_KEY={network.S3.SecretKey}";
+        await File.WriteAllTextAsync(Path.Combine(data.Path, "s3.env"), $"AWS_ENDPOINT_URL={endpoint}\n{key}\nAWS_REGION=us-east-1\n");
+        var run = await S3Run.OfAsync([.. arguments, "--data", data.Path]);
+        Assert.True(run.ExitCode == 0, $"{run}");
+        return run.Out;
+    }
+}
