@@ -82,6 +82,9 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
         _ => null,
     };
 
+    private static (string State, long Events)[] CountByState(S3WebhookBody webhook) =>
+        [("waiting", webhook.Waiting), ("set_aside", webhook.SetAside), ("lost", webhook.Lost)];
+
     private S3WebhookBody[] Describe(List<Backlog> backlogs, List<WebhookError> errors)
     {
         ILookup<string, Backlog> byTarget = backlogs.ToLookup(static backlog => backlog.Target);
@@ -119,7 +122,7 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
 
     private IEnumerable<Measurement<long>> MeasureEvents() =>
         from webhook in _webhooks
-        from count in new (string State, long Events)[] { ("waiting", webhook.Waiting), ("set_aside", webhook.SetAside), ("lost", webhook.Lost) }
+        from count in CountByState(webhook)
         select new Measurement<long>(count.Events, new("target", webhook.Name), new("state", count.State));
 
     private IEnumerable<Measurement<int>> MeasureFailures() =>

@@ -39,7 +39,8 @@ public sealed class WebhookFaultTests : IDisposable
             await writing;
         }
 
-        await Until("the backlog is empty", async () => (await s3.GetWebhookAsync()).Waiting == 0, () => place.Log, TimeSpan.FromMinutes(5));
+        await Until(
+            "the backlog is empty", async () => (await s3.GetWebhookAsync()).Waiting == 0, () => place.Log, TimeSpan.FromMinutes(5));
 
         // Every change created a version, so the versions are exactly the writes that were committed.
         HashSet<string> committed = await s3.ListVersionsAsync("events");
