@@ -59,15 +59,23 @@ internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees readi
         if (FindVerdict(blob) == CompactVerdict.Inconsistent)
             return false;
 
-        using FetchedColumns columns =
-            await reader.FetchColumnsAsync(metadata, reading.For(blob), incompleteNodes, work, CancellationToken.None);
-        bool isConsistent = await work.RunAsync(Rebuild, CancellationToken.None);
-        if (Interlocked.Increment(ref _decodes) % MaxVerdicts == 0)
+        // All nodes of this process sign the verdict, which can erase the blob. One memory error must not be enough for that.
+        bool isConsistent = await TryRebuildAsync() || await TryRebuildAsync();
+        if (_verdicts.Count >= MaxVerdicts)
             _verdicts.Clear();
         _verdicts[blob] = isConsistent ? CompactVerdict.Consistent : CompactVerdict.Inconsistent;
         return isConsistent;
 
-        bool Rebuild()
+        async Task<bool> TryRebuildAsync()
+        {
+            using FetchedColumns columns =
+                await reader.FetchColumnsAsync(metadata, reading.For(blob), incompleteNodes, work, CancellationToken.None);
+            bool hasSameId = await work.RunAsync(() => Rebuild(columns), CancellationToken.None);
+            Interlocked.Increment(ref _decodes);
+            return hasSameId;
+        }
+
+        bool Rebuild(FetchedColumns columns)
         {
             EncodingOptions options = new() { MaxDegreeOfParallelism = work.AvailableThreads };
             return CompactRepair.TryRebuild(metadata, columns.Slivers, target?.Pairs ?? [], target?.Memory, options);

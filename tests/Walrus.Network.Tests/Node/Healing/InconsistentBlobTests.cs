@@ -53,6 +53,8 @@ public sealed class InconsistentBlobTests
             () => string.Join(' ', network.Nodes.Select(node => NodeMonitor.Describe(node, blob))));
 
         Assert.False(network.Ledger.Read(machine => machine.IsCertified(blob)));
+        // A process that signs for several nodes must not rely on a single decode.
+        Assert.Equal(encoding == EncodingType.Compact, victim.Services.GetRequiredService<CompactRecovery>().Decodes >= 2);
         WalrusRequestException gone = await Assert.ThrowsAsync<WalrusRequestException>(() => network.Client.ReadAsync(blob));
         Assert.Equal(HttpStatusCode.NotFound, gone.Code);
         await AssertNeverAcceptedAgainAsync(network, committee, writer);
