@@ -31,6 +31,9 @@ internal sealed record StorePlan(StorePurpose Purpose, BucketEncoding Encoding =
     /// <summary>Whether several files are concatenated into a pack. Otherwise they form a quilt, which must be full.</summary>
     public bool MakesPack { get => field || Encoding == BucketEncoding.Compact; init; }
 
+    /// <summary>Whether the files move only because their bucket has this encoding.</summary>
+    public bool IsConversion { get; init; }
+
     /// <inheritdoc cref="Placement.Merges"/>
     public int Merges { get; init; }
 }

@@ -42,6 +42,7 @@ internal sealed class ExtentMover(CatalogDatabase catalog, BlobNetwork network, 
             StorePlan plan = new(purpose, merged == BucketEncoding.Full ? BucketEncoding.Full : ChooseEncoding(encodings, files.Key))
             {
                 MakesPack = merged is not null || staysPack,
+                IsConversion = purpose == StorePurpose.Optimization && merged is null,
                 Merges = merged is null ? merges : merges + 1,
             };
             moved += await MoveAsync(files.Key, files, plan, failures, cancellationToken);
@@ -121,15 +122,19 @@ internal sealed class ExtentMover(CatalogDatabase catalog, BlobNetwork network, 
         plan = plan with { IsEncrypted = download.Extents.All(IsEncrypted) };
         Placement[] placements = await network.StoreAsync(download.Contents, plan, cancellationToken);
         foreach ((Extent, Placement)[] copies in download.Extents.Zip(placements).Chunk(FilesPerWrite))
-            await catalog.WriteAsync(db => SwitchAsync(db, bucket, copies, plan.Purpose), cancellationToken);
+            await catalog.WriteAsync(db => SwitchAsync(db, bucket, copies, plan), cancellationToken);
         return placements.Length;
     }
 
-    private static async Task SwitchAsync(SqlSession db, long bucket, (Extent Extent, Placement Placement)[] copies, StorePurpose purpose)
+    private static async Task SwitchAsync(SqlSession db, long bucket, (Extent Extent, Placement Placement)[] copies, StorePlan plan)
     {
+        // If the encoding was set back during the store, a backup since then relies on these bytes staying where they are.
+        if (plan.IsConversion && (await BucketEncodings.ReadAsync(db))[bucket] != plan.Encoding)
+            return;
+
         foreach ((Extent extent, Placement placement) in copies)
             await db.MoveExtentAsync(bucket, extent, placement);
-        if (purpose != StorePurpose.Optimization)
+        if (plan.Purpose != StorePurpose.Optimization)
             return;
 
         foreach (ObjectId source in copies.Select(static copy => copy.Extent.Location!.Object).Distinct())

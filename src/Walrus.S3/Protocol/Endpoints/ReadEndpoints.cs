@@ -18,7 +18,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>GetObject, HeadObject and the other operations that read a single object.</summary>
-internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, ContentReader reader)
+internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, ContentReader reader, BlobAccount account)
 {
     private static readonly int FlushBytes = MemoryPlan.Current.SendBufferBytes / 2;
 
@@ -33,7 +33,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
         bool hasBody = HttpMethods.IsGet(request.Http.Request.Method);
 
         (List<(Segment Segment, Extent Extent)> content, bool isLocked) = await SelectContentAsync(request, hasBody ? int.MaxValue : 1);
-        if (content is [(_, { Location: { } first }), ..])
+        if (content is [(_, { Location: { } first } extent), ..] && !WouldBreakLink(request.Bucket, extent, first))
         {
             request.Response.Headers["x-walrus-blob-id"] = first.Blob.ToString();
             request.Response.Headers["x-walrus-end-epoch"] = $"{first.EndEpoch}";
@@ -90,6 +90,10 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
         S3PlacementBody placement = new(blobs, stored.Min(static location => (long?)location.EndEpoch), stored.Length < content.Count);
         await request.Response.WriteAsJsonAsync(placement, S3Json.Default.S3PlacementBody);
     }
+
+    /// <summary>Whether a public file awaits its conversion, after which a link to its current blob would no longer work.</summary>
+    private bool WouldBreakLink(Bucket bucket, Extent extent, BlobLocation location) =>
+        extent.SealedKey is null && bucket.Encoding == BucketEncoding.Compact && !account.IsCompact(location.Blob);
 
     private static StoredObject Find(S3Request request) => request.RequireObject(request.Found.Object);
 

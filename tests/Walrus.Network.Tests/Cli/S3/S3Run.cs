@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Walrus.Cli.Output;
 using Walrus.Cli.Tests.Support;
+using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.S3;
 
@@ -15,6 +16,18 @@ internal static class S3Run
         using CommandConsole console = new(output, error, errorIsTerminal: false, clock);
         return new CliRun(CommandLine.Run(["s3", .. arguments], console), output.ToString(), error.ToString());
     });
+
+    /// <summary>Runs a command that must succeed against a test network, and returns its output.</summary>
+    public static async Task<string> RunS3Async(this WalrusNetwork network, params string[] arguments)
+    {
+        using DataFolder data = new();
+        string endpoint = (await network.ListenAsync()).S3.GetLeftPart(UriPartial.Authority);
+        string key = $"AWS_ACCESS_KEY_ID={network.S3.AccessKey}\nAWS_SECRET_ACCESS_KEY={network.S3.SecretKey}";
+        await File.WriteAllTextAsync(Path.Combine(data.Path, "s3.env"), $"AWS_ENDPOINT_URL={endpoint}\n{key}\nAWS_REGION=us-east-1\n");
+        CliRun run = await OfAsync([.. arguments, "--data", data.Path]);
+        Assert.True(run.ExitCode == 0, $"{run}");
+        return run.Out;
+    }
 
     /// <summary>Runs a script in a shell in which the <c>walrus</c> command is defined.</summary>
     public static async Task<CliRun> InShellAsync(string folder, string script)

@@ -154,7 +154,7 @@ public sealed class CompactBucketTests(Networks networks)
         }
     }
 
-    private static async Task WaitForAllNodesAsync(TestBucket bucket)
+    internal static async Task WaitForAllNodesAsync(TestBucket bucket)
     {
         CompactStores compact = bucket.Service<CompactStores>();
         await Until("the node is known to be back", async () => await compact.FindObstacleAsync(CancellationToken.None) is null);

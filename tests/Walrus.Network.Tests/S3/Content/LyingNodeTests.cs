@@ -17,21 +17,22 @@ namespace Walrus.S3.Tests.Content;
 public sealed class LyingNodeTests(Networks networks)
 {
     [Theory]
-    [InlineData(NodeFaultKind.Lie, false)]
-    [InlineData(NodeFaultKind.Lie, true)]
-    [InlineData(NodeFaultKind.BitRot, false)]
-    public async Task Objects_and_ranges_are_read_correctly_when_any_one_node_is_faulty(NodeFaultKind fault, bool isPublic)
+    [InlineData(NodeFaultKind.Lie, false, "full")]
+    [InlineData(NodeFaultKind.Lie, true, "full")]
+    [InlineData(NodeFaultKind.BitRot, false, "full")]
+    [InlineData(NodeFaultKind.Lie, false, "compact")]
+    public async Task Objects_and_ranges_are_read_correctly_when_any_one_node_is_faulty(NodeFaultKind fault, bool isPublic, string encoding)
     {
         // The default in-process transport would read slivers directly, without a request.
         using SocketTransport transport = new();
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(
             new() { Nodes = 4, Epoch = TimeSpan.FromDays(30), Transport = transport });
-        TestBucket bucket = await TestBucket.CreateAsync(network, isPublic: isPublic);
+        TestBucket bucket = await network.CreateBucketAsync("bucket", encoding, isPublic ? "x-amz-acl: public-read" : "");
         Dictionary<string, byte[]> objects = [];
         foreach (int size in new[] { 1000, 2000, 3000, 4 * FrameCipher.FrameBytes, 2_000_000 })
             await bucket.PutAsync($"{size}", objects[$"{size}"] = TestBucket.Bytes(size));
         await bucket.WaitAsync(minutes: 10);
-        Assert.Contains("x-walrus-quilt-patch-id", (await bucket.GetAsync("2000")).Headers);
+        Assert.Contains(encoding == "full" ? "x-walrus-quilt-patch-id" : "x-walrus-blob-offset", (await bucket.GetAsync("2000")).Headers);
 
         // Damage persists until it is repaired, so it is injected into only one node.
         foreach (WalrusTestNode liar in network.Nodes.Take(fault == NodeFaultKind.Lie ? 4 : 1))

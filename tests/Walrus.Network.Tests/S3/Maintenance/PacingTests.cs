@@ -79,7 +79,7 @@ public sealed class PacingTests(Networks networks)
         Assert.Equal(((991L, 0L), (12L, 0L)), await catalog.ReadAsync(db => db.MeasureAsync(row)));
     }
 
-    private static async Task<TestBucket> CreateWithoutMaintenanceAsync(WalrusNetwork network)
+    internal static async Task<TestBucket> CreateWithoutMaintenanceAsync(WalrusNetwork network)
     {
         IEnumerable<JobRunner> jobs = network.Services(0).GetServices<IHostedService>().OfType<JobRunner>();
         await jobs.Single(static job => job.Status.Name == "s3_maintenance").StopAsync(CancellationToken.None);

@@ -1,9 +1,14 @@
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Cli.Tests.S3;
 using Walrus.Client.Reading;
 using Walrus.Client.S3;
+using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Model;
+using Walrus.S3.Tests.Content;
 using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Maintenance.Moving;
@@ -145,6 +150,70 @@ public sealed class ConversionTests(Networks networks)
         await SnapshotTests.LoseDatabaseAsync(bucket);
         (await bucket.SendAsync("POST /_walrus/restore")).Is("200");
         await bucket.AssertSizesAsync("full", 100_000);
+    }
+
+    [Fact]
+    public async Task An_object_stays_in_its_blob_if_the_encoding_is_set_back_during_its_conversion()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await PacingTests.CreateWithoutMaintenanceAsync(network);
+        await bucket.PutSizesAsync(1_000_000);
+        string[] original = (await bucket.LocateAsync("1000000")).BlobIds;
+        Assert.Matches("compact", await network.RunS3Async("bucket", "set", bucket.Name, "--encoding", "compact"));
+        CatalogDatabase catalog = bucket.Service<CatalogDatabase>();
+        Bucket row = await catalog.QueryAsync(db => db.GetBucketAsync(bucket.Name));
+        await Until("the change has been checked", async () => await bucket.Service<SharingCheck>().StepAsync(default) == 0);
+
+        // This write holds back the conversion's own write until the copy exists.
+        Task settingBack = catalog.WriteAsync(SetBackAsync, default);
+        await bucket.Service<BucketConverter>().ConvertAsync(row.Id, default);
+        await settingBack;
+
+        Assert.Equal(original, (await bucket.LocateAsync("1000000")).BlobIds);
+
+        async Task SetBackAsync(SqlSession db)
+        {
+            await Until("the copy is registered", () => bucket.OwnedBlobs().Length == 2);
+            await db.SetEncodingAsync(await db.GetBucketAsync(bucket.Name), BucketEncoding.Full);
+        }
+    }
+
+    [Fact]
+    public async Task A_public_object_shows_no_blob_id_until_its_fallback_is_converted()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        await network.RunS3Async("bucket", "create", "bucket", "--public", "--encoding", "compact");
+        TestBucket bucket = new(network, "bucket", Key: new(network.S3.AccessKey, network.S3.SecretKey));
+        await network.Nodes[3].StopAsync();
+
+        await bucket.PutSizesAsync(100_000);
+
+        Assert.DoesNotContain("x-walrus-blob-id", (await bucket.GetAsync("100000")).Headers);
+        await network.Nodes[3].StartAsync();
+        await CompactBucketTests.WaitForAllNodesAsync(bucket);
+        string link = $"/v1/blobs/{(await bucket.GetAsync("100000")).Headers["x-walrus-blob-id"]}";
+        Assert.Equal(TestBucket.Bytes(100_000), await network.Gateway.GetByteArrayAsync(link));
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Moving_rests_three_times_as_long_as_it_has_worked_but_only_under_load(bool isBusy)
+    {
+        (FakeTimeProvider time, Traffic traffic) = (new(), new());
+        MovePacer pacer = new(traffic, new NetworkClock(time));
+
+        Assert.Equal(3, await pacer.RunAsync(WorkForASecondAsync));
+        time.Advance(TimeSpan.FromSeconds(8));
+        Assert.Equal(isBusy ? 0 : 3, await pacer.RunAsync(WorkForASecondAsync));
+        time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(3, await pacer.RunAsync(WorkForASecondAsync));
+
+        Task<int> WorkForASecondAsync()
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            if (isBusy)
+                traffic.Count();
+            return Task.FromResult(1);
+        }
     }
 
     [Fact]
