@@ -35,10 +35,15 @@ internal static class StoreCommand
             string[] paths = parsed.GetValue(files)!;
             // Files with secrets are refused only if they would be stored in the clear.
             using InputFiles open = key is null ? options.Open(parsed, paths, console) : new InputFiles(paths, console);
-            if (key is not null)
-                open.Encrypt(key, cancellationToken);
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             open.RequireFit(Gateway.ParametersOf(network.Info));
+            if (key is not null)
+            {
+                // The first check keeps an oversized file from filling the temporary folder. The second includes the tags.
+                open.Encrypt(key, cancellationToken);
+                open.RequireFit(Gateway.ParametersOf(network.Info));
+            }
+
             if (options.IsDryRun(parsed))
                 return DryRun.Report([.. open.All.Select(file => options.Estimate(parsed, file.Path, file.Source, network, console))]);
             using Ed25519Account? owner = options.IsShared(parsed) ? null : options.FindOwner(parsed);

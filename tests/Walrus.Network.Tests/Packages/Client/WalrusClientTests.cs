@@ -280,9 +280,14 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
 
         Assert.NotEqual(id, (await walrus.StoreAsync(new MemoryStream(new byte[140_000]))).BlobId);
         await FailsAsync(WalrusError.DecryptionFailed, other.OpenReadAsync(id));
+        using DataFolder downloads = new();
         foreach (byte[] bytes in damaged)
-            await FailsAsync(
-                WalrusError.DecryptionFailed, ReadAllAsync(walrus.OpenReadAsync((await Network.Client.StoreAsync(bytes)).BlobId)));
+        {
+            BlobId stored = (await Network.Client.StoreAsync(bytes)).BlobId;
+            await FailsAsync(WalrusError.DecryptionFailed, ReadAllAsync(walrus.OpenReadAsync(stored)));
+            await FailsAsync(WalrusError.DecryptionFailed, walrus.ReadToFileAsync(stored, Path.Combine(downloads.Path, "copy")));
+            Assert.Empty(Directory.GetFileSystemEntries(downloads.Path));
+        }
     }
 
     private static Stream Unseekable(byte[] bytes) => PipeReader.Create(new MemoryStream(bytes)).AsStream();
