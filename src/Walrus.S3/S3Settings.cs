@@ -37,7 +37,7 @@ public sealed record S3Settings
     internal IReadOnlyList<DeclaredBucket> Buckets { get; init; } = [];
 
     /// <summary>The targets to which buckets may send their events.</summary>
-    internal IReadOnlyList<Webhook> Webhooks { get; init; } = [];
+    internal IReadOnlyCollection<Webhook> Webhooks { get; init; } = [];
 
     internal NotificationLimits Notifications { get; init; } = new();
 }

@@ -28,14 +28,18 @@ public sealed class WalrusTestBuckets
     private readonly Lazy<Task<WebApplication>> _memory;
     private readonly ConcurrentQueue<S3Host> _listeners = new();
     private readonly ConcurrentQueue<WalrusBucketWatcher> _watchers = new();
-    private int _webhooks;
+
+    // A silo reads this collection when it starts, so that webhooks survive its restart.
+    private readonly ConcurrentQueue<Webhook> _webhooks;
+    private int _addedWebhooks;
 
     internal WalrusTestBuckets(WalrusNetwork network, WalrusNetworkOptions options, string folder)
     {
         (_network, _memory) = (network, new(() => Task.Run(StartInMemoryAsync)));
+        _webhooks = new(options.S3.Webhooks);
         Parts = new S3Parts(new S3Setup
         {
-            Settings = options.S3,
+            Settings = options.S3 with { Webhooks = _webhooks },
             Gateway = new GatewaySettings { EncodeMemory = options.EncodeMemory },
             Key = new MasterKey(network.Keys.Buckets()),
             Folder = Path.Combine(folder, "s3"),
@@ -104,9 +108,11 @@ public sealed class WalrusTestBuckets
             throw new ArgumentException($"Invalid URL '{url}': expected one such as http://127.0.0.1:5000/events.", nameof(url));
 
         Bucket found = await GetBucketAsync(bucket);
-        string name = $"webhook-{Interlocked.Increment(ref _webhooks)}";
+        string name = $"webhook-{Interlocked.Increment(ref _addedWebhooks)}";
         NotificationRule rule = new(name, NotificationRule.ArnOf(name), name, EventFilter.All);
-        Service<WebhookClient>().Add(new Webhook(name, url, token));
+        Webhook webhook = new(name, url, token);
+        Service<WebhookClient>().Add(webhook);
+        _webhooks.Enqueue(webhook);
         await Service<CatalogDatabase>().RequireUpgradeAsync("A webhook", cancellationToken);
         await Service<CatalogDatabase>().WriteAsync(AddRuleAsync, cancellationToken);
 

@@ -17,6 +17,5 @@ using HttpClient gateway = new() { BaseAddress = builder.Configuration.GetRequir
 using HttpClient nodes = new() { Timeout = TimeSpan.FromSeconds(3) };
 WebApplication app = builder.Build();
 app.MapGallery(album, new Inspector(gateway, nodes, builder.Configuration.GetValue<Uri>("Gallery:Dashboard")));
-if (builder.Configuration["Gallery:EventToken"] is { } token)
-    app.MapBucketEvents(album, token);
+app.MapBucketEvents(album, builder.Configuration.GetRequiredSection("Gallery:EventToken").Value!);
 await app.RunAsync();

@@ -80,10 +80,10 @@ internal static class OutlookView
         bool isSafe = expiring is null && !isIncomplete && !hasProblems && survivesDiskFailure;
         if (!canWrite)
             return (level, isSafe ? "Your data is safe, but writes are unavailable" : "Writes are unavailable");
-        if (urgent is [{ Kind: "webhook" }, ..])
-            return (level, "A webhook is falling behind");
-        if (urgent is [var first, ..])
+        if (Array.Find(urgent, static entry => entry.Kind != "webhook") is { } first)
             return (level, first.Kind is "account" or "gas" ? "Funds are running out" : "Space is running out");
+        if (urgent is not [])
+            return (level, "A webhook is falling behind");
         if (hasProblems)
             return (Level.Warning, "The server needs attention");
         if (isIncomplete)

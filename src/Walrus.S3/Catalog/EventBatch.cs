@@ -12,7 +12,7 @@ internal sealed class EventBatch(DateTimeOffset now, long maxBacklog)
     private const int MaxUserAgentLength = 256;
 
     private readonly List<Change> _changes = [];
-    private readonly List<long> _listenedBuckets = [];
+    private readonly List<FeedScope> _scopes = [];
     private readonly Dictionary<(string Target, long Bucket), long> _queued = [];
     private long? _lastSequence;
 
@@ -69,15 +69,15 @@ internal sealed class EventBatch(DateTimeOffset now, long maxBacklog)
     private void ReadState(DbDataReader row)
     {
         _lastSequence = row.GetInt64(0);
-        if (!row.IsDBNull(1) && row.GetTime(2) > now)
-            _listenedBuckets.Add(row.GetInt64(1));
+        if (!row.IsDBNull(1) && row.GetTime(3) > now)
+            _scopes.Add(new FeedScope(row.GetInt64(1), row.GetString(2)));
     }
 
     /// <summary>Writes a change's events, and returns whether it had any. A target gets one event even if several rules match.</summary>
     private bool Write(SqlSession db, Change change, long sequence)
     {
         long bucket = change.Bucket.Id;
-        bool hasListeners = _listenedBuckets.Contains(bucket) || _listenedBuckets.Contains(EventFeedTable.AllBuckets);
+        bool hasListeners = _scopes.Exists(scope => scope.Covers(change.Bucket));
         if (hasListeners)
             db.AppendToFeed(new StoredEvent(sequence, bucket, Describe(change)));
         if (change.Bucket.Settings.Notifications is not { } rules)

@@ -15,20 +15,27 @@ internal sealed record StoredEvent(long Sequence, long Bucket, ObjectEvent Event
     public string Encode() => JsonSerializer.Serialize(Event, StoredJson.Default.ObjectEvent);
 }
 
+/// <summary>The buckets that a listener covers: one bucket, all buckets of one owner, or all buckets.</summary>
+internal readonly record struct FeedScope(long Bucket, string Owner)
+{
+    public const long AnyBucket = 0;
+    public const string AnyOwner = "";
+
+    public bool Covers(Bucket bucket) => (Bucket == AnyBucket || Bucket == bucket.Id) && (Owner == AnyOwner || Owner == bucket.Owner);
+}
+
 /// <summary>
 /// The table <c>event_feed</c>, through which the listeners of every process see recent changes. Writers append to it only for the buckets
 /// in the table <c>listened_bucket</c>. Snapshots and backups contain neither table.
 /// </summary>
 internal static class EventFeedTable
 {
-    public const long AllBuckets = 0;
-
-    /// <summary>Selects the last sequence number, with each listened bucket and the end of its subscription.</summary>
-    public const string StateQuery = "SELECT last_event, l.bucket, l.ends FROM state LEFT JOIN listened_bucket l ON 1 = 1";
+    /// <summary>Selects the last sequence number, with the scope and the end of each subscription.</summary>
+    public const string StateQuery = "SELECT last_event, l.bucket, l.owner, l.ends FROM state LEFT JOIN listened_bucket l ON 1 = 1";
 
     public static string Create(ISqlEngine engine) => $"""
         ALTER TABLE state ADD COLUMN last_event bigint NOT NULL DEFAULT 0;
-        CREATE TABLE listened_bucket (bucket bigint PRIMARY KEY, ends bigint NOT NULL);
+        CREATE TABLE listened_bucket (bucket bigint NOT NULL, owner text NOT NULL, ends bigint NOT NULL, PRIMARY KEY (bucket, owner));
         CREATE TABLE event_feed (sequence {engine.Id}, bucket bigint NOT NULL, document text NOT NULL)
         """;
 
@@ -36,19 +43,20 @@ internal static class EventFeedTable
 
     public static void SaveLastSequence(this SqlSession db, long sequence) => db.Execute("UPDATE state SET last_event = $1", sequence);
 
-    /// <summary>Makes writers append a bucket's changes to the feed until at least the given time.</summary>
-    public static void Subscribe(this SqlSession db, long bucket, DateTimeOffset ends) => db.Execute(
-        "INSERT INTO listened_bucket AS l VALUES ($1, $2) ON CONFLICT (bucket) DO UPDATE SET ends = $2 WHERE l.ends < $2", bucket, ends);
+    /// <summary>Makes writers append the changes in a scope to the feed until at least the given time.</summary>
+    public static void Subscribe(this SqlSession db, FeedScope scope, DateTimeOffset ends) => db.Execute(
+        "INSERT INTO listened_bucket AS l VALUES ($1, $2, $3) ON CONFLICT (bucket, owner) DO UPDATE SET ends = $3 WHERE l.ends < $3",
+        scope.Bucket, scope.Owner, ends);
 
     public static void AppendToFeed(this SqlSession db, StoredEvent change) =>
         db.Execute("INSERT INTO event_feed VALUES ($1, $2, $3)", change.Sequence, change.Bucket, change.Encode());
 
-    public static Task<List<StoredEvent>> ReadFeedAsync(this SqlSession db, long bucket, long after, long last, int limit) => db.QueryAsync(
+    public static Task<List<StoredEvent>> ReadFeedAsync(this SqlSession db, long bucket, long after, int limit) => db.QueryAsync(
         $"""
-        SELECT {StoredEvent.Columns} FROM event_feed WHERE sequence > $2 AND sequence <= $3 AND $1 IN (bucket, {AllBuckets})
-        ORDER BY sequence LIMIT $4
+        SELECT {StoredEvent.Columns} FROM event_feed WHERE sequence > $2 AND $1 IN (bucket, {FeedScope.AnyBucket})
+        ORDER BY sequence LIMIT $3
         """,
-        StoredEvent.Read, bucket, after, last, limit);
+        StoredEvent.Read, bucket, after, limit);
 
     /// <summary>Returns whether <see cref="TrimFeed"/> has anything to delete.</summary>
     public static async Task<bool> CanTrimFeedAsync(this SqlSession db, long last, DateTimeOffset now) => await db.NumberAsync(

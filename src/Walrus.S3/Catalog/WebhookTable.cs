@@ -45,12 +45,16 @@ internal static class WebhookTable
         $"SELECT {StoredEvent.Columns} FROM webhook_event WHERE target = $1 AND is_set_aside = 0 ORDER BY sequence LIMIT $2",
         StoredEvent.Read, target, limit);
 
-    /// <summary>Lists the sequence numbers of the oldest events that are waiting, or of those that are set aside.</summary>
-    public static async Task<long[]> ListSequencesAsync(this SqlSession db, string target, bool areSetAside, int limit) =>
+    /// <summary>Lists the sequence numbers in a range, either of the events that are waiting or of those that are set aside.</summary>
+    public static async Task<long[]> ListSequencesAsync(
+        this SqlSession db, string target, bool areSetAside, (long After, long Last) range, int limit) =>
     [
         .. await db.QueryAsync(
-            "SELECT sequence FROM webhook_event WHERE target = $1 AND is_set_aside = $2 ORDER BY sequence LIMIT $3",
-            static row => row.GetInt64(0), target, areSetAside, limit),
+            """
+            SELECT sequence FROM webhook_event WHERE target = $1 AND is_set_aside = $2 AND sequence > $3 AND sequence <= $4
+            ORDER BY sequence LIMIT $5
+            """,
+            static row => row.GetInt64(0), target, areSetAside, range.After, range.Last, limit),
     ];
 
     public static Task DeleteEventsAsync(this SqlSession db, string target, long[] sequences, bool areSetAside) => db.ChangeEventsAsync(

@@ -10,6 +10,9 @@ internal sealed record Subscription(S3KeyBody Key, Bucket? Bucket, EventFilter F
 {
     public RequestSource Source { get; init; }
 
+    public FeedScope Scope { get; } =
+        new(Bucket?.Id ?? FeedScope.AnyBucket, Bucket is null && !Key.IsRoot ? Key.User : FeedScope.AnyOwner);
+
     /// <summary>Charges for the steps that it takes to evaluate a bucket's policy.</summary>
     public Func<long, ValueTask> PayAsync { get; init; } = static _ => ValueTask.CompletedTask;
 }
@@ -32,8 +35,8 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
 
     private enum Visibility { Nothing, CurrentObjects, AllVersions }
 
-    /// <summary>Events with the current state of their buckets. A deleted bucket is missing.</summary>
-    private sealed record Page(List<StoredEvent> Events, Dictionary<long, Bucket> Buckets);
+    /// <summary>Events, with the last sequence number and their buckets at the same moment. A deleted bucket is missing.</summary>
+    private sealed record Page(List<StoredEvent> Events, long Head, Dictionary<long, Bucket> Buckets);
 
     /// <exception cref="S3Exception">The key may not list the bucket with this prefix.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -58,7 +61,7 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
 
             long head = await feed.ReadHeadAsync();
             bool isTimeUp = time.GetElapsedTime(started) >= maxWait;
-            List<StoredEvent>? events = head > _position || isTimeUp ? await ReadPageAsync(head) : [];
+            List<StoredEvent>? events = head > _position || isTimeUp ? await ReadPageAsync() : [];
             if (events is not [] || isTimeUp)
                 return events;
             if (_position >= head)
@@ -80,21 +83,21 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
         return catalog.WriteAsync(
             db =>
             {
-                db.Subscribe(_bucket?.Id ?? EventFeedTable.AllBuckets, time.GetUtcNow() + SubscriptionTime);
+                db.Subscribe(subscription.Scope, time.GetUtcNow() + SubscriptionTime);
                 return db.ReadLastSequenceAsync();
             },
             cancellationToken);
     }
 
-    private async Task<List<StoredEvent>?> ReadPageAsync(long head)
+    private async Task<List<StoredEvent>?> ReadPageAsync()
     {
-        if (await catalog.ReadAsync(db => QueryPageAsync(db, head)) is not { } page)
+        if (await catalog.ReadAsync(QueryPageAsync) is not { } page)
             return null;
 
         bool isLastPage = page.Events.Count < PageSize;
-        _position = isLastPage ? Math.Max(_position, head) : page.Events[^1].Sequence;
+        _position = isLastPage ? Math.Max(_position, page.Head) : page.Events[^1].Sequence;
         _caughtUpAt = isLastPage ? time.GetTimestamp() : _caughtUpAt;
-        if (_bucket is not null && !page.Buckets.TryGetValue(_bucket.Id, out _) && page.Events is [])
+        if (_bucket is not null && !page.Buckets.ContainsKey(_bucket.Id) && page.Events is [])
             return null;
 
         // The last events of a deleted bucket are checked against its last known rules.
@@ -118,12 +121,12 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
     }
 
     /// <summary>Returns null if the access key has been deleted.</summary>
-    private async Task<Page?> QueryPageAsync(SqlSession db, long head)
+    private async Task<Page?> QueryPageAsync(SqlSession db)
     {
         if (!subscription.Key.IsRoot && (await db.LookUpAsync(subscription.Key.AccessKey, bucket: "", key: "")).Key is null)
             return null;
 
-        List<StoredEvent> events = await db.ReadFeedAsync(_bucket?.Id ?? EventFeedTable.AllBuckets, _position, head, PageSize);
+        List<StoredEvent> events = await db.ReadFeedAsync(subscription.Scope.Bucket, _position, PageSize);
         Dictionary<long, Bucket> buckets = [];
         foreach (long id in _bucket is null ? events.Select(static stored => stored.Bucket).Distinct() : [_bucket.Id])
         {
@@ -131,7 +134,7 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
                 buckets[id] = bucket;
         }
 
-        return new Page(events, buckets);
+        return new Page(events, await db.ReadLastSequenceAsync(), buckets);
     }
 
     private async Task<Visibility> FindVisibilityAsync(Bucket bucket)

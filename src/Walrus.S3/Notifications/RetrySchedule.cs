@@ -32,6 +32,8 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
 
     public bool IsDue(long sequence) => !_failures.TryGetValue(sequence, out Failure? failure) || failure.RetriesAt <= Now;
 
+    public int CountAttempts(long sequence) => _failures.GetValueOrDefault(sequence)?.Attempts ?? 0;
+
     /// <summary>Forgets the events that are no longer waiting, such as those that the operator has discarded.</summary>
     public void KeepOnly(IEnumerable<long> waiting)
     {

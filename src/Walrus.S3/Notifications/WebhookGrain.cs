@@ -57,8 +57,7 @@ internal sealed class WebhookGrain(
         long started = clock.Underlying.GetTimestamp();
         while (waiting.Count > 0 && _retries.Pause == TimeSpan.Zero && HasTime(started))
         {
-            IEnumerable<StoredEvent> firstOfEachKey = waiting.DistinctBy(static stored => (stored.Event.Bucket, stored.Event.Key));
-            StoredEvent[] due = [.. firstOfEachKey.Where(stored => _retries.IsDue(stored.Sequence))];
+            StoredEvent[] due = ChooseDue(waiting);
             if (due is [])
                 return setup.Settings.Notifications.FirstRetry;
 
@@ -74,6 +73,15 @@ internal sealed class WebhookGrain(
         return waiting.Count > 0 || hasMore ? _retries.Pause : null;
     }
 
+    /// <summary>Returns each key's oldest event, if it is due. Those that keep failing come last, so they block no others.</summary>
+    private StoredEvent[] ChooseDue(List<StoredEvent> waiting) =>
+    [
+        .. from stored in waiting.DistinctBy(static stored => (stored.Event.Bucket, stored.Event.Key))
+           where _retries.IsDue(stored.Sequence)
+           orderby _retries.CountAttempts(stored.Sequence)
+           select stored,
+    ];
+
     /// <summary>Posts events until the time is up or the target seems to be down. Returns the results of those that were sent.</summary>
     private async Task<IReadOnlyDictionary<long, Attempt>> PostAsync(
         string target, StoredEvent[] events, long started, CancellationToken cancellationToken)
@@ -88,7 +96,7 @@ internal sealed class WebhookGrain(
         {
             Attempt attempt = round[stored.Sequence] = await client.PostAsync(target, stored, stopping);
             metrics.CountWebhookRequest(target, attempt.Result);
-            if (attempt is { IsAccepted: false, RejectsEvent: false })
+            if (attempt.IsOutage)
                 Volatile.Write(ref seemsDown, true);
         }
     }

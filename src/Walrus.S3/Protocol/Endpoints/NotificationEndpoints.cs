@@ -66,10 +66,10 @@ internal sealed class NotificationEndpoints(
     /// <summary>Queues the events that were set aside again.</summary>
     public async Task RetryAsync(S3Request request, string target)
     {
-        Backlog total = await SumBacklogsAsync(request, target);
-        await ChangeEventsAsync(request, target, areSetAside: true, total.SetAside, WebhookTable.MoveEventsAsync);
+        await RequireWebhookAsync(request, target);
+        long queued = await ChangeEventsAsync(request, target, areSetAside: true, WebhookTable.MoveEventsAsync);
         driver.Wake(target);
-        await request.Response.WriteAsJsonAsync(new S3EventCountBody(total.SetAside), S3Json.Default.S3EventCountBody);
+        await request.Response.WriteAsJsonAsync(new S3EventCountBody(queued), S3Json.Default.S3EventCountBody);
     }
 
     /// <summary>Discards the events that were set aside, and on request those that are waiting. It also resets the lost count.</summary>
@@ -78,12 +78,11 @@ internal sealed class NotificationEndpoints(
         if (!bool.TryParse(request.Parameter("waiting") ?? "false", out bool includesWaiting))
             throw S3Exception.InvalidValue("waiting", request.Parameter("waiting"), "true or false");
 
-        Backlog total = await SumBacklogsAsync(request, target);
-        long waiting = includesWaiting ? total.Waiting : 0;
-        await ChangeEventsAsync(request, target, areSetAside: true, total.SetAside, WebhookTable.DeleteEventsAsync);
-        await ChangeEventsAsync(request, target, areSetAside: false, waiting, WebhookTable.DeleteEventsAsync);
+        await RequireWebhookAsync(request, target);
+        long discarded = includesWaiting ? await ChangeEventsAsync(request, target, areSetAside: false, WebhookTable.DeleteEventsAsync) : 0;
+        discarded += await ChangeEventsAsync(request, target, areSetAside: true, WebhookTable.DeleteEventsAsync);
         await catalog.WriteAsync(db => db.ResetLostCount(target), request.Aborted);
-        await request.Response.WriteAsJsonAsync(new S3EventCountBody(total.SetAside + waiting), S3Json.Default.S3EventCountBody);
+        await request.Response.WriteAsJsonAsync(new S3EventCountBody(discarded), S3Json.Default.S3EventCountBody);
     }
 
     private Subscription ReadSubscription(S3Request request)
@@ -123,25 +122,25 @@ internal sealed class NotificationEndpoints(
         }
     }
 
-    private async Task<Backlog> SumBacklogsAsync(S3Request request, string target)
+    private async Task RequireWebhookAsync(S3Request request, string target)
     {
         await catalog.RequireUpgradeAsync("A webhook", request.Aborted);
-        List<Backlog> own = (await catalog.QueryAsync(WebhookTable.ListBacklogsAsync)).FindAll(backlog => backlog.Target == target);
-        if (own is [] && !webhooks.Knows(target))
+        List<Backlog> backlogs = await catalog.QueryAsync(WebhookTable.ListBacklogsAsync);
+        if (!webhooks.Knows(target) && !backlogs.Exists(backlog => backlog.Target == target))
             throw new S3Exception(404, "NoSuchWebhook", $"The server has no webhook named '{target}'.");
-        return new Backlog(target, Bucket: 0, own.Sum(static one => one.Waiting), own.Sum(static one => one.SetAside), Lost: 0);
     }
 
-    /// <summary>Changes the oldest events a page at a time. The count is fixed, so that new events cannot prolong the request.</summary>
-    private async Task ChangeEventsAsync(
-        S3Request request, string target, bool areSetAside, long count, Func<SqlSession, string, long[], bool, Task> change)
+    /// <summary>Changes the events that exist now, a page at a time, and returns their number. Newer events are left alone.</summary>
+    private async Task<long> ChangeEventsAsync(
+        S3Request request, string target, bool areSetAside, Func<SqlSession, string, long[], bool, Task> change)
     {
-        for (long left = count; left > 0; left -= EventsPerPage)
+        (long after, long last, long count) = (0, await catalog.QueryAsync(EventFeedTable.ReadLastSequenceAsync), 0);
+        while (await catalog.QueryAsync(db => db.ListSequencesAsync(target, areSetAside, (after, last), EventsPerPage)) is [_, ..] page)
         {
-            int limit = (int)Math.Min(left, EventsPerPage);
-            await catalog.WriteAsync(
-                async db => await change(db, target, await db.ListSequencesAsync(target, areSetAside, limit), areSetAside),
-                request.Aborted);
+            await catalog.WriteAsync(db => change(db, target, page, areSetAside), request.Aborted);
+            (after, count) = (page[^1], count + page.Length);
         }
+
+        return count;
     }
 }

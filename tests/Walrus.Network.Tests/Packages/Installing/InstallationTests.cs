@@ -15,6 +15,8 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
     private const string AppHostDriver = """
         var api = builder.CreateResourceBuilder<ProjectResource>("api").WithHttpEndpoint();
         gallery.WithEnvironment("Gallery__Gateway", storage.GetEndpoint("http")).WithHttpEndpoint().WithHttpHealthCheck("/");
+        var token = builder.AddParameter("event-token", "secret");
+        photos.WithWebhook(gallery.WithEnvironment("Gallery__EventToken", token).GetEndpoint("http"), "/events", token);
         await using var app = builder.Build();
         using CancellationTokenSource limit = new(TimeSpan.FromMinutes(3));
         await app.StartAsync(limit.Token);

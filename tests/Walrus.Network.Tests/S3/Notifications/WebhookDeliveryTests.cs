@@ -71,32 +71,46 @@ public sealed class WebhookDeliveryTests(Networks networks)
         Assert.Equal(1, (await bucket.UntilDeliveredAsync()).SetAside);
         Assert.Equal((RetrySchedule.MaxRejections + 1, 1), (target.Requests, target.Accepted.Length));
         await Until("the health check reports it", () => bucket.Problems() is ["s3_events_undelivered"]);
-        Assert.Contains("0 waiting, 1 set aside, 0 lost; last error", await RunAsync(network, "status"), StringComparison.Ordinal);
+        Assert.Contains("0 waiting, 1 set aside, 0 lost; last error", await network.RunS3Async("status"), StringComparison.Ordinal);
 
-        Assert.Matches(@"queued\W+1", await RunAsync(network, "webhook", "retry", "inbox"));
+        Assert.Matches(@"queued\W+1", await network.RunS3Async("webhook", "retry", "inbox"));
         await Until("the event is retried", () => target.Requests == 2 * RetrySchedule.MaxRejections + 1);
         await bucket.UntilDeliveredAsync();
-        Assert.Matches(@"discarded\W+1", await RunAsync(network, "webhook", "clear", "inbox"));
+        Assert.Matches(@"discarded\W+1", await network.RunS3Async("webhook", "clear", "inbox"));
         await Until("the problem has ended", () => bucket.Problems() is []);
         Assert.Equal(0, await bucket.CountRowsAsync("webhook_event") + await bucket.CountRowsAsync("webhook_backlog"));
     }
 
-    [Fact]
-    public async Task An_event_that_keeps_failing_delays_only_its_own_key()
+    [Theory, InlineData(500), InlineData(503)]
+    public async Task Events_that_keep_failing_delay_only_their_own_keys(int status)
     {
         using WebhookTarget target = await WebhookTarget.StartAsync();
-        TestBucket bucket = await networks.CreateBucketAsync();
-        await bucket.NotifyAsync(Rule(bucket.AddWebhook(target)));
-        target.StatusOf = static received => (int?)received["size"] == 0 ? 500 : 200;
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, target);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).NotifyAsync(Rule());
+        target.StatusOf = received => (int?)received["size"] == 0 ? status : 200;
 
-        await bucket.PutAsync("stuck", []);
-        await bucket.PutAsync("stuck", [1]);
+        await Task.WhenAll(Enumerable.Range(0, 100).Select(key => bucket.PutAsync($"stuck {key}", [])));
+        await bucket.PutAsync("stuck 0", [1]);
         await bucket.PutAsync("other", [1]);
 
-        await bucket.UntilWebhookAsync("the other key is delivered", static webhook => webhook.Waiting == 2, bucket.Name);
+        await bucket.UntilWebhookAsync("the other key is delivered", static webhook => webhook.Waiting == 101);
         Assert.Equal(["ObjectCreated:Put other"], target.Accepted.Describe());
-        target.StatusOf = static _ => 200;
-        await bucket.UntilDeliveredAsync(bucket.Name);
+    }
+
+    [Fact]
+    public async Task A_webhook_that_a_test_adds_survives_a_restart()
+    {
+        using WebhookTarget target = new();
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await network.S3.AddWebhookAsync(bucket.Name, target.Url);
+        await bucket.PutAsync("key", [1]);
+
+        await network.KillSiloAsync(0);
+        await target.SetModeAsync(TargetMode.Responding);
+        await network.RestartSiloAsync(0);
+
+        Assert.Equal(["ObjectCreated:Put key"], (await target.WaitForAsync(1)).Describe());
     }
 
     [Fact]
@@ -139,21 +153,10 @@ public sealed class WebhookDeliveryTests(Networks networks)
         Assert.True(entry.IsAtRisk);
         await Until("the metrics count the loss", async () => (await network.Gateway.GetStringAsync("/metrics")).Split('\n').Any(IsLoss));
 
-        Assert.Matches(@"discarded\W+6", await RunAsync(network, "webhook", "clear", "inbox", "--waiting"));
+        Assert.Matches(@"discarded\W+6", await network.RunS3Async("webhook", "clear", "inbox", "--waiting"));
         Assert.Equal("0 waiting, 0 set aside, 0 lost", (await busy.GetWebhookAsync()).DescribeBacklog());
 
         static bool IsLoss(string line) => line.StartsWith("walrus_s3_webhook_events{", StringComparison.Ordinal)
             && line.Contains("state=\"lost\"", StringComparison.Ordinal) && line.Contains("} 3", StringComparison.Ordinal);
-    }
-
-    private static async Task<string> RunAsync(WalrusNetwork network, params string[] arguments)
-    {
-        using DataFolder data = new();
-        string endpoint = (await network.ListenAsync()).S3.GetLeftPart(UriPartial.Authority);
-        string key = $"AWS_ACCESS_KEY_ID={network.S3.AccessKey}\nAWS_SECRET_ACCESS_KEY={network.S3.SecretKey}";
-        await File.WriteAllTextAsync(Path.Combine(data.Path, "s3.env"), $"AWS_ENDPOINT_URL={endpoint}\n{key}\nAWS_REGION=us-east-1\n");
-        var run = await S3Run.OfAsync([.. arguments, "--data", data.Path]);
-        Assert.True(run.ExitCode == 0, $"{run}");
-        return run.Out;
     }
 }

@@ -2,8 +2,10 @@ using System.Net;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Amazon.S3.Util;
+using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
+using Walrus.S3.Notifications;
 using Walrus.S3.Tests.Maintenance;
 using Walrus.Support.Servers;
 using Walrus.Testing;
@@ -181,6 +183,8 @@ public sealed class WebhookEventTests(Networks networks)
         TestBucket plain = await TestBucket.CreateAsync(network, "plain"), other = await TestBucket.CreateAsync(network, "other");
         await other.NotifyAsync(Rule());
         await using WalrusBucketWatcher watcher = await network.S3.WatchAsync("other");
+        Subscription ofStranger = new(plain.Service<AccessKeys>().Root with { User = "stranger", IsRoot = false }, null, EventFilter.All);
+        using EventListener listener = await plain.Service<EventFeed>().ListenAsync(ofStranger, default);
 
         await plain.PutAsync("key", [1]);
         await plain.DeleteAsync("key");

@@ -77,7 +77,7 @@ public abstract class NotificationClients(Place place) : IAsyncLifetime
         mc rm "s3/$BUCKET/$key"
         eventually '[ ! -e "copy/$key" ] && ! mc stat "s3/$BUCKET-copy/$key" >/dev/null 2>&1'
         eventually 'grep -F "$key" watched | grep -q s3:ObjectRemoved:Delete'
-        grep -F "$key" everything | grep s3:ObjectCreated:Put
+        eventually 'grep -F "$key" everything | grep -q s3:ObjectCreated:Put'
         if grep '"status":"error"' watched everything; then exit 1; fi
 
         node "$here/notifications.cjs" listen
