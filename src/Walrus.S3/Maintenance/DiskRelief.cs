@@ -71,7 +71,7 @@ internal sealed class DiskRelief(
     /// <summary>Clears the health problem in this process, because another process takes over the work.</summary>
     public void HandOver() => health.Report(Full, null);
 
-    private static bool IsDiskFull(NodeUploadResult node) =>
+    public static bool IsDiskFull(NodeUploadResult node) =>
         node.Failure is StorageNodeRefusedException { Envelope: { } envelope } && StorageNodeReasons.SaysDiskFull(envelope);
 
     private static bool IsForLackOfSpace(Exception failure)

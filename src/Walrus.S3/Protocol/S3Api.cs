@@ -191,6 +191,9 @@ internal sealed partial class S3Api(
             S3Exception.ServiceUnavailable($"The network does not hold this object: {failure.Message}."),
         BlobUnavailableException => S3Exception.ServiceUnavailable($"Too few storage nodes respond. {failure.Message}"),
         SpoolFullException => S3Exception.SlowDown($"The server has no room for this upload: {failure.Message}."),
+        InsufficientConfirmationsException upload when upload.Nodes.Any(DiskRelief.IsDiskFull) => S3Exception.SlowDown(
+            "The disks of storage nodes are full. Delete objects, free some space, or add a disk with --disks. "
+            + "`walrus status` shows which disks are full."),
         InsufficientConfirmationsException => S3Exception.SlowDown("Too few storage nodes have confirmed the upload."),
         RefusalException or MemoryBudgetException or ReadsPausedException or LedgerRefusedException or LedgerSilentException
             or LedgerBehindException => S3Exception.SlowDown($"{failure.Message.TrimEnd('.')}."),

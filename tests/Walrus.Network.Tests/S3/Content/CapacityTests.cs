@@ -43,7 +43,8 @@ public sealed class CapacityTests(Networks networks)
         // Now not even a snapshot fits, and the last snapshot references every blob.
         await network.Holder.SubmitAsync(
             new ReserveSpace(network.Ledger.Read(static machine => machine.TotalCapacity - machine.UsedCapacity), 9));
-        (await bucket.SendAsync("PUT more", TestBucket.Bytes(300_000))).Is("403 QuotaExceeded");
+        Reply refused = await bucket.SendAsync("PUT more", TestBucket.Bytes(300_000));
+        Assert.Contains("--capacity", refused.Is("403 QuotaExceeded").Text, StringComparison.Ordinal);
         await bucket.WaitAsync(minutes: 1);
         Assert.Equal(["s3_network_full"], bucket.Problems());
 

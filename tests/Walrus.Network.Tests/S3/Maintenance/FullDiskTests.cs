@@ -55,6 +55,22 @@ public sealed class FullDiskTests
         Assert.DoesNotContain("s3_disks_full", bucket.Problems());
     }
 
+    [Theory]
+    [InlineData("full", NoSpaceLeft, "The disks of storage nodes are full.")]
+    [InlineData("compact", NoSpaceLeft, "add a disk with --disks")]
+    [InlineData("full", InputOutputError, "Too few storage nodes have confirmed")]
+    public async Task A_refused_upload_says_whether_the_disks_are_full(string encoding, int error, string expected)
+    {
+        await using WalrusNetwork network = await StartAsync();
+        TestBucket bucket = await network.CreateBucketAsync("bucket", encoding);
+        await bucket.PutAsync("first", Content);
+
+        SetError(network, new IOException("The disk takes no writes.", error));
+        Reply refused = await bucket.SendAsync("PUT second", Content);
+
+        Assert.Contains(expected, refused.Is("503 SlowDown").Text, StringComparison.Ordinal);
+    }
+
     private static Task<WalrusNetwork> StartAsync() => WalrusNetwork.StartAsync(
         new() { Nodes = 4, Epoch = TimeSpan.FromDays(30), CreateStore = DispatchProxy.Create<ISliverStore, RefusingStore> });
 
