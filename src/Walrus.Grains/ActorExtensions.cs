@@ -246,7 +246,7 @@ public static class ActorExtensions
         services.AddPlacementDirector<SiloPinned, SiloPinnedDirector>();
         // A host that knows the process's roles replaces this default.
         services.AddSingleton(new ProcessIdentity(Environment.MachineName, Roles: [], Accounts: new Dictionary<string, Address>()));
-        services.AddSingleton<ProcessReporter>();
+        services.AddSingleton<ProcessReporter>().AddSingleton<SpaceMeter>();
         services.AddSingleton<CommitteeProbe>();
         services.AddSingleton<NetworkSurvey>().AddSingleton<LayoutMonitor>();
     }

@@ -76,6 +76,8 @@ internal static class StatusCommand
             .Add("database", ledger.DescribeDatabase())
             .Add("capacity", $"{HumanText.Size(used)} of {HumanText.Size(total)} sold ({(total == 0 ? 0 : (UInt128)used * 100 / total)}%)")
             .Add("stored", status.Encodings?.Describe(static bytes => HumanText.Size(bytes)))
+            .Add("on disk", status.OnDisk?.Describe(static bytes => HumanText.Size(bytes)))
+            .Add("room", status.Room is { } room ? $"about {room.Describe(static bytes => HumanText.Size(bytes))}" : null)
             .Add("challenges", status.NoChallenges)
             .WriteText(output);
 

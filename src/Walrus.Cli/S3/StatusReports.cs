@@ -62,6 +62,7 @@ internal static class StatusReports
         {
             text.Add("in full blobs", Size(Sum(static bucket => bucket.Space?.FullBytes)))
                 .Add("in compact blobs", Size(Sum(static bucket => bucket.Space?.CompactBytes)))
+                .Add("on disk", status.DiskBytes is { } onDisk ? $"about {Size(onDisk)}" : null)
                 .Add("capacity charged", Size(Sum(static bucket => bucket.Space?.ChargedBytes)))
                 .Add("about to be freed", Size(freeing));
         }

@@ -20,7 +20,11 @@ internal sealed record NetworkStatusBody(
     [AlwaysSent, Description("What runs out, the most urgent first.")] OutlookBody[]? Outlook = null,
     [OmitNull, Description("How many more disks with slivers may fail. A node whose disks are unknown counts as one disk.")]
     ToleranceBody? DiskTolerance = null,
-    [AlwaysSent, Description("The certified blobs in each encoding.")] EncodingsBody? Encodings = null)
+    [AlwaysSent, Description("The certified blobs in each encoding.")] EncodingsBody? Encodings = null,
+    [OmitNull, Description("The space that blobs take on the nodes of the answering gateway's cluster. Absent if it has none.")]
+    OnDiskBody? OnDisk = null,
+    [AlwaysSent, Description("About how much more fits in the capacity and on this cluster's disks, before encoding.")]
+    RoomBody? Room = null)
 {
     public const string Healthy = "Healthy", Degraded = "Degraded", Unhealthy = "Unhealthy";
     private const string Statuses = """{"enum":["Healthy","Degraded","Unhealthy"]}""";
@@ -171,7 +175,8 @@ internal sealed record ProcessStatusBody(
     [OmitNull, Description("Sent only between processes. The network's outlook includes these entries.")] OutlookBody[]? Outlook = null,
     [OmitNull, Description("Absent if it runs without --disks.")] DiskBody[]? Disks = null,
     [OmitNull, Description("Sent only between processes, for the disk tolerance.")] NodeDeviceBody[]? Devices = null,
-    [OmitNull, Description("The ids of some blobs that its nodes cannot recover.")] string[]? UnreadableBlobs = null)
+    [OmitNull, Description("The ids of some blobs that its nodes cannot recover.")] string[]? UnreadableBlobs = null,
+    [OmitNull, Description("Sent only between processes, for the network's disk usage and room.")] ProcessSpaceBody? Space = null)
 {
     public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
 }

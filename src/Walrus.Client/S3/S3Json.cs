@@ -50,6 +50,9 @@ internal sealed record S3StatusBody(
     /// <summary>The capacity of the blobs that are about to be deleted.</summary>
     public long? FreeingBytes { get; init; }
 
+    /// <summary>An estimate of the space that the listed buckets take on the disks of all nodes.</summary>
+    public long? DiskBytes { get; init; }
+
     public S3RoomBody? Room { get; init; }
 
     public S3WebhookBody[]? Webhooks { get; init; }

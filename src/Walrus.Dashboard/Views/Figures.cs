@@ -17,6 +17,7 @@ public sealed record Figure(string Name, string Value, string Note, string? Exac
 public static class Figures
 {
     private const string NoGateway = "no gateway here";
+    private const string StoredHelp = "The total size of all certified blobs, as users uploaded them";
     private const string ErrorsHelp = "Requests to this process's gateway and S3 that failed with a server error";
 
     /// <summary>Returns the figures for the overview page.</summary>
@@ -26,9 +27,7 @@ public static class Figures
         LedgerFacts ledger = moment.Ledger;
         return
         [
-            new(
-                "Stored data", moment.UserBytes is { } bytes ? Words.Bytes(bytes) : "–", "before encoding",
-                "The total size of all certified blobs, as users uploaded them"),
+            Stored(moment),
             new("Blobs", Words.Number(ledger.Blobs), "certified", "Blobs that a quorum of the nodes has confirmed"),
             new(
                 "Encoded", Words.Bytes(ledger.Buckets[0].UsedCapacity), $"of {Words.Bytes(ledger.Capacity)}",
@@ -38,6 +37,19 @@ public static class Figures
             Rate(moment, "Writes", moment.Traffic?.Writes),
             moment.HasTraffic ? Errors(moment.CountErrors(NetworkTrends.RecentSpan)) : new("Errors", "–", NoGateway),
         ];
+    }
+
+    private static Figure Stored(NetworkMoment moment)
+    {
+        string value = moment.UserBytes is { } bytes ? Words.Bytes(bytes) : "–";
+        Figure stored = new("Stored data", value, "before encoding", StoredHelp);
+        if (moment.Room is not { } room)
+            return stored;
+        return stored with
+        {
+            Note = $"about {Words.Bytes(room.FullBytes)} more fits",
+            Exact = $"{StoredHelp}. There is room for about {room.Describe(static bytes => Words.Bytes(bytes))}.",
+        };
     }
 
     private static Figure Errors(long count) =>

@@ -18,6 +18,9 @@ public sealed record NetworkMoment
     /// <summary>The sold capacity that holds no blob, and that S3 will reuse.</summary>
     internal ulong ReusableBytes { get; init; }
 
+    /// <summary>About how much more fits, or null until the cluster has been queried.</summary>
+    internal RoomBody? Room { get; init; }
+
     /// <summary>The latest probe results; null until the first round ends.</summary>
     public ImmutableDictionary<ObjectId, NodeSign>? Nodes { get; init; }
 

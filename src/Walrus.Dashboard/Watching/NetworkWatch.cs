@@ -182,6 +182,7 @@ public sealed partial class NetworkWatch(
             ReusableBytes = replica.Read(machine => machine.CountReusableBytes(Names?.S3Account)),
             Outlook = Status is null ? [] : status?.Outlook,
             Problems = [.. from process in processes from problem in process.Problems select problem.Name],
+            Room = status?.Room,
             DiskTolerance = status?.DiskTolerance,
             History = _history,
             Trouble = replica.Trouble,

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
+using Walrus.Grains.Nodes;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Storage.Devices;
@@ -44,18 +45,26 @@ internal static class DiskServices
             tenants.ToDictionary(static tenant => tenant, tenant => DeviceOf(hardware.FindMount(tenant.Part.Folder)));
         return new DiskReport(
             () => [.. from tenant in tenants where tenant.IsInService select new NodeDeviceBody(tenant.Node, devices[tenant], Host)],
-            () => [.. disks.All.Select(Describe)]);
+            () => [.. disks.All.Select(Describe)],
+            () => disks.All.Where(TakesBlobs).DistinctBy(static disk => disk.Mount!.FileSystem).Sum(static disk => disk.Space.Free));
+
+        static bool TakesBlobs(Disk disk) => disk.Tenants.Exists(static tenant => tenant.IsInService && !tenant.Part.IsLeaving);
     }
 
     private static DiskReport ReportOnDataFolder(ServerOptions options, ProcessParts parts)
     {
-        NodeDeviceBody[] devices =
+        (LocalNode Node, Mount Mount)[] placed =
         [
             .. from hosted in parts.Nodes
-               let mount = options.Hardware.FindMount(StorageFactory.SliverFolder(options, hosted.Node.Name))
-               select new NodeDeviceBody(hosted.Node.Name, DeviceOf(mount), Host),
+               select (hosted.Node, options.Hardware.FindMount(StorageFactory.SliverFolder(options, hosted.Node.Name))),
         ];
-        return new DiskReport(() => devices, static () => null);
+        NodeDeviceBody[] devices = [.. placed.Select(static entry => new NodeDeviceBody(entry.Node.Name, DeviceOf(entry.Mount), Host))];
+        DriveInfo?[] drives = [.. placed.DistinctBy(static entry => entry.Mount.FileSystem).Select(static entry => entry.Node.Disk)];
+        return new DiskReport(() => devices, static () => null, MeasureFreeBytes);
+
+        long? MeasureFreeBytes() => Array.TrueForAll(drives, static drive => drive is { IsReady: true })
+            ? drives.Sum(static drive => drive!.AvailableFreeSpace)
+            : null;
     }
 
     private static DiskBody Describe(Disk disk)

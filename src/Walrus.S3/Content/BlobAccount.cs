@@ -56,6 +56,8 @@ internal sealed partial class BlobAccount(
     /// <summary>The encoded bytes that deleted blobs have left behind. The ledger counts them as sold, but S3 reuses them.</summary>
     public long SpareBytes => long.CreateSaturating(replica.Read(machine => machine.CountReusableBytes(Address)));
 
+    public int CommitteeSize => replica.Read(static machine => machine.CurrentCommittee.Members.Count);
+
     public string CapacityRemedy => replica.Read(static machine => machine.AdviseOnCapacity());
 
     private LedgerPrices Prices => replica.Read(static machine => machine.Prices);

@@ -1,5 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.S3.Model;
 
@@ -46,8 +47,17 @@ internal sealed class BlobSizes
     /// <summary>Returns the size below which a blob is worth merging. The slivers of a larger blob are over 75 % of its charge.</summary>
     public long SmallBytes(BucketEncoding encoding) => Math.Min(MetadataCost(encoding) * 7 / 2, ExtentBytes(encoding) / 2);
 
-    public long EncodedLength(long length, BucketEncoding encoding) =>
-        Parameters.EncodedLength(length, encoding == BucketEncoding.Compact ? EncodingType.Compact : EncodingType.RS2);
+    public static EncodingType TypeOf(BucketEncoding encoding) =>
+        encoding == BucketEncoding.Compact ? EncodingType.Compact : EncodingType.RS2;
+
+    public long EncodedLength(long length, BucketEncoding encoding) => Parameters.EncodedLength(length, TypeOf(encoding));
+
+    /// <summary>Estimates the disk space of some blobs. Their metadata is charged for each shard, but each node stores it once.</summary>
+    public long DiskBytes(long contentBytes, long blobs, BucketEncoding encoding, int nodes)
+    {
+        long metadata = EncodedLength(0, encoding) / Parameters.Shards;
+        return (long)(contentBytes * SpaceMeter.ExpansionOf(Parameters, TypeOf(encoding))) + blobs * nodes * metadata;
+    }
 
     /// <summary>Returns the number of storage units that a body of the given length needs.</summary>
     public long UnitsFor(long length, BucketEncoding encoding = BucketEncoding.Full)

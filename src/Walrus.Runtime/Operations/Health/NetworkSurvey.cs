@@ -85,7 +85,20 @@ internal sealed class NetworkSurvey(
                 new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes, processes,
                 ShardWarnings.Of(machine), Encodings: machine.DescribeEncodings());
         });
-        return AddOutlook(DiscountUnreadable(AddDiskTolerance(status)), probed);
+        return AddOutlook(DiscountUnreadable(AddDiskTolerance(AddSpace(status))), probed);
+    }
+
+    private NetworkStatusBody AddSpace(NetworkStatusBody status)
+    {
+        ProcessSpaceBody[] measured = [.. status.Processes.Select(static process => process.Space).OfType<ProcessSpaceBody>()];
+        ulong bytes = (ulong)measured.Sum(static space => (decimal)space.Used.Bytes.Value);
+        FundsBody? s3 = status.Processes.SelectMany(static process => process.Funds).FirstOrDefault(static funds => funds.Account == "s3");
+        return status with
+        {
+            OnDisk = measured is [] ? null : new OnDiskBody(bytes, measured.Sum(static space => space.Used.Nodes)),
+            Room = replica.Read(machine => SpaceMeter.EstimateRoom(machine, measured, s3?.Address)),
+            Processes = [.. status.Processes.Select(static process => process with { Space = null })],
+        };
     }
 
     /// <summary>

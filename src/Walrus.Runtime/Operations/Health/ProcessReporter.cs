@@ -14,14 +14,14 @@ namespace Walrus.Grains.Health;
 internal sealed record ProcessIdentity(string Name, string[] Roles, IReadOnlyDictionary<string, Address> Accounts);
 
 /// <summary>Describes the disks of this process's nodes, without waiting for any of them.</summary>
-internal sealed record DiskReport(Func<NodeDeviceBody[]> ListDevices, Func<DiskBody[]?> ListDisks);
+internal sealed record DiskReport(Func<NodeDeviceBody[]> ListDevices, Func<DiskBody[]?> ListDisks, Func<long?> MeasureFreeBytes);
 
 /// <summary>Lists examples of the blobs that this process's nodes cannot recover.</summary>
 internal sealed record LossReport(Func<BlobId[]> ListBlobs);
 
 /// <summary>Describes this process.</summary>
 internal sealed class ProcessReporter(
-    ProcessIdentity identity, HealthRegistry registry, LedgerReplica replica, NetworkClock clock,
+    ProcessIdentity identity, HealthRegistry registry, LedgerReplica replica, NetworkClock clock, SpaceMeter meter,
     JobRegistry? jobs = null, OutlookRegistry? outlook = null, DiskReport? disks = null, LossReport? losses = null)
 {
     public ProcessStatusBody Report()
@@ -32,13 +32,14 @@ internal sealed class ProcessReporter(
         OutlookBody[]? entries = outlook?.Describe();
         DiskBody[]? listed = disks?.ListDisks();
         NodeDeviceBody[]? devices = disks?.ListDevices();
+        ProcessSpaceBody? space = meter.Measure();
         bool hasLosses = problems.Any(static problem => problem.Name == NetworkSurvey.BlobsUnreadable.Name);
         string[]? unreadable = hasLosses ? losses?.ListBlobs().Select(static blob => blob.ToString()).ToArray() : null;
         return replica.Read(machine => new ProcessStatusBody(
             identity.Name, Answers: true, identity.Roles, replica.IsLed, machine.Head.Height,
             [.. identity.Accounts.Select(account =>
                 new FundsBody(account.Key, account.Value, machine.FindAccount(account.Value)?.Balance ?? 0))],
-            problems, running, entries, listed, devices, unreadable));
+            problems, running, entries, listed, devices, unreadable, space));
     }
 
     private JobBody Describe(JobStatus job)

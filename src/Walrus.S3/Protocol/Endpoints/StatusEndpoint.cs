@@ -1,5 +1,7 @@
 using Microsoft.AspNetCore.Http;
+using Walrus.Client.Json;
 using Walrus.Client.S3;
+using Walrus.Grains.Health;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
@@ -11,7 +13,8 @@ namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Serves <c>GET /_walrus/status</c>: what the caller's buckets hold, what they cost, and how much more fits.</summary>
 internal sealed class StatusEndpoint(
-    S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, CompactStores compact, WebhookMonitor webhooks)
+    S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, CompactStores compact, SpaceMeter meter,
+    WebhookMonitor webhooks)
 {
     public async Task GetAsync(S3Request request)
     {
@@ -46,6 +49,7 @@ internal sealed class StatusEndpoint(
             FreeBytes = unsold,
             ReusableBytes = spare,
             FreeingBytes = freeing,
+            DiskBytes = spaceByBucket is null ? null : EstimateDiskBytes(own.Keys.SelectMany(bucket => spaceByBucket[bucket])),
             Room = EstimateRoom((double)unsold + spare + (freeing ?? 0)),
             Webhooks = space is null ? null : await webhooks.ReadAsync(db, includes: bucket => isRoot || own.ContainsKey(bucket)),
         };
@@ -75,13 +79,26 @@ internal sealed class StatusEndpoint(
         long SumLive(Func<SpaceRow, bool> counts) => space.Where(counts).Sum(static group => group.Live);
     }
 
-    /// <summary>Estimates the bytes of large objects that fit. During a fallback, compact buckets get full blobs too.</summary>
+    private long EstimateDiskBytes(IEnumerable<SpaceRow> groups)
+    {
+        int nodes = account.CommitteeSize;
+        return groups.Sum(group => IsReleased(group) ? 0 : sizes.DiskBytes(group.Live, group.Blobs, group.Encoding, nodes));
+    }
+
+    /// <summary>
+    /// Estimates the bytes of large objects that fit in the capacity and on this process's disks. During a fallback, compact buckets get
+    /// full blobs too.
+    /// </summary>
     private S3RoomBody EstimateRoom(double capacity)
     {
         BucketEncoding ofCompactBuckets = compact.FallbackCause is null ? BucketEncoding.Compact : BucketEncoding.Full;
+        ProcessSpaceBody[] measured = meter.Measure() is { } local ? [local] : [];
         return new S3RoomBody(Fit(BucketEncoding.Full), Fit(ofCompactBuckets));
 
-        long Fit(BucketEncoding encoding) =>
-            (long)(capacity * sizes.ExtentBytes(encoding) / sizes.EncodedLength(sizes.ExtentBytes(encoding), encoding));
+        long Fit(BucketEncoding encoding)
+        {
+            double bytes = Math.Min(capacity, SpaceMeter.FindDiskLimit(measured, sizes.Parameters.Shards, BlobSizes.TypeOf(encoding)));
+            return (long)(bytes * sizes.ExtentBytes(encoding) / sizes.EncodedLength(sizes.ExtentBytes(encoding), encoding));
+        }
     }
 }

@@ -49,6 +49,23 @@ public sealed class BucketEncodingTests(LiveNetwork live) : PageContext(live)
         Assert.Equal("0", view.Find($"{Card} progress").GetAttribute("value"));
     }
 
+    [Fact]
+    public async Task The_space_card_shows_the_stored_bytes_their_size_on_disk_and_the_room_for_each_encoding()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4 });
+        await network.S3.CreateCompactBucketAsync("photos");
+        S3Session session = await SignInAsync(network);
+        await session.Client.CallAsync(new(HttpMethod.Put, "photos", "a") { Body = new byte[1 << 20] }, CancellationToken.None);
+        await session.RefreshAsync(CancellationToken.None);
+
+        IRenderedComponent<BucketSpace> card = await ShowAsync<BucketSpace>(until: "dl");
+
+        string[] values = [.. card.FindAll("dd").Select(static value => value.TextContent)];
+        Assert.Matches(@"^1(\.0+)? MiB in 1 object$", values[0]);
+        Assert.Matches(@"^1\.4\d* MiB", values[1]);
+        Assert.All(values[2..], static room => Assert.Matches(@"^\d.* more in \w+ buckets$", room));
+    }
+
     private async Task<S3Session> SignInAsync(WalrusNetwork network)
     {
         Services.AddSingleton(new DashboardOptions(GatewayPort: null) { S3 = new((await network.ListenAsync()).S3) });

@@ -67,6 +67,15 @@ public sealed class ChartsTests : BunitContext
     }
 
     [Fact]
+    public void The_figure_of_the_stored_data_says_how_much_more_fits()
+    {
+        Figure stored = Figures.Of(After(samples: 1) with { Room = new(FullBytes: 2UL << 30, CompactBytes: 6UL << 30) })[0];
+
+        Assert.Matches(@"^about 2(\.0+)? GiB more fits$", stored.Note);
+        Assert.Matches(@"or 6(\.0+)? GiB in compact ones\.$", stored.Exact);
+    }
+
+    [Fact]
     public void Server_errors_are_counted_for_an_hour_and_alert_for_five_minutes()
     {
         NetworkMoment moment = After(samples: 100);

@@ -1,0 +1,69 @@
+using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Outlook;
+using Walrus.Ledger;
+using Walrus.Ledger.Committees;
+
+namespace Walrus.Grains.Health;
+
+/// <summary>Measures the disk space of this process's nodes, and estimates how much more the network can store.</summary>
+internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskReport? disks = null)
+{
+    /// <summary>Returns the bytes of slivers that each byte of a large blob takes.</summary>
+    public static double ExpansionOf(RedStuffParameters code, EncodingType type) =>
+        (double)code.Shards / code.SecondarySymbols + (type == EncodingType.Compact ? 0 : (double)code.Shards / code.PrimarySymbols);
+
+    /// <summary>
+    /// Returns the encoded bytes that fit on the disks. A full blob needs a quorum of the shards, and a compact blob needs all of them.
+    /// Shards that none of these processes holds set no limit.
+    /// </summary>
+    public static double FindDiskLimit(IEnumerable<ProcessSpaceBody> processes, int shards, EncodingType type)
+    {
+        var limits = from process in processes
+                     where process is { Shards: > 0, FreeBytes: not null }
+                     let bytes = (double)process.FreeBytes!.Value * shards / process.Shards
+                     orderby bytes
+                     select (process.Shards, Bytes: bytes);
+        int fullShards = 0;
+        foreach ((int held, double bytes) in limits)
+        {
+            fullShards += held;
+            if (type == EncodingType.Compact || !ShardWeights.IsQuorum(shards - fullShards, shards))
+                return bytes;
+        }
+
+        return double.PositiveInfinity;
+    }
+
+    /// <summary>Estimates how much more fits in both the capacity and the disks.</summary>
+    public static RoomBody EstimateRoom(LedgerMachine machine, ProcessSpaceBody[] processes, Address? s3)
+    {
+        RedStuffParameters code = new(machine.Genesis.Shards);
+        ulong unsold = machine.CapacityForSale - Math.Min(machine.UsedCapacity, machine.CapacityForSale);
+        double capacity = (double)unsold + machine.CountReusableBytes(s3);
+        return machine.ExplainNoCompactBlobs() is null
+            ? new RoomBody(Fit(EncodingType.RS2), Fit(EncodingType.Compact))
+            : new RoomBody(Fit(EncodingType.RS2));
+
+        ulong Fit(EncodingType type) => (ulong)(Math.Min(capacity, FindDiskLimit(processes, code.Shards, type)) / ExpansionOf(code, type));
+    }
+
+    /// <summary>Returns null if this process has no nodes.</summary>
+    public ProcessSpaceBody? Measure()
+    {
+        IReadOnlyList<LocalNode> local = nodes.All;
+        if (local is [])
+            return null;
+        long stored = local.Sum(static node => node.Store.GetStatistics().StoredBytes);
+        int shards = replica.Read(machine => machine.CurrentCommittee.Members
+            .Where(member => IsLocal(machine.FindNode(member.Node)!))
+            .Sum(static member => member.Weight));
+        ProcessSpaceBody space = new(new OnDiskBody((ulong)stored, local.Count), shards);
+        return disks?.MeasureFreeBytes() is { } free ? space with { FreeBytes = (ulong)free } : space;
+
+        bool IsLocal(StorageNode member) => local.Any(node => node.Name == member.Name && node.Account.Address == member.Account);
+    }
+}

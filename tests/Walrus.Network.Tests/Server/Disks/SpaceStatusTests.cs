@@ -1,0 +1,73 @@
+using Walrus.Client.Json;
+using Walrus.Client.S3;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Health;
+using Walrus.Server.Tests.Backups;
+using Walrus.Support.Stores;
+
+namespace Walrus.Server.Tests.Disks;
+
+/// <summary>Tests that the status says how much is stored, what it takes on disk, and about how much more fits.</summary>
+public sealed class SpaceStatusTests
+{
+    // With 10 shards, a full blob takes 110/28 times its size.
+    private const double Expansion = 110.0 / 28;
+    private const int Size = 1_500_000;
+
+    [Fact]
+    public async Task Both_commands_show_the_stored_bytes_their_size_on_disk_and_the_room_in_the_capacity()
+    {
+        await using BackupNetwork network = new();
+        network.Options.AddRange(["--capacity", "20MiB", "--s3-buckets", "files"]);
+        await network.StartAsync();
+        await network.PutAsync("/files/a", Bytes.Random(1, Size));
+
+        NetworkStatusBody status = await network.Gateway.WaitForAsync(
+            "all nodes have the object", static status => (ulong)status.OnDisk!.Bytes >= Size * Expansion);
+        S3StatusBody s3 = await network.Management.GetStatusAsync(CancellationToken.None);
+
+        double room = ((ulong)status.Capacity.TotalBytes - (ulong)status.Capacity.UsedBytes) / Expansion;
+        Assert.Equal(1, (ulong)status.Room!.FullBytes / room, tolerance: 0.05);
+        Assert.Equal(1, s3.Room!.FullBytes / room, tolerance: 0.05);
+        Assert.Equal(1, (double)s3.DiskBytes! / (ulong)status.OnDisk!.Bytes, tolerance: 0.1);
+        Assert.Matches(
+            @"\nstored +1\.4\d MiB .*\non disk +[\d.]+ MiB on 4 nodes\n"
+            + @"room +about [\d.]+ MiB in full blobs, or [\d.]+ MiB in compact ones\n",
+            await network.Gateway.PrintStatusAsync());
+        Assert.Matches(
+            @"(?s)\nobjects +1 \(1\.4\d* MiB\)\n.*\non disk +about 5\.6\d* MiB\n.*\nroom for about +[\d.]+ MiB in full buckets",
+            (await HostedCommand.RunAsync("s3", "status", "--data", network.Data)).Out);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_room_is_limited_by_the_disks_if_the_capacity_is_larger(bool listsDisks)
+    {
+        await using BackupNetwork network = new();
+        network.Options.AddRange(["--capacity", "1024TiB"]);
+        if (listsDisks)
+            network.Options.AddRange(["--disks", Directory.CreateDirectory(network.PathOf("disk")).FullName]);
+        await network.StartAsync();
+
+        NetworkStatusBody status = await network.Gateway.WaitForAsync("there is room", static status => (ulong)status.Room!.FullBytes > 0);
+        S3StatusBody s3 = await network.Management.GetStatusAsync(CancellationToken.None);
+
+        long most = (long)(new DriveInfo(network.Data).TotalSize / Expansion);
+        Assert.InRange((long)(ulong)status.Room!.FullBytes, 1, most);
+        Assert.InRange(s3.Room!.FullBytes, 1, most);
+    }
+
+    [Theory]
+    [InlineData(EncodingType.RS2, 1, double.PositiveInfinity)]
+    [InlineData(EncodingType.RS2, 4, 2000)]
+    [InlineData(EncodingType.Compact, 1, 1000)]
+    public void Full_blobs_need_room_on_a_quorum_of_the_shards_and_compact_blobs_on_all(EncodingType type, int measured, double expected)
+    {
+        IEnumerable<ProcessSpaceBody> processes =
+            from number in Enumerable.Range(1, measured)
+            select new ProcessSpaceBody(new OnDiskBody(0UL, Nodes: 1), Shards: 2, FreeBytes: (ulong)number * 200);
+
+        Assert.Equal(expected, SpaceMeter.FindDiskLimit(processes.Reverse(), shards: 10, type));
+    }
+}
