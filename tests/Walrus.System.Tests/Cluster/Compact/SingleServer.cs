@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Security.Cryptography;
 using Walrus.Client.S3;
+using Walrus.Support.Servers;
 
 namespace Walrus.Cluster.Tests.Compact;
 
@@ -53,6 +54,11 @@ internal sealed class SingleServer : IAsyncDisposable
         Assert.True(exitCode == 0, output);
         return output;
     }
+
+    /// <summary>Runs <c>backup</c> or <c>restore</c> with the server of any release.</summary>
+    public Task<string> RunWithAsync(string assembly, string command, string[] options) =>
+        ServerProcess.RunAsync(
+            "dotnet", [Path.Combine(AppContext.BaseDirectory, assembly), command, PathOf("backup.zip"), .. Arguments, .. options]);
 
     public async ValueTask DisposeAsync()
     {

@@ -86,6 +86,12 @@ internal sealed class TrackedBucket(string name, S3Client client, ITestOutputHel
         Versions.Add(new(key, completed.Headers["x-amz-version-id"], ReadField(completed, "ETag"), SHA256.HashData(content)));
     }
 
+    public async Task DeleteAsync(StoredVersion version)
+    {
+        await Client.CallAsync(new(HttpMethod.Delete, name, version.Key) { Query = { ["versionId"] = version.Id } }, Stop);
+        Versions.Remove(version);
+    }
+
     public async Task<string[]> ListBlobsAsync(StoredVersion version) =>
         (await Client.GetPlacementAsync(name, version.Key, version.Id, Stop)).BlobIds;
 
