@@ -61,7 +61,7 @@ public enum Suite
     /// <summary>Tests of S3 while processes are killed, and over many epochs.</summary>
     S3Faults,
 
-    /// <summary>Tests of compact buckets through conversions, restarts and the upgrade from release 1.2.</summary>
+    /// <summary>Tests of compact buckets through conversions, restarts and upgrades, and of the space that real tools take.</summary>
     Compact,
 
     /// <summary>Tests that restore a backup after data loss or an intrusion.</summary>

@@ -23,8 +23,10 @@ packages_of() {
     Compose) echo /usr/bin/docker-compose=docker-compose ;;
     Emulators) echo /usr/lib/wine/wine64=wine64 /usr/bin/wine=wine /usr/bin/qemu-aarch64=qemu-user ;;
     Faketime) echo "/usr/lib/$(uname -m)-linux-gnu/faketime/libfaketimeMT.so.1=libfaketime" ;;
+    Litestream) echo /usr/bin/sqlite3=sqlite3 ;;
     NetlifyRedirector) ;;
     Nginx) echo /usr/sbin/nginx=nginx-light ;;
+    PgBackRest) echo /usr/bin/pgbackrest=pgbackrest ;;
     PgBouncer) echo /usr/sbin/pgbouncer=pgbouncer ;;
     Postgres) echo '/usr/lib/postgresql/*/bin/initdb=postgresql' ;;
     Promtool) echo /usr/bin/promtool=prometheus ;;
@@ -62,6 +64,7 @@ fetch() {
       # s3fs pins its own boto3.
       from_conda_forge s3-python python minio 's3fs>=2025' boto3
       ;;
+    Litestream) from_conda_forge litestream litestream 'litestream>=0.5.10' ;;
     NetlifyRedirector) from_npm netlify netlify-redirector@0.5.0 ;;
     Node) use_recent_node ;;
     OpenIdProvider) from_npm oidc oidc-provider@8.8.1 ;;
