@@ -38,7 +38,7 @@ internal static class ClusterOutlook
             OutlookBody.Redundancy, "shards", "Redundancy", level, $"{held} of {shards} shards hold their data. {tolerance.Describe()}",
             LosesData: true,
             Consequence: $"A {(hasCompactBlobs ? "compact blob" : "blob")} needs {toRead} shards to be read or rebuilt.",
-            Remedy: "Start the nodes that are down, and let repairs finish before you stop another.");
+            Remedy: "Start the nodes that are down, replace failed disks, and let repairs finish before you stop another.");
     }
 
     /// <summary>
