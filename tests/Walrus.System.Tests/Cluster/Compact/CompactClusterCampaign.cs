@@ -55,8 +55,10 @@ public sealed class CompactClusterCampaign(PostgresServer postgres, ITestOutputH
 
         await bucket.UseDuringAsync("the first gateway's upgrade", () => cluster.RestartAsync(Nodes));
         await RestartNodesAsync(cluster, bucket);
-        await AssertRefusedAsync(cluster.ConnectS3(0));
-        await AssertRefusedAsync(cluster.ConnectS3(1));
+        await AssertCompactIsRefusedAsync(cluster.ConnectS3(0));
+        await AssertCompactIsRefusedAsync(cluster.ConnectS3(1));
+        await AssertNotificationsAreRefusedAsync(cluster.ConnectS3(0), "UpgradeIncomplete");
+        await AssertNotificationsAreRefusedAsync(cluster.ConnectS3(1), "NotImplemented");
 
         // The new gateway has left the catalog's schema alone, and the old gateway reads what the new one writes.
         bucket.Client = cluster.ConnectS3(0);
@@ -88,22 +90,26 @@ public sealed class CompactClusterCampaign(PostgresServer postgres, ITestOutputH
         await bucket.AssertIntactAsync();
     }
 
-    private static async Task AssertRefusedAsync(S3Client s3)
+    private static async Task AssertCompactIsRefusedAsync(S3Client s3)
+    {
+        await AssertRefusedAsync("UpgradeIncomplete", () => s3.CreateBucketAsync("early", isPublic: false, default, "compact"));
+        await AssertRefusedAsync("UpgradeIncomplete", () => s3.SetEncodingAsync("photos", "compact", default));
+    }
+
+    private static async Task AssertNotificationsAreRefusedAsync(S3Client s3, string code)
     {
         byte[] rule = """
             <NotificationConfiguration><QueueConfiguration><Queue>arn:walrus:sqs::inbox:webhook</Queue>
             <Event>s3:ObjectCreated:*</Event></QueueConfiguration></NotificationConfiguration>
             """u8.ToArray();
-        Func<Task>[] requests =
-        [
-            () => s3.CreateBucketAsync("early", isPublic: false, CancellationToken.None, "compact"),
-            () => s3.SetEncodingAsync("photos", "compact", CancellationToken.None),
-            () => s3.CallAsync(new(HttpMethod.Get, "photos") { Query = new() { ["events"] = "s3:ObjectCreated:*" } }, default),
-            () => s3.CallAsync(new(HttpMethod.Put, "photos") { Query = new() { ["notification"] = "" }, Body = rule }, default),
-        ];
-        foreach (Func<Task> request in requests)
-            Assert.Equal("UpgradeIncomplete", (await Assert.ThrowsAsync<S3ClientException>(request)).Code);
+        await AssertRefusedAsync(
+            code, () => s3.CallAsync(new(HttpMethod.Get, "photos") { Query = new() { ["events"] = "s3:ObjectCreated:*" } }, default));
+        await AssertRefusedAsync(
+            code, () => s3.CallAsync(new(HttpMethod.Put, "photos") { Query = new() { ["notification"] = "" }, Body = rule }, default));
     }
+
+    private static async Task AssertRefusedAsync(string code, Func<Task> request) =>
+        Assert.Equal(code, (await Assert.ThrowsAsync<S3ClientException>(request)).Code);
 
     private static async Task AdoptRulesAndConvertAsync(S3Cluster cluster, TrackedBucket bucket)
     {
