@@ -91,7 +91,8 @@ internal sealed class WebhookClient(S3Setup setup, NetworkClock clock) : IDispos
 
     private Attempt Describe(Exception failure) => failure switch
     {
-        OperationCanceledException => new("timeout", $"It did not respond within {setup.Settings.Notifications.RequestTimeout.TotalSeconds} s."),
+        OperationCanceledException =>
+            new("timeout", $"It did not respond within {setup.Settings.Notifications.RequestTimeout.TotalSeconds} s."),
         _ when ConnectionFailure.IsRefused(failure) => new("refused", "It refused the connection."),
         HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError } => new("dns", "Its host name is unknown."),
         HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>

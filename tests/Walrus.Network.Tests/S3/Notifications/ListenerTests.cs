@@ -172,7 +172,9 @@ public sealed class ListenerTests(Networks networks)
     }
 
     private static string AllowListing(string condition) =>
-        $$"""{"Effect": "Allow", "Principal": {"AWS": "alice"}, "Action": "s3:ListBucket", "Resource": "ARN", "Condition": {{condition}}}""";
+        $$"""
+        {"Effect": "Allow", "Principal": {"AWS": "alice"}, "Action": "s3:ListBucket", "Resource": "ARN", "Condition": {{condition}}}
+        """;
 
     private static Task<EventStream> ListenAsync(TestBucket bucket, string query) =>
         EventStream.OpenAsync(bucket, Sign(bucket, $"/{bucket.Name}", query));
