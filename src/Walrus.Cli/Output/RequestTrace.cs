@@ -14,6 +14,7 @@ internal sealed class RequestTrace : IDisposable
 
     private readonly StreamWriter _file;
     private readonly ActivityListener _listener;
+    private bool _isClosed;
 
     /// <summary>Starts tracing to a file, and overwrites the file if it exists.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
@@ -33,10 +34,16 @@ internal sealed class RequestTrace : IDisposable
     public void Dispose()
     {
         _listener.Dispose();
-        _file.Dispose();
+        lock (_file)
+        {
+            _isClosed = true;
+            _file.Dispose();
+        }
     }
 
-    private void Write(Activity request)
+    /// <summary>Writes the line of a finished request.</summary>
+    /// <remarks>Disposing the listener does not wait for its running callbacks, so a request can still arrive afterwards.</remarks>
+    internal void Write(Activity request)
     {
         byte[] line = WalrusJson.ToUtf8(json =>
         {
@@ -49,6 +56,9 @@ internal sealed class RequestTrace : IDisposable
             json.WriteEndObject();
         });
         lock (_file)
-            _file.WriteLine(System.Text.Encoding.UTF8.GetString(line));
+        {
+            if (!_isClosed)
+                _file.WriteLine(System.Text.Encoding.UTF8.GetString(line));
+        }
     }
 }
