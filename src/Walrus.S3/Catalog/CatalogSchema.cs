@@ -1,8 +1,25 @@
 namespace Walrus.S3.Catalog;
 
-/// <summary>
-/// The catalog's schema, which is the same in SQLite and PostgreSQL. See docs/reference/s3.md for a description of the tables.
-/// </summary>
+/// <summary>The catalog's schema, which is the same in SQLite and PostgreSQL.</summary>
+/// <remarks>
+/// <para>The tables have one row for each:</para>
+/// <code>
+/// bucket, access_key   bucket; key other than the root key, with its sealed secret
+/// bucket_setting       bucket with settings, as one JSON document
+/// object               key, with its headers and parts. A part is a list of ranges of extents.
+/// object_version       noncurrent version or delete marker
+/// version_lock         version in compliance mode, with its records and whether one is pending
+/// upload, part         multipart upload in progress; part that has arrived
+/// extent               run of bytes, with its references, its sealed key, and either the bytes or their place in a blob
+/// blob                 blob object of the account, with its live bytes, its encoding and its merges
+/// change               change since the last snapshot, written by triggers
+/// state, migration     database; applied migration
+/// </code>
+/// <para>
+/// The other tables are described by the classes that create them. Triggers maintain the counters in the <c>_usage</c> tables, so they also
+/// count the writes of older releases. The counters are not part of snapshots or backups; <c>usage_stamp</c> reveals that they are stale.
+/// </para>
+/// </remarks>
 internal static class CatalogSchema
 {
     /// <summary>
