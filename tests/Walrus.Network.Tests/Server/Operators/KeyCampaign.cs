@@ -39,6 +39,7 @@ public sealed class KeyCampaign
         (HostedOperator wiped, HostedOperator unborn) = (network.All[0], network.Add());
         await Until("all have attested", () =>
             wiped.Ledger.Read(static machine => machine.Nodes().All(static node => node.LastSyncDone.Value > 0)));
+        await Until("it has used its own permit", () => !File.Exists(PermitOf(wiped)));
         await unborn.InitAsync();
         await wiped.WipeAsync();
         File.Copy(PermitOf(unborn), PermitOf(wiped));
