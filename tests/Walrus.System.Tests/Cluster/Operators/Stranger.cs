@@ -20,7 +20,7 @@ internal sealed class Stranger : IDisposable
 {
     public const ulong Wal = 1_000_000_000;
 
-    private const int Flood = 2048, Polls = 600, DustNodes = 9;
+    private const int Flood = 2048, Polls = 600, AddedPolls = 60, DustNodes = 9;
     private static readonly NodeVotes Votes = new(StoragePrice: 100, WritePrice: 2000, ReadPrice: 0, NodeCapacity: 1L << 40);
 
     private readonly OperatorNetwork _network;
@@ -146,11 +146,20 @@ internal sealed class Stranger : IDisposable
             commands.Sign(new NetworkId(info.NetworkId), account, place.Nonce, place.Expiry).ToBytes();
     }
 
-    private Task HoldPollsAsync(OperatorHost at, CancellationToken ending) => RepeatAsync(
-        async () =>
+    /// <summary>
+    /// Keeps polls waiting at a node, and adds more in each round. Nodes do not limit TLS handshakes (see the threat model), so opening
+    /// all connections at once would only measure how much CPU time the attacker leaves to the operators on the same machine.
+    /// </summary>
+    private Task HoldPollsAsync(OperatorHost at, CancellationToken ending)
+    {
+        int polls = 0;
+        return RepeatAsync(PollAsync, ending);
+
+        async Task PollAsync()
         {
+            polls = Math.Min(polls + AddedPolls, Polls);
             Uri next = new($"{at.NodeUrl}/v1/consensus/decisions/{(await Ledger.GetInfoAsync()).HeadHeight + 1}?wait=true");
-            await Task.WhenAll(Enumerable.Range(0, Polls).Select(_ => TryAsync(_nodes.GetAsync(next, ending))));
-        },
-        ending);
+            await Task.WhenAll(Enumerable.Range(0, polls).Select(_ => TryAsync(_nodes.GetAsync(next, ending))));
+        }
+    }
 }
