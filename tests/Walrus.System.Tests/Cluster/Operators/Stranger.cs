@@ -147,7 +147,7 @@ internal sealed class Stranger : IDisposable
     }
 
     /// <summary>
-    /// Keeps polls waiting at a node, and adds more in each round. Nodes do not limit TLS handshakes (see the threat model), so opening
+    /// Sends polls to a node, and adds more in each round. Nodes do not limit TLS handshakes (see the threat model), so opening
     /// all connections at once would only measure how much CPU time the attacker leaves to the operators on the same machine.
     /// </summary>
     private Task HoldPollsAsync(OperatorHost at, CancellationToken ending)

@@ -9,7 +9,10 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cluster.Tests.Operators;
 
-/// <summary>Runs four operators as real processes while a <see cref="Stranger"/> performs all of its attacks at once.</summary>
+/// <summary>
+/// Runs four operators as real processes while a <see cref="Stranger"/> performs all of its attacks at once. These tests assume that the
+/// rate of new connections is limited in front of the nodes, as the threat model requires.
+/// </summary>
 [Suite(Suite.Strangers)]
 [CollectionDefinition(nameof(StrangerCampaign), DisableParallelization = true), Collection(nameof(StrangerCampaign))]
 [Needs(Tool.Hosts)]
