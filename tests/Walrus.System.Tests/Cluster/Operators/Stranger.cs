@@ -158,7 +158,8 @@ internal sealed class Stranger : IDisposable
         async Task PollAsync()
         {
             polls = Math.Min(polls + AddedPolls, Polls);
-            Uri next = new($"{at.NodeUrl}/v1/consensus/decisions/{(await Ledger.GetInfoAsync()).HeadHeight + 1}?wait=true");
+            LedgerInfo info = await Ledger.GetInfoAsync(CancellationToken.None);
+            Uri next = new($"{at.NodeUrl}/v1/consensus/decisions/{info.HeadHeight + 1}?wait=true");
             await Task.WhenAll(Enumerable.Range(0, polls).Select(_ => TryAsync(_nodes.GetAsync(next, ending))));
         }
     }
