@@ -19,14 +19,16 @@ public sealed class FileDescriptorsTests
     }
 
     [Fact]
+    [LinuxOnly]
     public void The_descriptor_count_grows_with_open_files_and_stays_within_the_limit()
     {
         // Other tests close files meanwhile. This test's own files exceed the first count, so the result does not depend on theirs.
         int before = FileDescriptors.Count();
         using TemporaryFolder folder = new();
         FileStream[] files = [.. Enumerable.Range(0, before + 1).Select(index => File.Create(folder.File($"{index}")))];
-        Assert.InRange(FileDescriptors.Count(), files.Length, FileDescriptors.Limit);
+        int after = FileDescriptors.Count();
         foreach (FileStream file in files)
             file.Dispose();
+        Assert.InRange(after, files.Length, FileDescriptors.Limit);
     }
 }
