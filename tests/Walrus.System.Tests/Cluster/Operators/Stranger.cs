@@ -148,7 +148,7 @@ internal sealed class Stranger : IDisposable
 
     /// <summary>
     /// Sends polls to a node, and adds more in each round. Nodes do not limit TLS handshakes (see the threat model), so opening
-    /// all connections at once would only measure how much CPU time the attacker leaves to the operators on the same machine.
+    /// all connections at once can make operators that share two cores with the attacker miss a challenge.
     /// </summary>
     private Task HoldPollsAsync(OperatorHost at, CancellationToken ending)
     {

@@ -10,8 +10,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Cluster.Tests.Operators;
 
 /// <summary>
-/// Runs four operators as real processes while a <see cref="Stranger"/> performs all of its attacks at once. These tests assume that the
-/// rate of new connections is limited in front of the nodes, as the threat model requires.
+/// Runs four operators as real processes while a <see cref="Stranger"/> performs all of its attacks at once. The threat model requires
+/// a limit on new connections in front of the nodes. These tests have no such limit, so the attacker paces its own connections.
 /// </summary>
 [Suite(Suite.Strangers)]
 [CollectionDefinition(nameof(StrangerCampaign), DisableParallelization = true), Collection(nameof(StrangerCampaign))]
