@@ -6,8 +6,8 @@ namespace Walrus.Cluster.Tests.Compact;
 
 /// <summary>Uses a bucket without retries while the processes of a cluster restart, freeze and are upgraded.</summary>
 [Suite(Suite.Compact)]
-[Needs(Tool.Postgres)]
-[Collection(nameof(RollingUpgradeTests))]
+[Needs(Tool.Postgres, Tool.Shell)]
+[Collection(nameof(BusyClusterCollection))]
 public sealed class CompactClusterCampaign(PostgresServer postgres, ITestOutputHelper output)
 {
     private const int Nodes = 4;

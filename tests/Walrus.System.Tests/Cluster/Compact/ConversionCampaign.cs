@@ -8,7 +8,8 @@ namespace Walrus.Cluster.Tests.Compact;
 
 /// <summary>Converts a bucket that release 1.2 has filled.</summary>
 [Suite(Suite.Compact)]
-[Collection(nameof(RollingUpgradeTests))]
+[Needs(Tool.Shell)]
+[Collection(nameof(BusyClusterCollection))]
 public sealed class ConversionCampaign : IAsyncDisposable
 {
     private readonly SingleServer _server = new();

@@ -5,7 +5,8 @@ namespace Walrus.Cluster.Tests.Compact;
 
 /// <summary>Restores archives of release 1.2 and of this release after this release has merged small blobs for a month.</summary>
 [Suite(Suite.Backups)]
-[Collection(nameof(RollingUpgradeTests))]
+[Needs(Tool.Shell)]
+[Collection(nameof(BusyClusterCollection))]
 public sealed class MergedBackupCampaign : IAsyncDisposable
 {
     private const int Days = 31, PackedSize = 4000, LoneSize = 100_000;

@@ -6,9 +6,8 @@ using Walrus.Support.Servers;
 namespace Walrus.Cluster.Tests.Upgrades;
 
 /// <summary>Upgrades a cluster's processes one at a time, while clients store and read blobs and epochs change.</summary>
-/// <remarks>These tests run serially, because two busy clusters overload two processors and gateways then reject requests.</remarks>
 [Suite(Suite.Upgrades)]
-[CollectionDefinition(nameof(RollingUpgradeTests), DisableParallelization = true), Collection(nameof(RollingUpgradeTests))]
+[Collection(nameof(BusyClusterCollection))]
 [Needs(Tool.Postgres, Tool.Redis, Tool.Shell)]
 public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {
