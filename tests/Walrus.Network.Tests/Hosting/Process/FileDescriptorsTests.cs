@@ -22,7 +22,7 @@ public sealed class FileDescriptorsTests
     [LinuxOnly]
     public void The_descriptor_count_grows_with_open_files_and_stays_within_the_limit()
     {
-        // Other tests close files meanwhile. This test's own files exceed the first count, so the result does not depend on theirs.
+        // Other tests close files meanwhile, so this test opens more files than it first counted, and relies only on those.
         int before = FileDescriptors.Count();
         using TemporaryFolder folder = new();
         FileStream[] files = [.. Enumerable.Range(0, before + 1).Select(index => File.Create(folder.File($"{index}")))];

@@ -6,7 +6,7 @@ namespace Walrus.Cluster.Tests.Compact;
 
 /// <summary>Uses a bucket without retries while the processes of a cluster restart, freeze and are upgraded.</summary>
 [Suite(Suite.Compact)]
-[Needs(Tool.Postgres, Tool.Shell)]
+[Needs(Tool.Postgres)]
 [Collection(nameof(BusyClusterCollection))]
 public sealed class CompactClusterCampaign(PostgresServer postgres, ITestOutputHelper output)
 {

@@ -8,7 +8,6 @@ namespace Walrus.Cluster.Tests.Compact;
 
 /// <summary>Converts a bucket that release 1.2 has filled.</summary>
 [Suite(Suite.Compact)]
-[Needs(Tool.Shell)]
 [Collection(nameof(BusyClusterCollection))]
 public sealed class ConversionCampaign : IAsyncDisposable
 {

@@ -5,7 +5,6 @@ namespace Walrus.Cluster.Tests.Compact;
 
 /// <summary>Restores archives of release 1.2 and of this release after this release has merged small blobs for a month.</summary>
 [Suite(Suite.Backups)]
-[Needs(Tool.Shell)]
 [Collection(nameof(BusyClusterCollection))]
 public sealed class MergedBackupCampaign : IAsyncDisposable
 {
