@@ -47,7 +47,7 @@ internal sealed class OutputFile : IDisposable
     /// <summary>Moves the file to its final name, and returns once the data and the name are durable.</summary>
     public void Finish()
     {
-        _stream.Flush(flushToDisk: true);
+        DurableFile.Sync(_stream);
         _stream.Dispose();
         PortableFile.Move(_temporaryPath, _path, overwrite: true);
         DurableFile.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(_path))!);

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Core.Files;
 
@@ -27,7 +28,7 @@ public static partial class DurableFile
             using (FileStream stream = CreateNew(unfinished, mode))
             {
                 stream.Write(bytes);
-                stream.Flush(flushToDisk: true);
+                Sync(stream);
             }
 
             Publish(unfinished, path);
@@ -63,18 +64,11 @@ public static partial class DurableFile
     {
         if (OperatingSystem.IsWindows())
             return;
-        int folder = OpenFolder(path, 0);
-        if (folder < 0)
-            throw LastError("open", path);
-        try
-        {
-            if (SyncDescriptor(folder) != 0)
-                throw LastError("fsync", path);
-        }
-        finally
-        {
-            _ = CloseDescriptor(folder);
-        }
+        int descriptor = OpenFolder(path, 0);
+        if (descriptor < 0)
+            throw Failure("open", path, Marshal.GetLastPInvokeError());
+        using SafeFileHandle folder = new(descriptor, ownsHandle: true);
+        Sync(folder, path);
     }
 
     /// <summary>
@@ -103,21 +97,12 @@ public static partial class DurableFile
         return new FileStream(path, options);
     }
 
-    private static IOException LastError(string call, string path)
-    {
-        int error = Marshal.GetLastPInvokeError();
-        return new IOException($"{call} {path}: {Marshal.GetPInvokeErrorMessage(error)}", error);
-    }
+    private static IOException Failure(string call, string path, int error) =>
+        new($"{call} {path}: {Marshal.GetPInvokeErrorMessage(error)}", error);
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int OpenFolder(string path, int flags);
 
     [LibraryImport("libc", EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Link(string existing, string added);
-
-    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static partial int SyncDescriptor(int descriptor);
-
-    [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
-    private static partial int CloseDescriptor(int descriptor);
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Win32.SafeHandles;
 using Walrus.Core.Encoding;
+using Walrus.Core.Files;
 using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Resuming;
@@ -174,10 +175,20 @@ internal sealed class UploadLock(ResumableUpload upload, SafeFileHandle body, Sp
             Save();
     }
 
-    /// <summary>Flushes the received bytes to disk and saves the record.</summary>
+    /// <summary>Syncs the received bytes and saves the record. If the sync fails, the client must send those bytes again.</summary>
     public void Save()
     {
-        RandomAccess.FlushToDisk(body);
+        try
+        {
+            DurableFile.Sync(body, "the upload's file");
+        }
+        catch (IOException)
+        {
+            space.GiveDisk(Length - upload.Record.Received);
+            Length = upload.Record.Received;
+            throw;
+        }
+
         upload.Save(upload.Record with { Received = Length });
     }
 

@@ -44,7 +44,7 @@ internal sealed class UploadFiles(string folder)
         using (FileStream stream = new(fresh, FileMode.Create, FileAccess.Write))
         {
             JsonSerializer.Serialize(stream, record);
-            stream.Flush(flushToDisk: true);
+            DurableFile.Sync(stream);
         }
 
         PortableFile.Move(fresh, path, overwrite: true);

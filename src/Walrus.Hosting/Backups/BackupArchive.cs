@@ -184,7 +184,7 @@ internal sealed class BackupArchive : IDisposable
             await AddAsync(ManifestName, JsonSerializer.SerializeToUtf8Bytes(manifest, Json));
             await AddAsync(Checksums, Encoding.UTF8.GetBytes(_checksums.ToString()));
             await _zip.DisposeAsync();
-            _file.Flush(flushToDisk: true);
+            DurableFile.Sync(_file);
             await _file.DisposeAsync();
             PortableFile.Move(_file.Name, _path, overwrite: false);
             DurableFile.SyncFolder(Path.GetDirectoryName(_path)!);

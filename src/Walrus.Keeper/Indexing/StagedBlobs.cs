@@ -106,6 +106,6 @@ internal sealed class StagedBlobs(GatewayOptions options, NetworkClock clock)
             file.Write(piece);
         }
 
-        file.Flush(flushToDisk: true);
+        DurableFile.Sync(file);
     }
 }

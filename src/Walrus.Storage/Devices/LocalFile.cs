@@ -2,6 +2,7 @@ using System.Buffers;
 using Microsoft.Win32.SafeHandles;
 using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
+using Walrus.Core.Files;
 
 namespace Walrus.Storage.Devices;
 
@@ -72,7 +73,7 @@ internal sealed class LocalFile(string name, SafeFileHandle handle, DiskReader r
         Write(offset + done, [bytes[done..]]);
     }
 
-    public ValueTask SyncAsync() => new(DiskThreads.Shared.RunAsync(() => RandomAccess.FlushToDisk(handle)));
+    public ValueTask SyncAsync() => new(DiskThreads.Shared.RunAsync(() => DurableFile.Sync(handle, Name)));
 
     public void BeginSync(long offset, long length) => SystemCalls.BeginWriteBack(handle, offset, length);
 

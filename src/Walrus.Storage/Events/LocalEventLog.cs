@@ -91,10 +91,10 @@ public sealed class LocalEventLog : ILedgerEventLog
             _disposed = true;
             if (_tail is { } tail)
                 await tail.SyncAsync();
-            CloseTail();
         }
         finally
         {
+            CloseTail();
             _writing.Release();
         }
     }

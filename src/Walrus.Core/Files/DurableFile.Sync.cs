@@ -1,0 +1,81 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Walrus.Core.Files;
+
+// The runtime's Flush(true) and FlushToDisk return normally on Linux when fsync has failed, so this part calls the system directly.
+public static partial class DurableFile
+{
+    private const int Interrupted = 4, InvalidArgument = 22, NoSuchControl = 25, NotSupportedOnMacOS = 45;
+    private const int FullSync = 51;
+    private const int NotNeeded = 4;
+
+    /// <summary>Writes a stream's buffer, and makes its file durable.</summary>
+    /// <exception cref="IOException">The data may not have reached the disk.</exception>
+    internal static void Sync(FileStream stream)
+    {
+        stream.Flush();
+        Sync(stream.SafeFileHandle, stream.Name);
+    }
+
+    /// <summary>
+    /// Makes a file's contents durable. After a failure, the caller must write the data again or give it up. The system reports each lost
+    /// write only once, so a second sync would succeed without it.
+    /// </summary>
+    /// <param name="name">The file's name, for the error message.</param>
+    /// <exception cref="IOException">The data may not have reached the disk. The HResult is the system's error code.</exception>
+    [SuppressMessage("ApiDesign", "RS0030", Justification = "On Windows, the runtime reports the failure.")]
+    internal static void Sync(SafeFileHandle file, string name)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            RandomAccess.FlushToDisk(file);
+            return;
+        }
+
+        int error;
+        do
+        {
+            error = TrySync(file);
+        }
+        while (error == Interrupted);
+        if (error == 0)
+            return;
+        DropCachedPages(file);
+        throw Failure("fsync", name, error);
+    }
+
+    /// <summary>Returns 0 on success, otherwise the system's error code.</summary>
+    private static int TrySync(SafeFileHandle file)
+    {
+        // On macOS, fsync leaves the data in the drive's cache. Some network file systems support nothing stronger.
+        if (OperatingSystem.IsMacOS())
+        {
+            int error = Control(file, FullSync) == 0 ? 0 : Marshal.GetLastPInvokeError();
+            if (error is not (InvalidArgument or NoSuchControl or NotSupportedOnMacOS))
+                return error;
+        }
+
+        return SyncFile(file) == 0 ? 0 : Marshal.GetLastPInvokeError();
+    }
+
+    /// <summary>
+    /// Makes later reads come from the disk. Linux keeps the pages that it failed to write, so a recovery would otherwise find them intact.
+    /// </summary>
+    private static void DropCachedPages(SafeFileHandle file)
+    {
+        // This entry point takes 64-bit offsets only on 64-bit systems.
+        if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)
+            _ = Advise(file, offset: 0, length: 0, NotNeeded);
+    }
+
+    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
+    private static partial int SyncFile(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    private static partial int Control(SafeFileHandle file, int command);
+
+    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
+    private static partial int Advise(SafeFileHandle file, long offset, long length, int advice);
+}
