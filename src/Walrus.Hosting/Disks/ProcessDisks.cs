@@ -116,6 +116,13 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
+    /// <summary>Returns whether the record says that a node lacks slivers.</summary>
+    public bool IsHealing(string node)
+    {
+        lock (_lock)
+            return _record.Healing.Contains(node);
+    }
+
     /// <summary>Records whether a node still lacks slivers. The next call to <see cref="Save"/> persists the change.</summary>
     public void RecordHealing(string node, bool isHealing)
     {

@@ -107,6 +107,7 @@ internal sealed partial class NodeFollower(
             _repair.StartOver();
         else if (continuity == StoreContinuity.Doubtful)
             _repair.Recheck();
+        node.Shards.RepairedStore = store;
 
         // Save now, so that the old cursor is never stored with the new store's id and never covers a deleted shard.
         await _cursors.SaveAsync(store);

@@ -4,6 +4,7 @@ using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Node.Healing;
+using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Services;
@@ -59,7 +60,7 @@ internal sealed class NodeHealthReporter(LocalNode node, LedgerReplica replica, 
             yield return NodeHandicaps.Disk;
         if (node.IsDiskHung)
             yield return NodeHandicaps.DiskHung;
-        if (node.Store is ILocalStore { Failure: not null })
+        if (node.Store is ILocalStore { Failure: not null } or MultiDiskStore { Disks.InService: [] })
             yield return NodeHandicaps.DiskFailed;
         if (node.HasForeignSlivers)
             yield return NodeHandicaps.ForeignData;

@@ -14,12 +14,20 @@ namespace Walrus.Grains.Nodes;
 internal sealed class ShardTable(LocalNode node)
 {
     private readonly ConcurrentDictionary<ShardIndex, ShardRow> _rows = new();
+    private object? _repairedStore;
 
     public ShardRepair Repair
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
     } = new([], [], 0);
+
+    /// <summary>The id of the store that <see cref="Repair"/> describes, or null until the node has examined its store.</summary>
+    public Guid? RepairedStore
+    {
+        get => Volatile.Read(ref _repairedStore) as Guid?;
+        set => Volatile.Write(ref _repairedStore, value);
+    }
 
     /// <summary>Returns whether the shard is assigned to this node and currently accepts writes.</summary>
     public bool TakesWrites(ShardIndex shard, CommitteeSnapshot committee) =>
