@@ -13,16 +13,47 @@ internal sealed record DiskBody(
     [Description("0 if it is not in use.")] Amount FreeBytes,
     Amount TotalBytes,
     [Description("Found since the start, by reads and the scrub.")] long DamagedRecords,
-    [OmitNull, Description("Only for the server's own user, on loopback.")] string? Folder)
+    [OmitNull, Description("Only for the server's own user, on loopback.")] string? Folder,
+    [OmitNull, Description("Present while it is in service, but does not hold its share yet.")] RebuildBody? Rebuild = null)
 {
     public const string Ok = "ok", Full = "full", ReadOnly = "read-only", Failed = "failed", Missing = "missing";
     public const string Hung = "hung", Emptying = "emptying", Empty = "empty";
 
     public bool IsInUse() => State is not (Failed or Missing or Empty);
 
-    public string DescribeState(Func<ulong, string> size) => State
+    /// <summary>Whether its data cannot be read.</summary>
+    public bool IsOut() => State is Failed or Missing or Hung;
+
+    /// <summary>Returns a sentence such as "disk-2 at /mnt/b has failed", or null if the disk works and holds its share.</summary>
+    public string? DescribeTrouble()
+    {
+        string? trouble = State switch
+        {
+            Failed => "has failed",
+            Missing => "is missing",
+            Hung => "does not respond",
+            ReadOnly => "takes no writes",
+            _ => Rebuild is null ? null : $"is being rebuilt: {Rebuild.Describe()}",
+        };
+        return trouble is null ? null : $"{Name}{(Folder is null ? "" : $" at {Folder}")} {trouble}";
+    }
+
+    public string DescribeState(Func<ulong, string> size) => (State == Ok && Rebuild is not null ? "rebuilding" : State)
+        + (Rebuild is null ? "" : $", {Rebuild.Percent}% done")
         + ((ulong)LeavingBytes == 0 ? "" : $", {size(LeavingBytes)} to move")
         + (DamagedRecords == 0 ? "" : $", {RoundText.Count(DamagedRecords, "damaged record")}");
+}
+
+/// <summary>The progress of a rebuild after a loss of data.</summary>
+internal sealed record RebuildBody(
+    int Percent, long BlobsLeft, [Description("Whether its node has no shards until a later epoch.")] bool WaitsForShards)
+{
+    public string Describe() => this switch
+    {
+        { WaitsForShards: true } => "it waits until an epoch change gives it shards again",
+        { BlobsLeft: 0 } => "it is being checked",
+        _ => $"{Percent}% done, {RoundText.Count(BlobsLeft, "blob")} to go",
+    };
 }
 
 /// <summary>Indicates that a node stores slivers on a physical disk.</summary>

@@ -45,7 +45,8 @@ internal sealed record OutlookBody(
         };
         return SecondsLeft switch
         {
-            null => Kind == Redundancy ? $"{Title} is low" : $"{Title} needs attention",
+            null when Kind == Redundancy => $"{Title} is {(Level == Notice ? "reduced" : "low")}",
+            null => $"{Title} needs attention",
             0 => $"{Title} {past}",
             _ => $"{Title} {future} {DescribeTimeLeft()}",
         };
@@ -56,6 +57,7 @@ internal sealed record OutlookBody(
         0 => IsContent() ? "expired" : "now",
         { } seconds => $"in {RoundText.Duration(seconds)}",
         null when Level == Unknown => Kind == Process || IsContent() ? "unknown" : "too little history",
+        null when Kind == Redundancy && Level == Notice => "reduced",
         null when NeedsAction() => "at risk",
         null when Kind is "repair" or "handover" => "under way",
         null when Kind == "webhook" => "within its limit",

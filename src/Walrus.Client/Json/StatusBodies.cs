@@ -55,6 +55,13 @@ internal sealed record NetworkStatusBody(
     public IEnumerable<(string Process, DiskBody Disk)> ListDisks() =>
         from process in Processes from disk in process.Disks ?? [] select (process.Name, disk);
 
+    /// <summary>Lists the disks that have failed or are being rebuilt, each with a sentence that says so.</summary>
+    public IEnumerable<(string Trouble, DiskBody Disk)> ListTroubledDisks() =>
+        from entry in ListDisks()
+        let trouble = entry.Disk.DescribeTrouble()
+        where trouble is not null
+        select (Processes.Length > 1 ? $"On {entry.Process}, {trouble}" : trouble, entry.Disk);
+
     /// <summary>
     /// Describes how many disk failures the network tolerates. If the only copy of the ledger is on a local disk, the text says that this
     /// disk is not counted, because adding nodes does not protect it.

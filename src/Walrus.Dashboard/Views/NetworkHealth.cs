@@ -73,25 +73,27 @@ public sealed record NetworkHealth(
             return health with { Level = Level.Warning, Headline = "This server cannot tell yet", Sentence = outdated };
         if (moment.Nodes is null)
             return health;
-        CommitteeMember[] away = [.. members.Where(member => moment.SignOf(member.Node) is { Answers: false })];
+        Margin margin = new([.. members.Select(member => Describe(member, moment))], shards, moment.Ledger.HasCompactBlobs, moment.Layout);
+        MemberState[] away = Array.FindAll(margin.Members, static member => !member.Responds);
+        int answering = shards - away.Sum(static member => member.Shards);
         health = health with
         {
             IsProbed = true,
-            Answering = shards - away.Sum(static member => member.Weight),
-            Incomplete = members.Sum(member => moment.SignOf(member.Node)?.IncompleteShards ?? 0),
+            Answering = answering,
+            Incomplete = answering - margin.Held,
             Impaired = Math.Max(CountShards(moment, NodeHandicaps.StopsVotes), CountShards(moment, NodeHandicaps.StopsUploads)),
         };
         string nodes = away.Length == 0
             ? $"All {members.Count} nodes are up."
             : $"{away.Length} of {members.Count} nodes {(away.Length == 1 ? "is" : "are")} down.";
         string sentence = $"{nodes} {DescribeIncomplete(moment)}{DescribeImpaired(moment)}{Describe(health)}";
-        (Level level, string headline) = Judge(health, moment);
+        (Level level, string headline) = Judge(health, margin, moment);
         if (level != Level.Alarm && health.WritesAreSafe && moment.MissedChallenge is { } missed)
             return health with { Level = Level.Warning, Headline = "Storage is not proven", Sentence = $"{sentence} {missed}" };
         return health with { Level = level, Headline = headline, Sentence = sentence };
     }
 
-    private static (Level Level, string Headline) Judge(NetworkHealth health, NetworkMoment moment)
+    private static (Level Level, string Headline) Judge(NetworkHealth health, Margin margin, NetworkMoment moment)
     {
         if (health.Answering < health.ToReadFull)
             return (Level.Alarm, "Data is unavailable until more nodes are up");
@@ -99,15 +101,17 @@ public sealed record NetworkHealth(
             return (Level.Alarm, "Compact blobs are unavailable until more nodes are up");
         if (!health.ReadsAreSafe)
             return (Level.Alarm, "Some data may be lost");
-        if ((health.Incomplete > 0 && health.Held < health.ToWrite) || HasNoCompactMargin(health, moment))
+        if (margin.IsExhausted || (margin.IsLow && health.Incomplete > 0))
             return (Level.Warning, "Redundancy is low");
         return OutlookView.Judge(moment, health.WritesAreSafe);
     }
 
-    private static bool HasNoCompactMargin(NetworkHealth health, NetworkMoment moment) =>
-        moment.Ledger.HasCompactBlobs
-        && health.Held < health.Shards
-        && health.Held - moment.Ledger.Current.Members.Max(static member => member.Weight) < health.ToRead;
+    /// <summary>Describes a member from the dashboard's own probe, which is newer than the status.</summary>
+    private static MemberState Describe(CommitteeMember member, NetworkMoment moment)
+    {
+        NodeSign sign = moment.SignOf(member.Node) ?? new NodeSign(Answers: true);
+        return new MemberState(moment.Ledger.NameOf(member.Node), member.Weight, sign.Answers) { Incomplete = sign.IncompleteShards };
+    }
 
     private static string DescribeIncomplete(NetworkMoment moment) =>
         moment.Ledger.Current.Members.Count(member => moment.SignOf(member.Node)?.IncompleteShards > 0) switch

@@ -29,7 +29,7 @@ internal static class OutlookView
     private static readonly string[] JudgedElsewhere =
     [
         "nodes_down", "nodes_impaired", "no_quorum", "cut_off", "node_stopped", "node_repairs", "node_unproven", "challenge_missed",
-        "running_out", "compact_at_risk",
+        "running_out", "compact_at_risk", "node_rebuilding",
     ];
 
     public static Level LevelOf(OutlookBody entry) => entry.Level switch
@@ -49,7 +49,8 @@ internal static class OutlookView
     {
         OutlookBody[] all = moment.Outlook ?? [];
         IEnumerable<OutlookBody> forOperator = all.Where(static entry => entry.NeedsOperator()).Take(MaxOperatorAlerts);
-        IEnumerable<OutlookBody> forUsers = all.Where(static entry => entry.Level == OutlookBody.Notice).Take(1);
+        IEnumerable<OutlookBody> forUsers =
+            all.Where(static entry => entry is { Level: OutlookBody.Notice, Kind: not OutlookBody.Redundancy }).Take(1);
         return [.. all.Intersect(forOperator.Concat(forUsers))];
     }
 
@@ -77,15 +78,19 @@ internal static class OutlookView
         bool isIncomplete = outlook.Any(static entry => entry.MayHideRisk());
         bool survivesDiskFailure = moment.DiskTolerance is not { Reads: <= 0 };
         bool hasProblems = ListOtherProblems(moment).Any();
-        bool isSafe = expiring is null && !isIncomplete && !hasProblems && survivesDiskFailure;
+        bool isSafe = expiring is null && !isIncomplete && !hasProblems && survivesDiskFailure && !moment.Layout.IsIncomplete;
         if (!canWrite)
             return (level, isSafe ? "Your data is safe, but writes are unavailable" : "Writes are unavailable");
+        if (moment.Layout.HasDiskOut)
+            return (level, "A disk is out of service");
         if (Array.Find(urgent, static entry => entry.Kind != "webhook") is { } first)
             return (level, first.Kind is "account" or "gas" ? "Funds are running out" : "Space is running out");
         if (urgent is not [])
             return (level, "A webhook is falling behind");
         if (hasProblems)
             return (Level.Warning, "The server needs attention");
+        if (moment.Layout.IsIncomplete)
+            return (Level.Notice, "Lost data is being rebuilt");
         if (isIncomplete)
             return (Level.Unknown, "The outlook is incomplete");
 

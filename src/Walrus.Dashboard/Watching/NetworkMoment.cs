@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Health;
 
 namespace Walrus.Dashboard.Watching;
 
@@ -56,6 +57,9 @@ public sealed record NetworkMoment
 
     /// <summary>The number of additional sliver disks that can fail, or null if the disks are unknown.</summary>
     internal ToleranceBody? DiskTolerance { get; init; }
+
+    /// <summary>The disks of the cluster's nodes.</summary>
+    internal DiskLayout Layout { get; init; } = DiskLayout.Unknown;
 
     /// <summary>Every sample of the last hour, oldest first.</summary>
     internal ImmutableArray<TrendPoint> Recent { get; init; } = [];

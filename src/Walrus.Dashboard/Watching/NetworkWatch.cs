@@ -166,7 +166,8 @@ public sealed partial class NetworkWatch(
         }
 
         await TakeSignsAsync();
-        NetworkStatusBody? status = Status is null ? null : await Status.ReadAsync();
+        SurveyResult? survey = Status is null ? null : await Status.ReadAsync();
+        NetworkStatusBody? status = survey?.Status.WithoutReasons();
         ProcessStatusBody[] processes = status?.Processes ?? [];
         return new NetworkMoment
         {
@@ -184,6 +185,7 @@ public sealed partial class NetworkWatch(
             Problems = [.. from process in processes from problem in process.Problems select problem.Name],
             Room = status?.Room,
             DiskTolerance = status?.DiskTolerance,
+            Layout = survey?.Margin.Layout ?? DiskLayout.Unknown,
             History = _history,
             Trouble = replica.Trouble,
             Outdated = Board?.FindReason("catching_up") ?? Board?.FindReason("ledger_unconfirmed"),

@@ -1,4 +1,3 @@
-using Walrus.Client.Json;
 using Walrus.Grains.Health;
 using Walrus.Ledger.Errors;
 
@@ -12,12 +11,12 @@ internal sealed class StatusFeed(NetworkSurvey survey, TimeProvider time)
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan FirstWait = TimeSpan.FromMilliseconds(500);
 
-    private Task<NetworkStatusBody?>? _running;
-    private NetworkStatusBody? _last;
+    private Task<SurveyResult?>? _running;
+    private SurveyResult? _last;
     private long? _started;
 
-    /// <summary>Returns the latest status, or null if there is none yet.</summary>
-    public async Task<NetworkStatusBody?> ReadAsync()
+    /// <summary>Returns the latest status, or null if there is none yet. Not every viewer may see its reasons and folders.</summary>
+    public async Task<SurveyResult?> ReadAsync()
     {
         if (_running is null && (_started is not { } started || time.GetElapsedTime(started) >= Period))
         {
@@ -38,11 +37,11 @@ internal sealed class StatusFeed(NetworkSurvey survey, TimeProvider time)
     /// <summary>Makes the next viewer start with a fresh status.</summary>
     public void Reset() => (_running, _last, _started) = (null, null, null);
 
-    private async Task<NetworkStatusBody?> SurveyAsync()
+    private async Task<SurveyResult?> SurveyAsync()
     {
         try
         {
-            return (await survey.TakeAsync(CancellationToken.None)).WithoutReasons();
+            return await survey.MeasureAsync(CancellationToken.None);
         }
         catch (LedgerException)
         {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
@@ -5,9 +6,11 @@ using Walrus.Client.Json;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Nodes;
+using Walrus.Hosting.Health;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Storage.Devices;
+using Walrus.Storage.Disks;
 
 namespace Walrus.Hosting.Disks;
 
@@ -30,25 +33,35 @@ internal static class DiskServices
 
         if (options.Slivers != StorageKind.Local || parts.Nodes is [])
             return;
-        DiskReport report = parts.Disks is { } listed ? ReportOn(listed, options.Hardware) : ReportOnDataFolder(options, parts);
-        services.AddSingleton(report);
-        if (parts.Disks is null)
+        if (parts.Disks is not { } listed)
+        {
+            services.AddSingleton(ReportOnDataFolder(options, parts));
             return;
-        services.AddSingleton(parts.Disks);
+        }
+
+        services.AddSingleton(provider => ReportOn(listed, provider.GetRequiredService<RebuildMonitor>(), options.Hardware));
+        services.AddSingleton(listed);
         services.AddJob<DiskHealthMonitor>().AddJob<DiskMoves>().AddJob<HealingRecorder>();
     }
 
-    private static DiskReport ReportOn(ProcessDisks disks, IDiskHardware hardware)
+    private static DiskReport ReportOn(ProcessDisks disks, RebuildMonitor rebuilds, IDiskHardware hardware)
     {
-        DiskTenant[] tenants = [.. disks.All.SelectMany(static disk => disk.Tenants)];
-        Dictionary<DiskTenant, string> devices =
-            tenants.ToDictionary(static tenant => tenant, tenant => DeviceOf(hardware.FindMount(tenant.Part.Folder)));
+        // A store that exists at the start may be a link to another disk. A later one is always on the disk that lists it.
+        ConditionalWeakTable<DiskStore, Mount> mounts = [];
+        foreach (DiskTenant tenant in disks.All.SelectMany(static disk => disk.Tenants))
+            mounts.Add(tenant.Part, hardware.FindMount(tenant.Part.Folder));
         return new DiskReport(
-            () => [.. from tenant in tenants where tenant.IsInService select new NodeDeviceBody(tenant.Node, devices[tenant], Host)],
-            () => [.. disks.All.Select(Describe)],
+            () =>
+            [
+                .. from disk in disks.All
+                   from tenant in disk.Tenants
+                   where tenant.IsInService
+                   select new NodeDeviceBody(tenant.Node, DeviceOf(mounts.GetValue(tenant.Part, _ => disk.Mount!)), Host),
+            ],
+            () => [.. disks.All.Select(disk => Describe(disk) with { Rebuild = rebuilds.Find(disk) })],
             () => disks.All.Where(TakesBlobs).DistinctBy(static disk => disk.Mount!.FileSystem).Sum(static disk => disk.Space.Free));
 
-        static bool TakesBlobs(Disk disk) => disk.Tenants.Exists(static tenant => tenant.IsInService && !tenant.Part.IsLeaving);
+        static bool TakesBlobs(Disk disk) => disk.Tenants.Any(static tenant => tenant.IsInService && !tenant.Part.IsLeaving);
     }
 
     private static DiskReport ReportOnDataFolder(ServerOptions options, ProcessParts parts)

@@ -1,41 +1,41 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using OpenTelemetry;
-using Walrus.Client.Committees;
-using Walrus.Client.StorageNodes;
 using Walrus.Client.Watching;
 using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
+using Walrus.Ledger.Errors;
 
 namespace Walrus.Hosting.Gateway;
 
 /// <summary>
-/// Measures whether the committee's storage nodes respond to this gateway and hold their data. Each metrics scrape starts a probe, whose
-/// result the next scrape reports. No probes are sent without scrapes.
+/// Exports which of the committee's storage nodes respond to this gateway, and the <see cref="Margin"/> that they leave. Each metrics
+/// scrape starts a survey, whose result the next scrape reports. No probes are sent without scrapes.
 /// </summary>
-internal sealed class NodeLiveness(
-    CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, IMeterFactory meters, ILogger<NodeLiveness> logger)
-    : IHostedService, IDisposable
+internal sealed class NodeLiveness(NetworkSurvey survey, NetworkClock clock, IMeterFactory meters) : IHostedService, IDisposable
 {
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
-    private readonly OutageLog _outages = new(logger);
     private readonly CancellationTokenSource _stopping = new();
-    private volatile Measurement<int>[] _answers = [];
-    private volatile Measurement<double>[] _held = [];
+    private volatile SurveyResult? _latest;
     private Task _round = Task.CompletedTask;
     private long? _started;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
         Meter meter = meters.Create(WalrusTelemetry.Name);
-        meter.CreateObservableGauge<double>("walrus.shards.held", () => _held, "%", "Shards that are reachable and hold their data.");
+        meter.CreateObservableGauge<double>(
+            "walrus.shards.held", () => Measure(static margin => 100.0 * margin.Held / margin.Shards), "%",
+            "Shards that are reachable and hold their data.");
+        meter.CreateObservableGauge<double>(
+            "walrus.margin.disks", () => Measure(static margin => margin.OfDisks().Reads), "{disk}",
+            "Further disk failures that reads survive.");
+        meter.CreateObservableGauge<double>(
+            "walrus.margin.exhausted", () => Measure(static margin => margin.IsExhausted ? 1 : 0), unit: null,
+            "1 when blobs are unreadable, or failures have left no margin for another, otherwise 0.");
         meter.CreateObservableGauge(
-            "walrus.node.up", Measure, unit: null, "1 when the storage node responds to this gateway, 0 when it does not.");
+            "walrus.node.up", MeasureNodes, unit: null, "1 when the storage node responds to this gateway, 0 when it does not.");
         return Task.CompletedTask;
     }
 
@@ -50,7 +50,7 @@ internal sealed class NodeLiveness(
 
     public void Dispose() => _stopping.Dispose();
 
-    private Measurement<int>[] Measure()
+    private IEnumerable<Measurement<int>> MeasureNodes()
     {
         lock (_lock)
         {
@@ -58,45 +58,31 @@ internal sealed class NodeLiveness(
             if (_round.IsCompleted && isRested && !_stopping.IsCancellationRequested)
             {
                 _started = clock.Underlying.GetTimestamp();
-                _round = Task.Run(QueryAllAsync, CancellationToken.None);
+                _round = Task.Run(SurveyAsync, CancellationToken.None);
             }
         }
 
-        return _answers;
+        return from member in _latest?.Margin.Members ?? []
+               where member.Shards > 0
+               select new Measurement<int>(member.Responds ? 1 : 0, new KeyValuePair<string, object?>("node", member.Name));
     }
 
-    private async Task QueryAllAsync()
+    private async Task SurveyAsync()
     {
         // Suppress tracing for probes.
         using IDisposable quiet = SuppressInstrumentationScope.Begin();
-        using CancellationTokenSource limit = new(ProbeTimeout, clock.Underlying);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stopping.Token);
-        CommitteeSnapshot committee = committees.Current;
-        int?[] held = await Task.WhenAll(committee.Members.Select(member => CountHeldAsync(member, either.Token)));
-        if (_stopping.IsCancellationRequested)
-            return;
-        _answers = [.. committee.Members.Zip(held, IsUp)];
-        _held = [new Measurement<double>(100.0 * held.Sum().GetValueOrDefault() / committee.Parameters.Shards)];
-
-        static Measurement<int> IsUp(CommitteeMember member, int? shards) =>
-            new(shards is null ? 0 : 1, new KeyValuePair<string, object?>("node", member.Name));
-    }
-
-    /// <summary>Counts the member's shards that hold their data. Returns null if the member does not respond.</summary>
-    private async Task<int?> CountHeldAsync(CommitteeMember member, CancellationToken cancellationToken)
-    {
         try
         {
-            NodeHealth health = await clients.For(member).GetHealthAsync(detailed: false, cancellationToken);
-            _outages.Answered(member.Name);
-            return member.Weight - health.CountIncomplete(member.Weight);
+            _latest = await survey.MeasureAsync(_stopping.Token);
         }
-        // A node without a valid response counts as down, regardless of the cause.
-        catch (Exception failure)
+        catch (Exception failure) when (failure is LedgerException or OperationCanceledException)
         {
-            if (!_stopping.IsCancellationRequested)
-                _outages.Failed(member.Name, failure);
-            return null;
+            // No node has any stake, or the process is stopping. The missing metrics raise an alert.
+            _latest = null;
         }
     }
+
+    /// <summary>Returns no value while this process catches up with the ledger, because it may be probing a former committee.</summary>
+    private Measurement<double>[] Measure(Func<Margin, double> value) =>
+        _latest is { Status.Ledger.CatchingUpTo: null } latest ? [new Measurement<double>(value(latest.Margin))] : [];
 }

@@ -7,53 +7,53 @@ using Walrus.Grains.Outlook;
 
 namespace Walrus.Hosting.Health;
 
-/// <summary>Evaluates what failed nodes mean for compact blobs, which tolerate fewer failures than full blobs.</summary>
+/// <summary>Evaluates what failed nodes and disks mean for compact blobs, which tolerate fewer failures than full blobs.</summary>
 internal sealed class CompactProblems(
-    HealthRegistry registry, LedgerReplica replica, CommitteeDirectory committees, LocalNodes own, FallbackForecast forecast)
+    HealthRegistry registry, LedgerReplica replica, CommitteeDirectory committees, LocalNodes own, ProcessReporter self,
+    NetworkSurvey survey, FallbackForecast forecast)
 {
     // Two probes in a row must agree, so that a restart or a single damaged blob does not count.
     private static readonly Problem AtRisk = new("compact_at_risk") { Grace = TimeSpan.FromSeconds(16) };
 
     /// <summary>Updates the health report and the forecast from the probes of the members in other processes.</summary>
-    public void Evaluate(ProbeResult[] others)
+    public async Task EvaluateAsync(ProbeResult[] others)
     {
         MemberState[] members = replica.Read(StoredEncodings.HasCompactBlobs)
             ? [.. committees.Current.Members.Select(member => Describe(member, others))]
             : [];
-        registry.Report(AtRisk, Explain(members));
         forecast.IsFallingBack = members.Any(static member => !member.AcceptsUploads);
+        registry.Report(AtRisk, members is [] ? null : Explain(await MeasureAsync(members)));
     }
 
-    /// <summary>Returns the problem if failures have left compact blobs unable to survive the loss of one more node, or null.</summary>
-    internal static string? Explain(MemberState[] members)
+    /// <summary>Returns the problem if failures have left compact blobs unable to survive one more, or null.</summary>
+    internal static string? Explain(Margin margin)
     {
-        string[] incomplete = [.. from member in members where member.Held < member.Shards select member.Name];
-        if (incomplete is [])
+        if (!margin.IsExhausted)
             return null;
+        string[] incomplete =
+            [.. margin.Members.Where(static member => member.Held < member.Shards).Select(static member => member.Name)
+                .Union(margin.Layout.Rebuilding)];
+        string effect = margin.IsBroken ? "Some may be unreadable." : "Stopping another node or disk can make them unreadable.";
+        string end = incomplete is [] ? "every disk is in service" : $"these nodes are up and have healed: {string.Join(", ", incomplete)}";
+        return $"Compact blobs need {margin.ToRead} shards, and {margin.Held} hold their data. {effect} Pause any rollout until {end}.";
+    }
 
-        int held = members.Sum(static member => member.Held);
-        int needed = StoredEncodings.ShardsToRead(members.Sum(static member => member.Shards), isCompact: true);
-        if (held - members.Max(static member => member.Held) >= needed)
-            return null;
-        string effect = held < needed ? "Some may be unreadable." : "Stopping another node can make them unreadable.";
-        return $"Compact blobs need {needed} shards, and {held} hold their data. {effect} "
-            + $"Pause any rollout until these nodes are up and have healed: {string.Join(", ", incomplete)}.";
+    /// <summary>Asks the other processes for their disks only if something is incomplete.</summary>
+    private async Task<Margin> MeasureAsync(MemberState[] members)
+    {
+        Margin margin = new(members, members.Sum(static member => member.Shards), HasCompactBlobs: true, DiskLayout.Of([self.Report()]));
+        return margin.IsWhole ? margin : margin with { Layout = await survey.ReadLayoutAsync() };
     }
 
     private MemberState Describe(CommitteeMember member, ProbeResult[] others)
     {
-        if (own.All.FirstOrDefault(node => node.Name == member.Name) is { } local)
+        if (own.All.FirstOrDefault(node => node.Name == member.Name) is not { } local)
+            return MemberState.Of(member.Name, member.Weight, Array.Find(others, result => result.Node.Id == member.NodeId)?.Health);
+        bool serves = local is { Stopped: false, IsDiskHung: false, HasForeignSlivers: false };
+        return new MemberState(member.Name, member.Weight, serves)
         {
-            bool serves = local is { Stopped: false, IsDiskHung: false, HasForeignSlivers: false };
-            int complete = serves ? member.Shards.Except(local.Shards.Repair.Lacking).Count() : 0;
-            return new MemberState(member.Name, member.Weight, complete, serves && local.DiskFailure is null);
-        }
-
-        if (Array.Find(others, result => result.Node.Id == member.NodeId)?.Health is not { } health)
-            return new MemberState(member.Name, member.Weight, Held: 0, AcceptsUploads: false);
-        int held = member.Weight - health.CountIncomplete(member.Weight);
-        return new MemberState(member.Name, member.Weight, held, !health.Problems.Any(NodeHandicaps.StopsUploads));
+            Incomplete = member.Shards.Intersect(local.Shards.Repair.Lacking).Count(),
+            Problems = local.DiskFailure is null ? [] : [NodeHandicaps.Disk],
+        };
     }
-
-    internal sealed record MemberState(string Name, int Shards, int Held, bool AcceptsUploads);
 }

@@ -54,7 +54,6 @@ internal sealed class NetworkProblems(
         replica.Contact?.Record(results);
         ReportImpaired(results, height);
         ReportRules(results);
-        compact.Evaluate(results);
         ProbeResult[] down = [.. results.Where(static result => !result.IsReachable)];
         (int shards, int away) = replica.Read(machine =>
             (machine.Genesis.Shards, down.Sum(result => machine.CurrentCommittee.Find(result.Node.Id)?.Weight ?? 0)));
@@ -68,6 +67,7 @@ internal sealed class NetworkProblems(
         registry.Report(NoQuorum, reached < toStore && !isCutOff ? $"{reach}; a store needs {toStore}. {advice}" : null);
         // Node-only processes do not report this, because they would all duplicate the gateways' report.
         registry.Report(NodesDown, servesClients && down.Length > 0 ? $"No response from {Describe(down)}. See `walrus status`." : null);
+        await compact.EvaluateAsync(results);
     }
 
     public Task StartAsync(CancellationToken cancellationToken)

@@ -37,6 +37,7 @@ internal sealed class ProcessProblems(
         services.AddSingleton<CompactProblems>().AddJob<NetworkProblems>();
         if (parts.Nodes.Count > 0)
         {
+            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RebuildMonitor>(provider, parts));
             services.AddJob<UnreadableProblem>();
             services.AddSingleton(static provider => new LossReport(provider.GetRequiredService<UnreadableProblem>().ListBlobs));
         }
@@ -56,6 +57,7 @@ internal sealed class ProcessProblems(
             : null);
         if (parts.Actors.State is StateFolder state)
             registry.Watch(new Problem("ledger_disk_full"), state.FindLackOfSpace);
+        services.GetService<RebuildMonitor>()?.ReportTo(registry);
         CatchUpProblems.Watch(registry, replica);
         registry.Watch(new Problem("upgrade_required"), () => replica.RequiredUpgrade);
         registry.Watch(new Problem("ledger_stalled") { IsLogged = false }, () => replica.RequiredUpgrade is null ? replica.Trouble : null);

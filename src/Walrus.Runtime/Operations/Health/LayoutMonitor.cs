@@ -40,11 +40,11 @@ internal sealed class LayoutMonitor(NetworkSurvey survey, CommitteeDirectory com
 
     private async Task<string?> RefreshAsync(CommitteeSnapshot committee)
     {
-        NodeDeviceBody[] reported = await survey.ListDevicesAsync();
+        NodeDeviceBody[] reported = (await survey.ReadLayoutAsync()).Devices;
         HashSet<string> reporting = [.. reported.Select(static device => device.Node)];
 
         // A node whose process does not respond is assumed to keep its disks.
         _devices = [.. reported, .. _devices.Where(device => !reporting.Contains(device.Node))];
-        return FailureTolerance.FindCompactRisk([.. committee.Members.Select(static member => (member.Name, member.Weight))], _devices);
+        return Margin.FindCompactRisk([.. committee.Members.Select(static member => (member.Name, member.Weight))], _devices);
     }
 }

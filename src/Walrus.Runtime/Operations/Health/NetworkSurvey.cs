@@ -13,6 +13,9 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Health;
 
+/// <summary>The network's status, and the margin that its tolerances are taken from.</summary>
+internal sealed record SurveyResult(NetworkStatusBody Status, Margin Margin);
+
 /// <summary>
 /// Determines the status of the whole network. It queries the storage nodes over HTTP, this cluster's processes through their grains, and
 /// the journal. Concurrent callers share one survey.
@@ -27,6 +30,9 @@ internal sealed class NetworkSurvey(
     /// </summary>
     public static readonly Problem BlobsUnreadable = new("blobs_unreadable") { Grace = TimeSpan.FromSeconds(10) };
 
+    /// <summary>The problem of a node from a loss of data until it holds its share again.</summary>
+    public static readonly Problem NodeRebuilding = new("node_rebuilding");
+
     private const string JournalPeer = "the ledger's journal";
 
     private const int MaxFormerMembers = 16;
@@ -37,9 +43,11 @@ internal sealed class NetworkSurvey(
     private readonly Lock _lock = new();
     private readonly OutageLog _outages = new(logger);
     private readonly Dictionary<string, (ProcessStatusBody Report, SiloAddress Silo, long Seen)> _known = [];
-    private Task<NetworkStatusBody>? _running;
+    private Task<SurveyResult>? _running;
 
-    public Task<NetworkStatusBody> TakeAsync(CancellationToken cancellationToken)
+    public async Task<NetworkStatusBody> TakeAsync(CancellationToken cancellationToken) => (await MeasureAsync(cancellationToken)).Status;
+
+    public Task<SurveyResult> MeasureAsync(CancellationToken cancellationToken)
     {
         lock (_lock)
         {
@@ -50,15 +58,12 @@ internal sealed class NetworkSurvey(
     }
 
     /// <summary>Lists the disks of the cluster's nodes. This queries only the processes, and omits those that do not respond.</summary>
-    public async Task<NodeDeviceBody[]> ListDevicesAsync()
-    {
-        ProcessStatusBody?[] processes = await Task.WhenAll(ListSilos().Select(QueryProcessAsync));
-        return [.. processes.SelectMany(static process => process?.Devices ?? [])];
-    }
+    public async Task<DiskLayout> ReadLayoutAsync() =>
+        DiskLayout.Of([.. (await Task.WhenAll(ListSilos().Select(QueryProcessAsync))).OfType<ProcessStatusBody>()]);
 
     private SiloAddress[] ListSilos() => [.. silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Union([silos.SiloAddress])];
 
-    private async Task<NetworkStatusBody> SurveyAsync()
+    private async Task<SurveyResult> SurveyAsync()
     {
         ulong height = replica.Read(static machine => machine.Head.Height);
         Task<ProbeResult[]> probing = QueryNodesAsync();
@@ -70,22 +75,44 @@ internal sealed class NetworkSurvey(
         string? orderer = proposer is null
             ? processes.FirstOrDefault(static process => process.IsOrderer)?.Name
             : LedgerStatusBody.Committee;
-        NetworkStatusBody status = replica.Read(machine =>
+        (NetworkStatusBody status, Margin measured) = replica.Read(machine =>
         {
             Committee planned = machine.ForecastCommittee();
             NodeStatusBody[] nodes = [.. probed.Select(result => Describe(result, machine, planned, height))];
-            ToleranceBody tolerance = catchingUpTo is null
-                ? FailureTolerance.OfNodes(nodes, machine.Genesis.Shards, machine.HasCompactBlobs())
-                : new(Writes: -1, Reads: -1);
+            Margin margin = MeasureMargin(machine, [.. nodes.Zip(probed, ToMember)], processes);
+            ToleranceBody tolerance = catchingUpTo is null ? margin.OfNodes() : new(Writes: -1, Reads: -1);
             LedgerStatusBody ledger = new(
                 machine.Head.Height, ((long)clock.GetUnixMilliseconds() - (long)machine.Head.Header.TimestampMs) / 1000,
                 replica.Trouble is not null, orderer, JournalKind, journalAnswers, proposer, catchingUpTo);
-            return new NetworkStatusBody(
+            NetworkStatusBody body = new(
                 Judge(tolerance, ledger, nodes, processes), machine.Epoch.Value, machine.Genesis.Shards, tolerance, ledger,
                 new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes, processes,
                 ShardWarnings.Of(machine), Encodings: machine.DescribeEncodings());
+            return (body, margin);
         });
-        return AddOutlook(DiscountUnreadable(AddDiskTolerance(AddSpace(status))), probed);
+        return new SurveyResult(AddOutlook(AddDiskTolerance(AddSpace(status), measured), measured), measured);
+    }
+
+    private static Margin MeasureMargin(LedgerMachine machine, MemberState[] members, ProcessStatusBody[] processes)
+    {
+        bool hasLosses = processes.SelectMany(static process => process.Problems).Any(static found => found.Name == BlobsUnreadable.Name);
+        IEnumerable<BlobId> examples = from process in processes from blob in process.UnreadableBlobs ?? [] select BlobId.Parse(blob);
+        return new Margin(members, machine.Genesis.Shards, machine.HasCompactBlobs(), DiskLayout.Of(processes))
+        {
+            Unreadable = !hasLosses ? UnreadableKind.None : examples.All(machine.IsCompact) ? UnreadableKind.Compact : UnreadableKind.Any,
+        };
+    }
+
+    /// <summary>Adds what only the prober knows, because a node may not notice that it is behind the ledger.</summary>
+    private static MemberState ToMember(NodeStatusBody node, ProbeResult result)
+    {
+        string[] problems = node.Problems ?? [];
+        bool isStalled = problems.Contains(NodeHandicaps.Stalled) && node.BlocksBehind > 0;
+        return MemberState.Of(node.Name, node.Shards, result.Health) with
+        {
+            Problems = problems,
+            IsOutdated = isStalled || node.State == NodeStatusBody.Recovering,
+        };
     }
 
     private NetworkStatusBody AddSpace(NetworkStatusBody status)
@@ -101,55 +128,28 @@ internal sealed class NetworkSurvey(
         };
     }
 
-    /// <summary>
-    /// Sets the read tolerance to -1 if any process reports an unreadable blob. The normal calculation would miss this, because it assumes
-    /// that nodes under repair can still serve reads.
-    /// </summary>
-    private NetworkStatusBody DiscountUnreadable(NetworkStatusBody status)
+    private static NetworkStatusBody AddDiskTolerance(NetworkStatusBody status, Margin margin)
     {
-        IEnumerable<ActiveProblemBody> problems = status.Processes.SelectMany(static process => process.Problems);
-        if (!problems.Any(static problem => problem.Name == BlobsUnreadable.Name))
-            return status;
-        bool areCompact = replica.Read(machine => status.ListUnreadableBlobs().All(blob => machine.IsCompact(BlobId.Parse(blob))));
-        return status with
-        {
-            Tolerance = Discount(status.Tolerance),
-            DiskTolerance = status.DiskTolerance is { } disks ? Discount(disks) : null,
-        };
-
-        // The examples cannot show that full blobs are intact. A positive tolerance does, because it counts only nodes without repairs.
-        ToleranceBody Discount(ToleranceBody tolerance) => tolerance.FullReads is null || (areCompact && tolerance.FullReads > 0)
-            ? tolerance with { Reads = -1 }
-            : tolerance with { Reads = -1, FullReads = -1 };
-    }
-
-    private static NetworkStatusBody AddDiskTolerance(NetworkStatusBody status)
-    {
-        NodeDeviceBody[] devices = [.. status.Processes.SelectMany(static process => process.Devices ?? [])];
-        bool isKnown = devices.Length > 0 && status.Ledger.CatchingUpTo is null;
-        bool hasCompactBlobs = status.Encodings?.Compact.Blobs > 0;
+        bool isKnown = margin.Layout.Devices.Length > 0 && status.Ledger.CatchingUpTo is null;
         (string, int)[] weights = [.. status.Nodes.Select(static node => (node.Name, node.Shards))];
-        string? risk = hasCompactBlobs ? FailureTolerance.FindCompactRisk(weights, devices) : null;
+        string? risk = margin.HasCompactBlobs ? Margin.FindCompactRisk(weights, margin.Layout.Devices) : null;
         return status with
         {
-            DiskTolerance = isKnown ? FailureTolerance.OfDisks(status.Nodes, status.Shards, devices, hasCompactBlobs) : null,
+            DiskTolerance = isKnown ? margin.OfDisks() : null,
             Warnings = risk is null ? status.Warnings : [.. status.Warnings ?? [], risk],
             Processes = [.. status.Processes.Select(static process => process with { Devices = null })],
         };
     }
 
-    private static NetworkStatusBody AddOutlook(NetworkStatusBody status, ProbeResult[] probed)
+    private static NetworkStatusBody AddOutlook(NetworkStatusBody status, Margin margin)
     {
-        int held = status.Nodes.Zip(probed, CountHeld).Sum();
-        OutlookBody redundancy = ClusterOutlook.DescribeRedundancy(held, status.Shards, status.Tolerance);
+        IEnumerable<string> troubles = status.WithoutReasons().ListTroubledDisks().Select(static disk => disk.Trouble);
+        OutlookBody redundancy = ClusterOutlook.DescribeRedundancy(margin, troubles);
         return status with
         {
             Outlook = status.Ledger.CatchingUpTo is null ? ClusterOutlook.Combine(status.Processes, redundancy) : [],
             Processes = [.. status.Processes.Select(static process => process with { Outlook = null })],
         };
-
-        static int CountHeld(NodeStatusBody node, ProbeResult result) =>
-            result.Health is { } health ? node.Shards - health.CountIncomplete(node.Shards) : 0;
     }
 
     private string JournalKind => journal.GetType().Name.Replace("LedgerJournal", "", StringComparison.Ordinal).ToLowerInvariant();

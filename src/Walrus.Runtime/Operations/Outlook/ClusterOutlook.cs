@@ -1,5 +1,4 @@
 using Walrus.Client.Json;
-using Walrus.Core.Parameters;
 using Walrus.Grains.Health;
 
 namespace Walrus.Grains.Outlook;
@@ -26,18 +25,21 @@ internal static class ClusterOutlook
         return [.. entries.Prepend(redundancy).Concat(DescribeUnreported(processes)).OrderBy(Rank)];
     }
 
-    public static OutlookBody DescribeRedundancy(int held, int shards, ToleranceBody tolerance)
+    /// <param name="troubles">A sentence for each disk that has failed or is being rebuilt. It must not name a folder.</param>
+    public static OutlookBody DescribeRedundancy(Margin margin, IEnumerable<string> troubles)
     {
-        bool hasCompactBlobs = tolerance.FullReads is not null;
-        int toRead = StoredEncodings.ShardsToRead(shards, hasCompactBlobs);
-        bool hasNoMargin = hasCompactBlobs && held < shards && tolerance.Reads <= 0;
-        string level = held < toRead ? OutlookBody.Critical
-            : held < ShardWeights.MinCorrect(shards) || tolerance.Writes < 0 || hasNoMargin ? OutlookBody.Warning
-            : OutlookBody.Ok;
+        ToleranceBody tolerance = margin.OfDisks();
+        string level = margin.IsBroken ? OutlookBody.Critical
+            : margin.IsLow || tolerance.Writes < 0 ? OutlookBody.Warning
+            : margin.IsWhole ? OutlookBody.Ok
+            : OutlookBody.Notice;
+        string disks = string.Concat(troubles.Select(static trouble => $"{trouble}. "));
+        string survives = tolerance.Describe(margin.Layout.Devices is [] ? "node" : "disk");
         return new OutlookBody(
-            OutlookBody.Redundancy, "shards", "Redundancy", level, $"{held} of {shards} shards hold their data. {tolerance.Describe()}",
+            OutlookBody.Redundancy, "shards", "Redundancy", level,
+            $"{margin.Held} of {margin.Shards} shards hold their data. {disks}{survives}",
             LosesData: true,
-            Consequence: $"A {(hasCompactBlobs ? "compact blob" : "blob")} needs {toRead} shards to be read or rebuilt.",
+            Consequence: $"A {(margin.HasCompactBlobs ? "compact blob" : "blob")} needs {margin.ToRead} shards to be read or rebuilt.",
             Remedy: "Start the nodes that are down, replace failed disks, and let repairs finish before you stop another.");
     }
 

@@ -35,11 +35,10 @@ public sealed class DiskPlanTests
     [InlineData("a", 1, 2)]
     public void Failure_tolerance_depends_on_how_nodes_share_disks(string layout, int writes, int reads)
     {
-        NodeStatusBody[] nodes =
-            [.. Shards.Select(static node => new NodeStatusBody(default, node.Key, "", NodeStatusBody.Up, node.Value, 0, 0UL, 0, 0))];
+        MemberState[] nodes = [.. Shards.Select(static node => new MemberState(node.Key, node.Value))];
         NodeDeviceBody[] devices =
             [.. layout.Split(' ').SelectMany(static (disk, number) => disk.Select(node => new NodeDeviceBody($"{node}", $"{number}")))];
-        Assert.Equal(new ToleranceBody(writes, reads), FailureTolerance.OfDisks(nodes, 10, devices));
+        Assert.Equal(new ToleranceBody(writes, reads), new Margin(nodes, 10, HasCompactBlobs: false, new(devices)).OfDisks());
     }
 
     private static string Plan(string layout)

@@ -12,6 +12,8 @@ namespace Walrus.Server.Tests.Outlook;
 
 public sealed class OutlookRegistryTests
 {
+    private static readonly OutlookBody Redundancy = new(OutlookBody.Redundancy, "shards", "Redundancy", OutlookBody.Ok, "");
+
     [Theory]
     [InlineData(29, true, "ok", false)]
     [InlineData(28, true, "warning", true)]
@@ -47,7 +49,7 @@ public sealed class OutlookRegistryTests
             old with { Name = "b", Outlook = [disk with { Level = "critical", SecondsLeft = 5 }, capacity with { Level = "critical" }] },
         ];
 
-        OutlookBody[] all = ClusterOutlook.Combine(processes, ClusterOutlook.DescribeRedundancy(10, 10, new(3, 6)));
+        OutlookBody[] all = ClusterOutlook.Combine(processes, Redundancy);
 
         Assert.Equal(["Disk on b", "Capacity", "Site", "Redundancy", "Disk on a"], all.Select(static entry => entry.Title));
         Assert.Equal("critical", all[1].Level);
@@ -60,7 +62,7 @@ public sealed class OutlookRegistryTests
         ProcessStatusBody other =
             silent with { Name = "b", Answers = true, Roles = [otherRole], Outlook = [new("disk", "", "", "ok", "")] };
 
-        OutlookBody[] all = ClusterOutlook.Combine([silent, other], ClusterOutlook.DescribeRedundancy(10, 10, new(3, 6)));
+        OutlookBody[] all = ClusterOutlook.Combine([silent, other], Redundancy);
 
         Assert.Equal(isRisk, all.Single(static entry => entry.Name == "a").MayHideRisk());
     }

@@ -19,7 +19,7 @@ public sealed class CompactRiskTests
     public void A_layout_is_a_risk_if_only_full_blobs_survive_one_failure(int nodes, int disks, int hosts, string? unit)
     {
         IEnumerable<int> all = Enumerable.Range(0, nodes);
-        string? risk = FailureTolerance.FindCompactRisk(
+        string? risk = Margin.FindCompactRisk(
             [.. all.Select(node => ($"n{node}", 300 / nodes + (node == 0 ? 1 : 0)))],
             [.. all.Select(node => new NodeDeviceBody($"n{node}", $"{node % disks}", $"{node % hosts}"))]);
         Assert.Equal(unit is null ? null : $"{unit} shards, so compact blobs would not survive its loss.", risk);
@@ -32,8 +32,9 @@ public sealed class CompactRiskTests
         Assert.Contains("Stopping another node", Explain(down: 3), StringComparison.Ordinal);
         Assert.Contains("Some may be unreadable", Explain(down: 4), StringComparison.Ordinal);
 
-        static string? Explain(int down) => CompactProblems.Explain(
-            [.. Enumerable.Range(0, 10).Select(node => new CompactProblems.MemberState($"n{node}", 10, node < down ? 0 : 10, true))]);
+        static string? Explain(int down) => CompactProblems.Explain(new Margin(
+            [.. Enumerable.Range(0, 10).Select(node => new MemberState($"n{node}", 10, Responds: node >= down))],
+            Shards: 100, HasCompactBlobs: true, DiskLayout.Unknown));
     }
 
     [Fact]

@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Hosting.Disks;
+using Walrus.Hosting.Process;
+using Walrus.Node.Healing;
+
+namespace Walrus.Hosting.Health;
+
+/// <summary>
+/// Follows each node of this process from a loss of data until it holds its share again. A rebuild passes through stages that look like
+/// ordinary work, such as a transfer of shards or a check of all blobs. So this class remembers the loss until no work is left.
+/// </summary>
+internal sealed class RebuildMonitor(
+    ProcessParts parts, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, CommitteeDirectory committees)
+{
+    private readonly Lock _lock = new();
+
+    // A node needs a moment to examine its store. Until then, the record of the disks tells whether it has lost data.
+    private readonly HashSet<string> _afterLoss =
+        [.. from node in nodes.All where parts.Disks?.IsHealing(node.Name) == true select node.Name];
+
+    public void ReportTo(HealthRegistry registry)
+    {
+        foreach (LocalNode node in nodes.All)
+            registry.Watch(NetworkSurvey.NodeRebuilding with { Node = node.Name }, () => Explain(node));
+    }
+
+    /// <summary>Returns the progress of the slowest rebuild on a disk that is in service, or null if the disk holds its share.</summary>
+    public RebuildBody? Find(Disk disk) => disk.IsListed && disk.State is not (DiskBody.Failed or DiskBody.Missing)
+        ? nodes.All.Where(node => disk.Known.Nodes.Contains(node.Name)).Select(Find).OfType<RebuildBody>()
+            .MinBy(static rebuild => rebuild.Percent)
+        : null;
+
+    private string? Explain(LocalNode node) => Find(node) switch
+    {
+        null => null,
+        _ when node.DiskFailure is not null => $"Node {node.Name} has lost data, and cannot rebuild it until it has a disk with room.",
+        { } rebuild => $"Node {node.Name} is being rebuilt: {rebuild.Describe()}. Keep the other disks and nodes in service.",
+    };
+
+    private RebuildBody? Find(LocalNode node)
+    {
+        if (node.HasForeignSlivers)
+            return null;
+        lock (_lock)
+        {
+            // Read the store's id before the cursor, because the node updates them in the opposite order.
+            Guid? examined = node.Shards.RepairedStore;
+            RepairCursor cursor = healers.For(node).Repair.Cursor;
+            bool isCurrent = examined == node.Store.StoreId, waits = WaitsForShards(node);
+            bool isLost = examined is null ? IsBlank(node) : !isCurrent || cursor is { OwedUntil: > 0, Lacking.IsEmpty: false };
+            bool isComplete = isCurrent && !waits && HoldsShare(node, cursor);
+            if (isLost || waits || HasLostDisk(node))
+                _afterLoss.Add(node.Name);
+            else if (isComplete)
+                _afterLoss.Remove(node.Name);
+            if (isComplete || !_afterLoss.Contains(node.Name))
+                return null;
+            long percent = isCurrent && cursor.Left > 0 ? 100 * cursor.Done / (cursor.Done + cursor.Left) : 0;
+            return new RebuildBody((int)percent, healers.For(node).Backlog, waits);
+        }
+    }
+
+    private bool HoldsShare(LocalNode node, RepairCursor cursor) => cursor.Left == 0
+        && cursor.Shards.SetEquals(ListShards(node))
+        && cursor.Shards.All(shard => node.Shards.Find(shard) is not { MissingCount: > 0 });
+
+    private bool HasLostDisk(LocalNode node) =>
+        parts.Disks?.All.Any(disk => disk.State is DiskBody.Failed or DiskBody.Missing && disk.Known.Nodes.Contains(node.Name)) == true;
+
+    private bool IsBlank(LocalNode node) =>
+        !ListShards(node).IsEmpty && node.Store.GetStatistics().Blobs == 0 && replica.Read(static machine => machine.CertifiedCount > 0);
+
+    /// <summary>Returns whether a node with listed disks has lost its shards without being retired. Its disks are then empty.</summary>
+    private bool WaitsForShards(LocalNode node) => parts.Disks is not null && replica.Position > 0 && ListShards(node).IsEmpty
+        && replica.Read(machine => machine.Nodes().FirstOrDefault(known => known.Name == node.Name))
+            is { IsRetired: false, LastSyncDone.Value: > 0 };
+
+    private ImmutableArray<ShardIndex> ListShards(LocalNode node) => replica.Position == 0 ? [] : committees.ShardsOf(node.Name);
+}

@@ -1,0 +1,136 @@
+using Walrus.Client.Json;
+using Walrus.Core.Parameters;
+
+namespace Walrus.Grains.Health;
+
+/// <summary>
+/// How many more disks and nodes can fail, in the worst case. The status, <c>/health</c>, the dashboard and the alerts all ask this class.
+/// A disk's failure is assumed to lose all shards of the nodes on that disk.
+/// </summary>
+/// <param name="Members">The nodes that have shards.</param>
+/// <param name="Shards">The number of shards in the network.</param>
+/// <param name="HasCompactBlobs">Whether compact blobs are stored, which need more shards than full blobs.</param>
+/// <param name="Layout">The disks of the nodes.</param>
+internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompactBlobs, DiskLayout Layout)
+{
+    /// <summary>The blobs that nodes have found to be unreadable. The counts of shards cannot show this.</summary>
+    public UnreadableKind Unreadable { get; init; }
+
+    /// <summary>The number of shards that are reachable and hold their data.</summary>
+    public int Held => Members.Sum(static member => member.Held);
+
+    /// <summary>The number of shards that the weakest stored blob needs.</summary>
+    public int ToRead => StoredEncodings.ShardsToRead(Shards, HasCompactBlobs);
+
+    /// <summary>Whether every shard holds its data, and every listed disk holds its share.</summary>
+    public bool IsWhole => Held == Shards && !Layout.IsIncomplete;
+
+    /// <summary>Whether some blobs cannot be read now.</summary>
+    public bool IsBroken => Held < ToRead || Unreadable != UnreadableKind.None;
+
+    /// <summary>
+    /// Whether failures have used up the margin, so that one more can make blobs unreadable. A layout that never had a margin, such as a
+    /// single disk, does not count while its disks are complete.
+    /// </summary>
+    public bool IsExhausted => IsBroken || IsUsedUp(GroupByDisk(Layout.Devices)) || IsUsedUp(GroupByDisk([]));
+
+    /// <summary>Whether the margin is exhausted, or fewer shards hold their data than a store needs.</summary>
+    public bool IsLow => IsExhausted || Held < ShardWeights.MinCorrect(Shards);
+
+    public ToleranceBody OfNodes() => Tolerate(GroupByDisk([]));
+
+    /// <summary>A node whose disks are unknown counts as one disk.</summary>
+    public ToleranceBody OfDisks() => Tolerate(GroupByDisk(Layout.Devices));
+
+    /// <summary>Names a node, disk or host whose loss full blobs would survive but compact blobs would not, or returns null.</summary>
+    public static string? FindCompactRisk((string Name, int Shards)[] nodes, NodeDeviceBody[] devices)
+    {
+        int total = nodes.Sum(static node => node.Shards);
+        int spare = ShardWeights.MaxFaulty(total);
+        IEnumerable<(string Name, int Shards)> disks = Weigh("disk", devices.GroupBy(static device => device.Device));
+        IEnumerable<(string Name, int Shards)> hosts =
+            Weigh("host", devices.Where(static device => device.Host is not null).GroupBy(static device => device.Host!));
+        return nodes.Concat(disks).Concat(hosts)
+            .Where(unit => unit.Shards > spare && unit.Shards <= 2 * spare)
+            .Select(unit => $"{unit.Name} holds {unit.Shards} of {total} shards, so compact blobs would not survive its loss.")
+            .FirstOrDefault();
+
+        IEnumerable<(string Name, int Shards)> Weigh(string kind, IEnumerable<IGrouping<string, NodeDeviceBody>> units) =>
+            from unit in units
+            let names = unit.Select(static device => device.Node).ToHashSet()
+            let shards = nodes.Where(node => names.Contains(node.Name)).Sum(static node => node.Shards)
+            select ($"The {kind} of {string.Join(", ", names.Order(StringComparer.Ordinal))}", shards);
+    }
+
+    /// <summary>Counts only lasting losses. Under load, many nodes are briefly missing a blob, which must not raise an alarm.</summary>
+    private bool IsUsedUp(List<HashSet<string>> groups) =>
+        Count(groups, ToRead, member => Layout.Rebuilding.Contains(member.Name) ? 0 : member.Held) <= 0
+        && (Layout.IsIncomplete || Count(groups, ToRead, static member => member.Shards) > 0);
+
+    private ToleranceBody Tolerate(List<HashSet<string>> groups)
+    {
+        // Storing a blob requires a quorum of nodes that vote and a quorum that accept slivers. A recovering node counts toward both.
+        int quorum = ShardWeights.MinCorrect(Shards);
+        int writes = Math.Min(CountOf(quorum, static member => member.Votes), CountOf(quorum, static member => member.AcceptsUploads));
+        int reads = CountReads(HasCompactBlobs);
+        int? fullReads = HasCompactBlobs ? CountReads(isCompact: false) : null;
+        if (Unreadable == UnreadableKind.None)
+            return new ToleranceBody(writes, reads, fullReads);
+
+        // The examples cannot show that full blobs are intact. A positive tolerance does, because it counts only nodes without repairs.
+        bool areFullIntact = fullReads is null || (Unreadable == UnreadableKind.Compact && fullReads > 0);
+        return new ToleranceBody(writes, Reads: -1, areFullIntact ? fullReads : -1);
+
+        int CountReads(bool isCompact)
+        {
+            int needed = StoredEncodings.ShardsToRead(Shards, isCompact);
+            int complete = CountOf(
+                needed, member => member is { ServesReads: true, HasRepairs: false } && !Layout.Rebuilding.Contains(member.Name));
+
+            // A node with repairs may lack any blob, which does not by itself make reads fail.
+            return Math.Max(complete, Math.Min(0, CountOf(needed, static member => member.ServesReads)));
+        }
+
+        int CountOf(int needed, Func<MemberState, bool> works) => Count(groups, needed, member => works(member) ? member.Shards : 0);
+    }
+
+    /// <summary>
+    /// Groups the nodes that fail together because they share a disk. A group that is a subset of another group is omitted, because it is
+    /// never the worst case.
+    /// </summary>
+    private List<HashSet<string>> GroupByDisk(NodeDeviceBody[] devices)
+    {
+        IEnumerable<HashSet<string>> shared = from use in devices group use.Node by use.Device into disk select disk.ToHashSet();
+        IEnumerable<HashSet<string>> single = Members.Select(static member => new HashSet<string> { member.Name });
+        List<HashSet<string>> groups = [];
+        foreach (HashSet<string> candidate in shared.Concat(single).OrderByDescending(static names => names.Count))
+        {
+            if (!groups.Exists(candidate.IsSubsetOf))
+                groups.Add(candidate);
+        }
+
+        return groups;
+    }
+
+    /// <summary>
+    /// Returns how many groups can fail, largest first, while the needed number of shards remains. A node that is in two groups is counted
+    /// twice.
+    /// </summary>
+    private int Count(List<HashSet<string>> groups, int needed, Func<MemberState, int> weigh)
+    {
+        ILookup<string, int> weights = Members.ToLookup(static member => member.Name, weigh);
+        int[] largestFirst = [.. groups.Select(names => names.Sum(name => weights[name].Sum())).OrderDescending()];
+        int left = Members.Sum(weigh), failures = -1;
+        for (int i = 0; left >= needed; left -= largestFirst[i++])
+            failures++;
+        return failures;
+    }
+}
+
+/// <summary>The encodings of the blobs that are known to be unreadable.</summary>
+internal enum UnreadableKind
+{
+    None,
+    Compact,
+    Any,
+}

@@ -1,0 +1,39 @@
+using Walrus.Client.StorageNodes;
+
+namespace Walrus.Grains.Health;
+
+/// <summary>What a storage node contributes to the <see cref="Margin"/>.</summary>
+/// <param name="Shards">The number of shards that the ledger assigns to the node.</param>
+internal sealed record MemberState(string Name, int Shards, bool Responds = true)
+{
+    /// <summary>The number of its shards that lack data.</summary>
+    public int Incomplete { get; init; }
+
+    /// <summary>Its <see cref="NodeHandicaps"/>.</summary>
+    public string[] Problems { get; init; } = [];
+
+    /// <summary>Whether it has blobs left to check or to heal.</summary>
+    public bool HasRepairs { get; init; }
+
+    /// <summary>Whether it is recovering or stalled behind the ledger, so that it does not know which blobs it lacks.</summary>
+    public bool IsOutdated { get; init; }
+
+    public int Held => Responds ? Shards - Incomplete : 0;
+
+    public bool Votes => Responds && !Problems.Any(NodeHandicaps.StopsVotes);
+
+    public bool AcceptsUploads => Responds && !Problems.Any(NodeHandicaps.StopsUploads);
+
+    public bool ServesReads => Responds && !IsOutdated && !Problems.Any(NodeHandicaps.StopsReads);
+
+    /// <summary>Describes a node from its report, which is null if the node does not respond.</summary>
+    public static MemberState Of(string name, int shards, NodeHealth? health) => health is null
+        ? new MemberState(name, shards, Responds: false)
+        : new MemberState(name, shards)
+        {
+            Incomplete = health.CountIncomplete(shards),
+            Problems = health.Problems,
+            HasRepairs = health.EventProgress.Pending > 0,
+            IsOutdated = health.IsRecovering,
+        };
+}
