@@ -158,12 +158,13 @@ groups:
         annotations:
           summary: The next {{ $labels.kind }} expires in {{ humanizeDuration $value }}.
 
+      # A layout that never had a margin, such as a single disk, does not raise this one.
       - alert: WalrusRedundancyLow
-        expr: walrus_shards_held_percent < 50
+        expr: walrus_margin_exhausted == 1
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: Only {{ printf "%.0f" $value }}% of the shards hold their data. Reads need a third.
+          summary: Blobs are unreadable, or one more failure can make them so. `walrus status` names the disks and nodes.
 
       - alert: WalrusFeesHigh
         expr: walrus_fee_surge > 100

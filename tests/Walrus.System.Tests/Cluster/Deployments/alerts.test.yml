@@ -281,7 +281,10 @@ tests:
       - series: 'walrus_outlook_left_seconds{instance="a:1", kind="disk", name="node-0", owner="operator"}'
         values: 2505600x19 864000x19 86400x20
       - {series: 'walrus_outlook_left_seconds{instance="a:1", kind="site", name="next", owner="user"}', values: 86400x60}
-      - {series: 'walrus_shards_held_percent{instance="a:1"}', values: 70x9 40x10}
+      - {series: 'walrus_shards_held_percent{instance="a:1"}', values: 100x9 75x10}
+      - {series: 'walrus_margin_exhausted{instance="a:1"}', values: 0x9 1x10}
+      - {series: 'walrus_margin_disks{instance="single-disk:1"}', values: 0x20}
+      - {series: 'walrus_margin_exhausted{instance="single-disk:1"}', values: 0x20}
     alert_rule_test:
       - alertname: WalrusRunningOut
         eval_time: 34m
@@ -308,7 +311,8 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {instance: 'a:1', severity: critical}
-            exp_annotations: {summary: 'Only 40% of the shards hold their data. Reads need a third.'}
+            exp_annotations:
+              summary: Blobs are unreadable, or one more failure can make them so. `walrus status` names the disks and nodes.
 
   - name: A keeper runs out of gas, and then its light client is about to freeze
     interval: 1m
