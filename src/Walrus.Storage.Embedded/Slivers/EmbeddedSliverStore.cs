@@ -290,14 +290,17 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         };
     }
 
-    /// <summary>Writes and syncs pending changes, closes the files and releases the lock.</summary>
+    /// <summary>
+    /// Writes and syncs pending changes, closes the files and releases the lock. The files are closed even if the disk fails. Concurrent
+    /// and later calls either complete or throw an <see cref="ObjectDisposedException"/>.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, true))
             return;
-        await _rewriter.DisposeAsync();
-        await _writer.DisposeAsync();
-        _lock?.Dispose();
+        using (_lock)
+        await using (_writer)
+            await _rewriter.DisposeAsync();
     }
 
     IReadOnlyList<RecordedEnd> IEndIndex.ListEnded(Epoch now, RecordedEnd? after, int limit) =>

@@ -195,19 +195,29 @@ internal sealed class StoreWriter : IAsyncDisposable
             await FlushAsync();
             await Queue.RunAsync(async () => await _log.AppendAsync([]));
             await FlushAsync();
-            await Queue.RunAsync(async () => await Index.ChangeAsync(contents =>
-            {
-                Commit(contents);
-                contents.Persist();
-            }));
+            await Queue.RunAsync(PersistIndexAsync);
         }
-        catch (StoreUnwritableException)
+        catch (Exception error) when (error is StorageException or IOException or UnauthorizedAccessException or IndexFailedException)
         {
-            // The error can be ignored, because only flushed writes are guaranteed to be durable.
+            // Only flushed writes are guaranteed to be durable, and the next start brings the index up to date.
         }
-        await Queue.DisposeAsync();
-        Index.Dispose();
-        _log.Dispose();
+        finally
+        {
+            await Queue.DisposeAsync();
+            Index.Dispose();
+            _log.Dispose();
+        }
+    }
+
+    /// <summary>Persists the index. A failure starts no rebuild, because that would read the whole disk before closing it.</summary>
+    private ValueTask PersistIndexAsync()
+    {
+        Index.ChangeOrThrow(contents =>
+        {
+            Commit(contents);
+            contents.Persist();
+        });
+        return ValueTask.CompletedTask;
     }
 
     private async ValueTask<bool> DropAsync(EntryKey key, LogLocation location, Func<ValueTask> drop)

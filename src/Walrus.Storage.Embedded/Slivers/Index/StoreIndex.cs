@@ -75,6 +75,10 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         }
     }
 
+    /// <summary>Applies a change, and leaves a failed index as it is. Must run on the write queue.</summary>
+    /// <exception cref="IndexFailedException">The index cannot be written.</exception>
+    public void ChangeOrThrow(Action<IndexContents> change) => change(_contents);
+
     /// <summary>Frees space, and retries with a rebuilt index if the index fails. Must run on the write queue.</summary>
     public async ValueTask ReclaimAsync(Func<LogReclaim, ValueTask> reclaim)
     {
