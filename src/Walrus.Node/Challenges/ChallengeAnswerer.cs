@@ -92,12 +92,16 @@ public sealed record NodeAnswers(ImmutableArray<ShardAnswers> Shards, ImmutableA
     /// <summary>The picked columns of compact blobs that the node lacks. Their shards still answer, and report them as absent.</summary>
     internal ImmutableArray<SliverKey> Absent { get; init; } = [];
 
+    /// <summary>The damaged columns that were read. They include columns that were not picked, but lie between picked ones.</summary>
+    internal ImmutableArray<SliverKey> Damaged { get; init; } = [];
+
     /// <summary>The slivers of either encoding that the node must recover.</summary>
-    internal IEnumerable<SliverKey> Missing => Lacking.Concat(Absent);
+    internal IEnumerable<SliverKey> Missing => Lacking.Concat(Absent).Union(Damaged);
 
     internal NodeAnswers Of(ShardIndex shard) =>
         new([.. Shards.Where(answers => answers.Shard == shard)], [.. Lacking.Where(sliver => sliver.Shard == shard)])
         {
             Absent = [.. Absent.Where(sliver => sliver.Shard == shard)],
+            Damaged = [.. Damaged.Where(sliver => sliver.Shard == shard)],
         };
 }

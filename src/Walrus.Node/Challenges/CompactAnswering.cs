@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Walrus.Client.Work;
 using Walrus.Core.Bcs;
@@ -23,6 +24,8 @@ internal sealed class CompactAnswering(CompactQuestion question, IReadOnlyList<S
     private readonly Dictionary<ShardIndex, PickedSymbol[]> _symbols = shards.ToDictionary(
         static shard => shard, static _ => Enumerable.Repeat(PickedSymbol.Absent, CompactQuestion.PicksPerShard).ToArray());
 
+    private readonly ConcurrentQueue<SliverCorruptedException> _damage = new();
+
     /// <summary>Adds each shard's symbols to its pairwise answers.</summary>
     public async Task<NodeAnswers> AddToAsync(NodeAnswers pairwise, CancellationToken cancellationToken)
     {
@@ -35,7 +38,8 @@ internal sealed class CompactAnswering(CompactQuestion question, IReadOnlyList<S
         IEnumerable<SliverKey> absent = picks
             .Where(pick => _symbols[pick.Shard][pick.Index].IsAbsent)
             .Select(static pick => KeyOf(pick.Blob, pick.Shard));
-        return pairwise with { Shards = answers, Absent = [.. absent.Distinct()] };
+        IEnumerable<SliverKey> damaged = _damage.Select(static damage => damage.Key).OfType<SliverKey>();
+        return pairwise with { Shards = answers, Absent = [.. absent.Distinct()], Damaged = [.. damaged] };
     }
 
     private async Task ReadAsync(IGrouping<BlobId, SymbolPick> blob, CancellationToken cancellationToken)
@@ -46,6 +50,8 @@ internal sealed class CompactAnswering(CompactQuestion question, IReadOnlyList<S
         foreach (SliverKey[] run in ListColumns(blob.Key, picks, length).Chunk(Math.Max(1, BlockReader.BytesAtOnce / length)))
         {
             using StoredSlivers stored = await store.ReadSliversAsync(run, cancellationToken);
+            foreach (SliverCorruptedException damage in stored.Damaged)
+                _damage.Enqueue(damage);
             await work.RunAsync(() => TakeSymbols(run, stored, picks), cancellationToken);
         }
     }

@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Watching;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Nodes;
@@ -26,7 +27,7 @@ internal sealed partial class NodeScrubs(
     private readonly Counter<long> _read =
         meters.Create(WalrusTelemetry.Name).CreateCounter<long>("walrus.node.scrubbed", "By", "Bytes that the scrub has read.");
 
-    public JobOptions Options { get; } = new("node_scrub") { StartsAtOnce = true };
+    public JobOptions Options { get; } = new("node_scrub") { StartsAtOnce = true, MaxBackoffPeriods = 1 };
 
     public TimeSpan Period => TimeSpan.FromSeconds(1);
 
@@ -44,6 +45,8 @@ internal sealed partial class NodeScrubs(
         // Publish a zero for each node. The metric would otherwise be missing for up to a month after startup.
         foreach (LocalNode node in nodes.All)
             CountRead(node, bytes: 0);
+        foreach (LocalNode node in nodes.All)
+            QueueDamaged(node);
         foreach (IDiskStore store in nodes.All.SelectMany(static node => node.Store.ListParts()).OfType<IDiskStore>())
             store.IsPaused = pause.IsOn;
         foreach ((string budget, Task ended) in _running.Where(static entry => entry.Value.IsCompleted))
@@ -65,6 +68,13 @@ internal sealed partial class NodeScrubs(
 
     private static string? DescribeFailure(ScrubbedPart part) =>
         part.Scrub.Failure is { } cause ? $"The scrub of node {part.Node.Name} failed: {cause}" : null;
+
+    /// <summary>Queues the blobs that any read has found damaged, even if its caller was canceled or does not heal.</summary>
+    private void QueueDamaged(LocalNode node)
+    {
+        foreach (BlobId blob in node.Store.ListParts().OfType<ILocalStore>().SelectMany(static store => store.TakeDamagedBlobs()))
+            healers.For(node).Add(blob);
+    }
 
     private async Task RunAsync(string budget, CancellationToken stopping)
     {

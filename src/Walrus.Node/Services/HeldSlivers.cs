@@ -41,6 +41,29 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
         }
     }
 
+    /// <summary>
+    /// Reads the same range of several slivers, and returns whether each was read. A sliver whose range cannot be read is read whole, which
+    /// either succeeds or finds the damage.
+    /// </summary>
+    public async ValueTask<bool[]> ReadPartsAsync(
+        IPartialReads store, SliverKey[] keys, int offset, Memory<byte>[] targets, CancellationToken cancellationToken)
+    {
+        bool[] isRead = await store.ReadPartsAsync(keys, offset, targets, cancellationToken);
+        for (int i = 0; i < keys.Length; i++)
+        {
+            if (isRead[i] || !(node.Store.FindSliverLength(keys[i]) >= offset + targets[i].Length))
+                continue;
+
+            // A failing disk is slow, so the reader may have given up already. The first sliver is examined even then.
+            using IMemoryOwner<byte>? whole = await ReadAsync(keys[i], CancellationToken.None);
+            whole?.Memory.Slice(offset, targets[i].Length).CopyTo(targets[i]);
+            isRead[i] = whole is not null;
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        return isRead;
+    }
+
     /// <summary>Works like <see cref="ReadAsync"/>, but the result counts against the response budget until it is disposed.</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable: too many responses are in flight.</exception>
     public async ValueTask<IMemoryOwner<byte>?> ReadForAnswerAsync(SliverKey key, CancellationToken cancellationToken)

@@ -38,13 +38,14 @@ internal sealed class SymbolBundleRead
 
     public ValueTask<IMemoryOwner<byte>> RunAsync(
         IPartialReads store, SliverKey[] keys, HeldSlivers held, CancellationToken cancellationToken) =>
-        held.AnswerAsync(Bytes, () => ReadAsync(store, keys, cancellationToken), cancellationToken);
+        held.AnswerAsync(Bytes, () => ReadAsync(store, keys, held, cancellationToken), cancellationToken);
 
-    private async ValueTask<PooledBytes> ReadAsync(IPartialReads store, SliverKey[] keys, CancellationToken cancellationToken)
+    private async ValueTask<PooledBytes> ReadAsync(
+        IPartialReads store, SliverKey[] keys, HeldSlivers held, CancellationToken cancellationToken)
     {
         using PooledBytes answer = PooledBytes.Rent((int)Bytes);
         Memory<byte>[] spans = [.. keys.Select((_, i) => answer.Memory.Slice(i * SlotLength + SymbolBundle.HeaderLength, _spanLength))];
-        bool[] isRead = await store.ReadPartsAsync(keys, _offset, spans, cancellationToken);
+        bool[] isRead = await held.ReadPartsAsync(store, keys, _offset, spans, cancellationToken);
         int length = 0;
         for (int i = 0; i < keys.Length; i++)
         {

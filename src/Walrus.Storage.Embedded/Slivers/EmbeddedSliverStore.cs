@@ -19,6 +19,7 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
     private const int ExpiredAtATime = 256;
 
     private readonly StoreWriter _writer;
+    private readonly ReadFailures _failures;
     private readonly StoreReader _reader;
     private readonly StoreRewriter _rewriter;
     private readonly DiskOrderScrub _scrub;
@@ -36,7 +37,8 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         _lacksSegments = opened.LacksSegments;
         _location = device.Location;
         _writer = new StoreWriter(device, options, opened);
-        _reader = new StoreReader(_writer, new ReadFailures(device, _writer));
+        _failures = new ReadFailures(device, _writer);
+        _reader = new StoreReader(_writer, _failures);
         _rewriter = new StoreRewriter(_writer, options);
         _scrub = new DiskOrderScrub(this, device, _writer, _reader);
         _lock = opened.Lock;
@@ -63,6 +65,8 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         : _writer.Log.Snapshot().Any(static segment => segment.ContradictsIndex)
             ? $"The index of {_location} does not match its segments, and has not been rebuilt yet. Check the disk."
             : null;
+
+    string? ILocalStore.ReadProblem => _failures.Problem;
 
     /// <summary>The number of keys that were read from the current index.</summary>
     internal long IndexReads => Index.Query(0, static (contents, _) => contents.Reads);
@@ -284,7 +288,7 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         SliverLog log = _writer.Log;
         return new(
             state.Blobs, state.Slivers, state.LiveBytes, log.Sizes.Total, log.Count,
-            Index.Damaged + _writer.Dropped, _cutBytes, _writer.Refusal, Index.Rebuilds)
+            Index.Damaged + _writer.Damaged, _cutBytes, _writer.Refusal, Index.Rebuilds)
         {
             RewrittenBytes = _rewriter.RewrittenBytes,
         };
@@ -316,6 +320,8 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         bool hasDropped = wasReopened && lastLoss.Position != earlier.LastLoss;
         return hasDropped || index != earlier.Index ? StoreContinuity.Doubtful : StoreContinuity.Unbroken;
     }
+
+    BlobId[] ILocalStore.TakeDamagedBlobs() => _failures.TakeDamagedBlobs();
 
     IEnumerable<EntryKey> ILocalStore.ListUnreadable(BlobId blob) => _writer.Hidden.Of(blob);
 

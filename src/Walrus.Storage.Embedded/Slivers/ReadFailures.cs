@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers.Log;
 
@@ -9,17 +11,33 @@ namespace Walrus.Storage.Slivers;
 /// </summary>
 internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
 {
-    /// <summary>Examines an entry after a read of it has failed.</summary>
+    // Errors in this many bytes are more than a few bad sectors. In a smaller store, so are errors in half of its bytes.
+    private const long WidespreadBytes = 64 << 20;
+
+    private readonly ConcurrentDictionary<BlobId, bool> _damagedBlobs = new();
+    private long _unreadableBytes;
+    private volatile string? _problem;
+
+    /// <inheritdoc cref="ILocalStore.ReadProblem"/>
+    public string? Problem => _problem;
+
+    /// <inheritdoc cref="ILocalStore.TakeDamagedBlobs"/>
+    public BlobId[] TakeDamagedBlobs() => [.. _damagedBlobs.Keys.Where(blob => _damagedBlobs.TryRemove(blob, out _))];
+
+    /// <summary>
+    /// Examines an entry after a read of it has failed. This cannot be canceled, because a failing disk is slow, and its readers have
+    /// usually turned to other nodes by now.
+    /// </summary>
     /// <returns>Null if a retry may succeed, because the entry has moved or the error was transient.</returns>
     /// <exception cref="StoreUnreachableException">The disk is failing.</exception>
-    public async ValueTask<SliverCorruptedException?> ExamineAsync(EntryKey key, LogLocation location, CancellationToken cancellationToken)
+    public async ValueTask<SliverCorruptedException?> ExamineAsync(EntryKey key, LogLocation location)
     {
         try
         {
             if (writer.Index.Find(key) != location)
                 return null;
-            await RequireWorkingDiskAsync(location.Segment, cancellationToken);
-            return await ReadAgainAsync(key, location, cancellationToken);
+            await RequireWorkingDiskAsync(location.Segment);
+            return await ReadAgainAsync(key, location);
         }
         catch (ObjectDisposedException) when (writer.Log.Find(location.Segment) is null)
         {
@@ -30,12 +48,12 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
 
     /// <summary>Distinguishes a bad sector from a failing disk by reading file headers without the page cache.</summary>
     /// <exception cref="StoreUnreachableException">Neither the segment's header nor the store's identity can be read.</exception>
-    public async ValueTask RequireWorkingDiskAsync(uint segment, CancellationToken cancellationToken)
+    public async ValueTask RequireWorkingDiskAsync(uint segment)
     {
         SliverLog log = writer.Log;
-        if (await FindProbeErrorAsync(segment, cancellationToken) is not { } error)
+        if (await FindProbeErrorAsync(segment) is not { } error)
             return;
-        if (await FindProbeErrorAsync(number: 0, cancellationToken) is null)
+        if (await FindProbeErrorAsync(number: 0) is null)
             return;
 
         string reason = $"The disk of {device.Location} cannot be read: {error.Message}";
@@ -47,8 +65,7 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
     // errno ENOMEM, ENFILE and EMFILE.
     private static bool IsLimitOfProcess(Exception error) => error is UnauthorizedAccessException or { HResult: 12 or 23 or 24 };
 
-    private async ValueTask<SliverCorruptedException?> ReadAgainAsync(
-        EntryKey key, LogLocation location, CancellationToken cancellationToken)
+    private async ValueTask<SliverCorruptedException?> ReadAgainAsync(EntryKey key, LogLocation location)
     {
         SliverLog log = writer.Log;
         bool isCorrupt = false;
@@ -58,10 +75,10 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
             if (log.Find(location.Segment) is { } segment)
             {
                 segment.File.Uncache(location.Record.Offset, location.Range.Length);
-                using PooledPayload? payload = await LogRecords.ReadAsync(segment, key, location, log.Seed, cancellationToken);
+                using PooledPayload? payload = await LogRecords.ReadAsync(segment, key, location, log.Seed, CancellationToken.None);
                 if (payload is not null)
                     return null;
-                isCorrupt = await HasHeaderAsync(segment, key, location, cancellationToken);
+                isCorrupt = await HasHeaderAsync(segment, key, location);
             }
         }
         catch (IOException error)
@@ -70,24 +87,36 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
         }
 
         bool isDropped = isCorrupt ? await writer.DeleteCorruptAsync(key, location) : await writer.HideAsync(key, location);
-        return isDropped ? key.Corrupted(cause) : null;
+        if (!isDropped)
+            return null;
+        _damagedBlobs[key.Blob] = true;
+        if (cause is not (null or FileNotFoundException))
+            CountUnreadable(location.Length);
+        return key.Corrupted(cause);
+    }
+
+    private void CountUnreadable(int bytes)
+    {
+        long unreadable = Interlocked.Add(ref _unreadableBytes, bytes);
+        long stored = writer.Index.Query(0, static (contents, _) => contents.State.LiveBytes);
+        if (unreadable >= Math.Min(stored / 2, WidespreadBytes) || writer.Hidden.IsFull)
+            _problem = $"The disk of {device.Location} gives read errors in large parts.";
     }
 
     /// <summary>
     /// Returns whether the entry's header is at its indexed location. If not, the index may be wrong rather than the payload.
     /// </summary>
-    private async ValueTask<bool> HasHeaderAsync(
-        LogSegment segment, EntryKey key, LogLocation location, CancellationToken cancellationToken)
+    private async ValueTask<bool> HasHeaderAsync(LogSegment segment, EntryKey key, LogLocation location)
     {
         LogRecordHeader? header =
-            await LogRecords.ReadHeaderAsync(segment, location.Record, key.Blob, location.Bundle, writer.Log.Seed, cancellationToken);
+            await LogRecords.ReadHeaderAsync(segment, location.Record, key.Blob, location.Bundle, writer.Log.Seed, CancellationToken.None);
         return header is { Kind: LogRecordKind.Put } put && put.Key == key && put.PayloadLength == location.Length;
     }
 
     /// <summary>
     /// Reads the header of a segment, or the identity file if the number is 0. Returns the error, or null if the header is intact.
     /// </summary>
-    private async ValueTask<Exception?> FindProbeErrorAsync(uint number, CancellationToken cancellationToken)
+    private async ValueTask<Exception?> FindProbeErrorAsync(uint number)
     {
         string name = number == 0 ? LogFormat.IdentityFile : LogFormat.SegmentName(number);
         try
@@ -95,7 +124,7 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
             using IStorageFile file = device.Open(name, FileAccess.Read);
             file.Uncache(0, Environment.SystemPageSize);
             byte[] header = new byte[LogFormat.HeaderLength];
-            int read = await file.ReadAsync(0, header, cancellationToken);
+            int read = await file.ReadAsync(0, header, CancellationToken.None);
             bool isIntact = LogFormat.TryRead(header.AsSpan(0, read), name, number, out Guid owner) && owner == writer.Log.StoreId;
             return isIntact ? null : new IOException($"It returns wrong bytes for {name}.");
         }

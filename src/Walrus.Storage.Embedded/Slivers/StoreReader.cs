@@ -30,7 +30,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
         {
             if (await TryReadEntryAsync(key, location, cancellationToken) is { } bytes)
                 return bytes;
-            if (await failures.ExamineAsync(key, location, cancellationToken) is { } damage)
+            if (await failures.ExamineAsync(key, location) is { } damage)
                 throw damage;
         }
         return null;
@@ -49,7 +49,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
         {
             if (await HasHeaderAsync(bundle.Key, cancellationToken))
                 continue;
-            await failures.RequireWorkingDiskAsync(bundle.Key.Segment, cancellationToken);
+            await failures.RequireWorkingDiskAsync(bundle.Key.Segment);
             if (await HasHeaderAsync(bundle.Key, cancellationToken))
                 continue;
             // If the header was erased after the lookup, its parts have been moved or deleted, and none of them is hidden.

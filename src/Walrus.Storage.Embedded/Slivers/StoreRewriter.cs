@@ -141,7 +141,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
             while (await walk.NextAsync(cancellationToken))
             {
                 await WaitWhilePausedAsync(cancellationToken);
-                if (!IsLive(walk) || await RecordCopy.ReadAsync(segment, walk, log.Seed, cancellationToken) is not { } copy)
+                if (await ReadIfLiveAsync(segment, walk, log.Seed, cancellationToken) is not { } copy)
                     continue;
                 copies.Add(copy);
                 bytes += walk.Location.Range.Length;
@@ -153,12 +153,35 @@ internal sealed class StoreRewriter : IAsyncDisposable
             }
             await AppendCopiesAsync(log, copies);
         }
+        catch (IOException)
+        {
+            ReportDamage(segment);
+            throw;
+        }
         finally
         {
             copies.ForEach(static copy => copy.Dispose());
             // Flush even after a failure. On a full disk, freeing the originals of the copied records makes room for the remaining copies.
             await _writer.FlushAsync();
         }
+    }
+
+    private async ValueTask<RecordCopy?> ReadIfLiveAsync(LogSegment segment, LogWalk walk, uint seed, CancellationToken cancellationToken)
+    {
+        if (!IsLive(walk))
+            return null;
+        RecordCopy? copy = await RecordCopy.ReadAsync(segment, walk, seed, cancellationToken);
+        if (copy is null && IsLive(walk))
+            ReportDamage(segment);
+        return copy;
+    }
+
+    /// <summary>Counts damage, which starts a scrub. The scrub finds the affected entries, and has them healed.</summary>
+    private void ReportDamage(LogSegment segment)
+    {
+        if (!segment.IsReportedDamaged)
+            _writer.CountDamaged(1);
+        segment.IsReportedDamaged = true;
     }
 
     private bool IsLive(LogWalk walk) =>
@@ -255,7 +278,7 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
     /// <summary>The entry to append.</summary>
     public LogEntry Entry => new(Header.Kind, Header.Key, Payload?.Memory ?? default, Header.PayloadChecksum) { Former = Location };
 
-    /// <summary>Reads and verifies the current record. Returns null if it is damaged, and leaves it for the scrub to find.</summary>
+    /// <summary>Reads and verifies the current record. Returns null if it is damaged.</summary>
     public static async ValueTask<RecordCopy?> ReadAsync(LogSegment segment, LogWalk walk, uint seed, CancellationToken cancellationToken)
     {
         if (walk.Header.Kind != LogRecordKind.Put)

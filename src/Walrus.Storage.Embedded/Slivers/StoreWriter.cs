@@ -28,7 +28,7 @@ internal sealed class StoreWriter : IAsyncDisposable
     private volatile SliverLog _log;
     private volatile string? _refusal;
     private volatile string? _failure;
-    private long _dropped;
+    private long _damaged;
 
     public StoreWriter(IStorageDevice device, EmbeddedStoreOptions options, OpenedLog opened)
     {
@@ -61,8 +61,10 @@ internal sealed class StoreWriter : IAsyncDisposable
     /// <summary>The reason why the last write was rejected, or null while writes succeed.</summary>
     public string? Refusal => _log.Broken ?? _refusal;
 
-    /// <summary>The number of entries that were dropped because a read found them damaged.</summary>
-    public long Dropped => Interlocked.Read(ref _dropped);
+    /// <summary>The number of damaged records that reads have found. The node starts a scrub when it grows.</summary>
+    public long Damaged => Interlocked.Read(ref _damaged);
+
+    public void CountDamaged(int records) => Interlocked.Add(ref _damaged, records);
 
     /// <summary>Appends the payload-free records that <paramref name="choose"/> returns, on the write queue.</summary>
     /// <returns>The number of entries that the records delete.</returns>
@@ -228,7 +230,7 @@ internal sealed class StoreWriter : IAsyncDisposable
             if (Hidden.Contains(key) || await Index.QueryInOrderAsync(contents => contents.Find(key) != location))
                 return;
             await drop();
-            Interlocked.Increment(ref _dropped);
+            CountDamaged(1);
             isDropped = true;
         });
         return isDropped;

@@ -14,6 +14,12 @@ internal interface ILocalStore
     /// <summary>A description of a problem with the index and its remedy, or null. The store keeps working despite the problem.</summary>
     string? IndexProblem { get; }
 
+    /// <summary>A description of widespread read errors, or null. The store keeps serving the entries that it can read.</summary>
+    string? ReadProblem { get; }
+
+    /// <summary>Returns the blobs that have lost an entry since the last call, whichever read found the damage.</summary>
+    BlobId[] TakeDamagedBlobs();
+
     /// <summary>Lists a blob's entries that are reported as missing after a failed read, but may still be intact.</summary>
     IEnumerable<EntryKey> ListUnreadable(BlobId blob);
 

@@ -139,6 +139,26 @@ public sealed class ReadFailureTests : IDisposable
         Assert.Equal(before, killed.Read(First));
     }
 
+    [Theory]
+    [InlineData(DeviceFaultKind.Error)]
+    [InlineData(DeviceFaultKind.BitFlip)]
+    public async Task The_rewriter_reports_a_damaged_segment_once(DeviceFaultKind fault)
+    {
+        FaultyDevice device = new(_disk, operation => new(_fault(operation), 8000));
+        await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, null, new() { SegmentBytes = 100_000 }, Cancel);
+        _fault = static operation => operation.Kind == DeviceOperationKind.Punch ? DeviceFaultKind.Error : default;
+        foreach ((byte blob, int length) in ((byte, int)[])[(0, 2000), (1, 90_000), (2, 90_000)])
+            await store.PutSliverAsync(Bytes.Key(blob), Bytes.Random(blob, length), Cancel);
+        await store.DeleteBlobAsync(Bytes.Blob(1), Cancel);
+        await store.FlushAsync(Cancel);
+        _fault = operation => IsBadRead(operation, bad: 1000) ? fault : default;
+
+        for (int pass = 0; pass < 2; pass++)
+            Assert.Equal(fault == DeviceFaultKind.Error, await Record.ExceptionAsync(() => store.RewriteAsync(Cancel)) is IOException);
+
+        Assert.Equal(1, store.GetStatistics().DamagedRecords);
+    }
+
     [Fact]
     public async Task A_failed_erasure_is_retried()
     {

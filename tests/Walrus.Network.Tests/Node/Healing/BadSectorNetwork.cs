@@ -1,0 +1,45 @@
+using Walrus.Grains.Tests.Networks;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Log;
+using Walrus.Testing;
+
+namespace Walrus.Node.Tests.Healing;
+
+/// <summary>Four nodes with 31 shards and no scrub. The first node has a disk on which a test can make sectors unreadable.</summary>
+internal sealed class BadSectorNetwork : IAsyncDisposable
+{
+    private const int MetadataEnd = 1000;
+
+    private static readonly string Segment = LogFormat.SegmentName(1);
+
+    private readonly MemoryDevice _disk = new();
+    private volatile int _badUntil;
+
+    public WalrusNetwork Network { get; private set; } = null!;
+
+    public EmbeddedSliverStore Store { get; private set; } = null!;
+
+    public static async Task<BadSectorNetwork> StartAsync()
+    {
+        BadSectorNetwork started = new();
+        started.Store = await EmbeddedSliverStore.OpenAsync(new FaultyDevice(started._disk, started.FindFault), indexFolder: null);
+        Queue<ISliverStore> stores = new([started.Store, new MemorySliverStore(), new MemorySliverStore(), new MemorySliverStore()]);
+        started.Network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 31, Scrub = null, CreateStore = stores.Dequeue });
+        await NodeMonitor.EventuallyAllAttestAsync(started.Network);
+        return started;
+    }
+
+    /// <summary>Makes the slivers of the only blob unreadable. Its metadata and later writes stay readable.</summary>
+    public void BreakSlivers() => _badUntil = _disk.Read(Segment).Length;
+
+    public void MendSlivers() => _badUntil = 0;
+
+    public ValueTask DisposeAsync() => Network.DisposeAsync();
+
+    private DeviceFault FindFault(DeviceOperation operation)
+    {
+        bool isBad = operation is { Kind: DeviceOperationKind.Read, Offset: > MetadataEnd } && operation.Offset < _badUntil;
+        return new DeviceFault(isBad ? DeviceFaultKind.Error : DeviceFaultKind.None);
+    }
+}
