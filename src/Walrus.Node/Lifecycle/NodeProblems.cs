@@ -54,6 +54,9 @@ internal sealed partial class NodeProblems(
         Watch(new("node_index") { Grace = TimeSpan.FromMinutes(1) }, () => FindIndexProblem(node) is { } problem
             ? $"has a problem with an index. {problem}"
             : null);
+        Watch(new("node_read_errors"), () => FindReadProblem(node) is { } problem
+            ? $"cannot read many of its slivers, and heals them from other nodes. {problem} Replace that disk."
+            : null);
         Watch(new("node_stalled") { Grace = TimeSpan.FromSeconds(15) }, () => node.FollowingFailure is { } cause
             ? $"does not follow the ledger: {cause.TrimEnd('.')}. It keeps trying."
             : null);
@@ -85,6 +88,9 @@ internal sealed partial class NodeProblems(
 
     private static string? FindIndexProblem(LocalNode node) =>
         node.Store.ListParts().OfType<ILocalStore>().Select(static part => part.IndexProblem).OfType<string>().FirstOrDefault();
+
+    private static string? FindReadProblem(LocalNode node) =>
+        node.Store.ListParts().OfType<ILocalStore>().Select(static part => part.ReadProblem).OfType<string>().FirstOrDefault();
 
     private static string? FindIdleness(LedgerMachine machine, LocalNode local)
     {
