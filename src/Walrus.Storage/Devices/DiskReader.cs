@@ -50,6 +50,10 @@ internal sealed class DiskReader
             () => (isDirect ? TryReadDirect(file, offset, length) : null) ?? ReadThroughCache(file, offset, length));
     }
 
+    /// <inheritdoc cref="IStorageFile.ReadUncachedAsync"/>
+    public async ValueTask<IMemoryOwner<byte>?> ReadUncachedAsync(SafeFileHandle file, long offset, int length) =>
+        await RunOnDiskThreadAsync(() => TryReadDirect(file, offset, length) ?? ReadThroughCache(file, offset, length));
+
     /// <inheritdoc cref="IStorageFile.TryReadScatteredAsync"/>
     public async ValueTask<bool> TryReadScatteredAsync(SafeFileHandle file, IReadOnlyList<(long Offset, Memory<byte> Target)> pieces)
     {

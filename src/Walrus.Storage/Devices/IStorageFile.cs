@@ -36,6 +36,10 @@ public interface IStorageFile : IDisposable
         }
     }
 
+    /// <summary>Works like <see cref="ReadRunAsync"/>, but asks the disk even if the range is cached, where the system can.</summary>
+    internal ValueTask<IMemoryOwner<byte>?> ReadUncachedAsync(long offset, int length, CancellationToken cancellationToken) =>
+        ReadRunAsync(offset, length, cancellationToken);
+
     /// <summary>Reads many pieces at once and bypasses the system's cache, if that is cheaper than reading them one by one.</summary>
     /// <returns>False if the caller must read the pieces itself. The targets may have been overwritten even then.</returns>
     ValueTask<bool> TryReadScatteredAsync(IReadOnlyList<(long Offset, Memory<byte> Target)> pieces) => ValueTask.FromResult(false);

@@ -40,6 +40,9 @@ internal sealed class LocalFile(string name, SafeFileHandle handle, DiskReader r
     public ValueTask<IMemoryOwner<byte>?> ReadRunAsync(long offset, int length, CancellationToken cancellationToken) =>
         reader.ReadRunAsync(handle, offset, length);
 
+    ValueTask<IMemoryOwner<byte>?> IStorageFile.ReadUncachedAsync(long offset, int length, CancellationToken cancellationToken) =>
+        reader.ReadUncachedAsync(handle, offset, length);
+
     public ValueTask<bool> TryReadScatteredAsync(IReadOnlyList<(long Offset, Memory<byte> Target)> pieces) =>
         reader.TryReadScatteredAsync(handle, pieces);
 

@@ -71,6 +71,12 @@ internal sealed class MonitoredFile(IStorageFile inner, DiskMonitor monitor) : I
             return await inner.ReadRunAsync(offset, length, cancellationToken);
     }
 
+    async ValueTask<IMemoryOwner<byte>?> IStorageFile.ReadUncachedAsync(long offset, int length, CancellationToken cancellationToken)
+    {
+        using (monitor.Reads.Begin())
+            return await inner.ReadUncachedAsync(offset, length, cancellationToken);
+    }
+
     public async ValueTask<bool> TryReadScatteredAsync(IReadOnlyList<(long Offset, Memory<byte> Target)> pieces)
     {
         using (monitor.Reads.Begin())

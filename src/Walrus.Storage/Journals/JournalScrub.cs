@@ -23,7 +23,10 @@ public sealed class JournalScrub(ILedgerJournal journal, ScrubOptions? options =
     {
         var pace = new ReadPace(_options);
         long records = 0, unreported = 0;
-        await foreach (JournalRecord record in journal.ReadAsync(from, cancellationToken))
+        IAsyncEnumerable<JournalRecord> stored = journal is LocalLedgerJournal local
+            ? local.ReadAsync(from, isUncached: true, cancellationToken)
+            : journal.ReadAsync(from, cancellationToken);
+        await foreach (JournalRecord record in stored)
         {
             records++;
             await pace.KeepAsync(record.Bytes.Length, cancellationToken);

@@ -102,8 +102,12 @@ public sealed class LocalLedgerJournal : ILedgerJournal
     }
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<JournalRecord> ReadAsync(
-        long from, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public IAsyncEnumerable<JournalRecord> ReadAsync(long from, CancellationToken cancellationToken = default) =>
+        ReadAsync(from, isUncached: false, cancellationToken);
+
+    /// <summary>Reads the records from a position onward, optionally from the disk instead of the page cache.</summary>
+    internal async IAsyncEnumerable<JournalRecord> ReadAsync(
+        long from, bool isUncached, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(from);
         long head = await GetHeadAsync(cancellationToken);
@@ -117,7 +121,8 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         for (int i = first; i < segments.Count && segments[i] < head; i++)
         {
             long end = i + 1 < segments.Count ? Math.Min(segments[i + 1], head) : head;
-            await foreach (JournalRecord record in ReadSegmentAsync(segments[i], Math.Max(from, segments[i]), end, cancellationToken))
+            long start = Math.Max(from, segments[i]);
+            await foreach (JournalRecord record in ReadSegmentAsync(segments[i], start, end, isUncached, cancellationToken))
                 yield return record;
         }
     }
@@ -313,9 +318,10 @@ public sealed class LocalLedgerJournal : ILedgerJournal
     }
 
     private async IAsyncEnumerable<JournalRecord> ReadSegmentAsync(
-        long segment, long from, long end, [EnumeratorCancellation] CancellationToken cancellationToken)
+        long segment, long from, long end, bool isUncached, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using IStorageFile file = _device.Open(JournalSegmentHeader.FileName(segment), FileAccess.Read);
+        using IStorageFile opened = _device.Open(JournalSegmentHeader.FileName(segment), FileAccess.Read);
+        IStorageFile file = isUncached ? new UncachedFile(opened) : opened;
         if (await JournalFiles.ReadHeaderAsync(_device, file, cancellationToken) is not { } header || header.First != segment)
             throw JournalFiles.Corrupted(_device, file, 0, "the segment's header is incomplete or damaged");
         (JournalPoint? before, JournalPoint? behind) = _index.Find(segment, from);

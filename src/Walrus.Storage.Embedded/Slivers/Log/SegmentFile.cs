@@ -50,6 +50,12 @@ internal sealed class SegmentFile(IStorageDevice device, uint number, SegmentSiz
         return await lease.File.ReadRunAsync(offset, length, cancellationToken);
     }
 
+    async ValueTask<IMemoryOwner<byte>?> IStorageFile.ReadUncachedAsync(long offset, int length, CancellationToken cancellationToken)
+    {
+        using Lease lease = AcquireForReading();
+        return await lease.File.ReadUncachedAsync(offset, length, cancellationToken);
+    }
+
     public async ValueTask<bool> TryReadScatteredAsync(IReadOnlyList<(long Offset, Memory<byte> Target)> pieces)
     {
         using Lease lease = AcquireForReading();
