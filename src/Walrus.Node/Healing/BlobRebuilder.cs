@@ -90,6 +90,10 @@ public sealed partial class BlobRebuilder(
         catch (BlobUnavailableException unavailable)
         {
             Unreadable.Add(node, unavailable, IsCompact(blob));
+
+            // The blob may lack only the entries that this node has hidden after a passing error.
+            foreach (ILocalStore store in node.Store.ListParts().OfType<ILocalStore>())
+                await store.RetryUnreadableAsync(blob);
             throw;
         }
         catch (InconsistentSliverException inconsistent)

@@ -105,7 +105,6 @@ internal sealed partial class NodeScrubs(
             return ValueTask.CompletedTask;
         });
 
-    [LoggerMessage(
-        1, LogLevel.Warning, "Node {Node} found {Damaged} of {Entries} entries of its store damaged, and has them rebuilt from its peers.")]
+    [LoggerMessage(1, LogLevel.Warning, "Node {Node} found {Damaged} of {Entries} entries of its store damaged, and repairs them.")]
     private static partial void LogDamaged(ILogger logger, string node, long damaged, long entries);
 }

@@ -40,7 +40,7 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         _failures = new ReadFailures(device, _writer);
         _reader = new StoreReader(_writer, _failures);
         _rewriter = new StoreRewriter(_writer, options);
-        _scrub = new DiskOrderScrub(this, device, _writer, _reader);
+        _scrub = new DiskOrderScrub(this, device, _writer);
         _lock = opened.Lock;
         _cutBytes = opened.CutBytes;
     }
@@ -324,6 +324,8 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
     BlobId[] ILocalStore.TakeDamagedBlobs() => _failures.TakeDamagedBlobs();
 
     IEnumerable<EntryKey> ILocalStore.ListUnreadable(BlobId blob) => _writer.Hidden.Of(blob);
+
+    ValueTask ILocalStore.RetryUnreadableAsync(BlobId blob) => _failures.RetryHiddenAsync(blob);
 
     async ValueTask<bool> ILocalStore.VerifyIndexAsync(CancellationToken cancellationToken)
     {

@@ -31,6 +31,12 @@ internal sealed class HiddenEntries
         Replace(key.Blob, slots);
     }
 
+    public void Remove(EntryKey key)
+    {
+        if (_byBlob.TryGetValue(key.Blob, out Dictionary<uint, LogLocation>? slots))
+            Replace(key.Blob, slots.Where(slot => slot.Key != key.Slot).ToDictionary());
+    }
+
     /// <summary>Removes the entries of a blob that have been replaced, moved or deleted.</summary>
     public void RemoveStale(BlobId blob, Func<EntryKey, LogLocation?> find)
     {

@@ -1,13 +1,15 @@
 using System.Collections.Concurrent;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
+using Walrus.Storage.Slivers.Index;
 using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
 /// Handles a failed read. If the disk is failing, the store stops writing and keeps all entries. If the log shows that the payload is
-/// corrupt, the entry is deleted. Otherwise, the entry is only hidden in memory until a healed copy replaces it.
+/// corrupt, the entry is deleted. If only its header is damaged, the entry is copied. Otherwise, the entry is hidden in memory until a
+/// healed copy replaces it.
 /// </summary>
 internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
 {
@@ -16,6 +18,7 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
 
     private readonly ConcurrentDictionary<BlobId, bool> _damagedBlobs = new();
     private long _unreadableBytes;
+    private int _retries;
     private volatile string? _problem;
 
     /// <inheritdoc cref="ILocalStore.ReadProblem"/>
@@ -46,9 +49,39 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
         }
     }
 
+    /// <inheritdoc cref="ILocalStore.RetryUnreadableAsync"/>
+    public async ValueTask RetryHiddenAsync(BlobId blob)
+    {
+        // Each read of a bad sector can take seconds, so stop at the first one. The next call begins at a random entry.
+        EntryKey[] hidden = [.. writer.Hidden.Of(blob)];
+        int first = hidden is [] ? 0 : (int)((uint)HashCode.Combine(Interlocked.Increment(ref _retries)) % hidden.Length);
+        foreach (EntryKey key in hidden[first..].Concat(hidden[..first]))
+        {
+            if (writer.Index.Find(key) is not { } location || !await CanReadAsync(key, location))
+                return;
+            await writer.UnhideAsync(key);
+        }
+    }
+
+    private async ValueTask<bool> CanReadAsync(EntryKey key, LogLocation location)
+    {
+        try
+        {
+            SliverLog log = writer.Log;
+            using PooledPayload? payload = log.Find(location.Segment) is { } segment
+                ? await LogRecords.ReadAsync(segment, key, location, log.Seed, CancellationToken.None)
+                : null;
+            return payload is not null;
+        }
+        catch (Exception error) when (error is IOException or StoreUnreachableException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Distinguishes a bad sector from a failing disk by reading file headers without the page cache.</summary>
     /// <exception cref="StoreUnreachableException">Neither the segment's header nor the store's identity can be read.</exception>
-    public async ValueTask RequireWorkingDiskAsync(uint segment)
+    private async ValueTask RequireWorkingDiskAsync(uint segment)
     {
         SliverLog log = writer.Log;
         if (await FindProbeErrorAsync(segment) is not { } error)
@@ -79,6 +112,8 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
                 if (payload is not null)
                     return null;
                 isCorrupt = await HasHeaderAsync(segment, key, location);
+                if (!isCorrupt && await TryRescueAsync(key, location))
+                    return null;
             }
         }
         catch (IOException error)
@@ -93,6 +128,18 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
         if (cause is not (null or FileNotFoundException))
             CountUnreadable(location.Length);
         return key.Corrupted(cause);
+    }
+
+    private async ValueTask<bool> TryRescueAsync(EntryKey key, LogLocation location)
+    {
+        try
+        {
+            return await writer.RescueAsync(key.Blob, [new IndexRow(key.Slot, location)]) > 0;
+        }
+        catch (StoreUnwritableException)
+        {
+            return false;
+        }
     }
 
     private void CountUnreadable(int bytes)

@@ -39,29 +39,6 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
     /// <summary>Returns the location of an entry, or null if it is not stored or is hidden.</summary>
     public LogLocation? Find(EntryKey key) => writer.Hidden.Contains(key) ? null : writer.Index.Find(key);
 
-    /// <summary>Hides and returns a blob's entries whose bundle header is damaged, because an index rebuild would not find them.</summary>
-    /// <exception cref="StoreUnreachableException">The disk is failing.</exception>
-    public async ValueTask<List<EntryKey>> HideHeadlessAsync(BlobId blob, CancellationToken cancellationToken)
-    {
-        List<EntryKey> hidden = [];
-        IndexRow[] rows = writer.Index.Query(blob, static (contents, blob) => contents.Catalog.RowsOf(blob));
-        foreach (IGrouping<LogPoint, IndexRow> bundle in rows.GroupBy(static row => row.Location.BundleHeader.Start))
-        {
-            if (await HasHeaderAsync(bundle.Key, cancellationToken))
-                continue;
-            await failures.RequireWorkingDiskAsync(bundle.Key.Segment);
-            if (await HasHeaderAsync(bundle.Key, cancellationToken))
-                continue;
-            // If the header was erased after the lookup, its parts have been moved or deleted, and none of them is hidden.
-            foreach ((uint slot, LogLocation location) in bundle)
-            {
-                if (await writer.HideAsync(new EntryKey(blob, slot), location))
-                    hidden.Add(new EntryKey(blob, slot));
-            }
-        }
-        return hidden;
-    }
-
     /// <summary>
     /// Reads the headers of a large blob into the page cache. Erasing the blob reads them again on the writer, which blocks uploads.
     /// </summary>
@@ -245,13 +222,6 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
             // The caller finds out whether the sector is bad, the disk is failing, or the segment has just been removed.
             return null;
         }
-    }
-
-    private async ValueTask<bool> HasHeaderAsync(LogPoint record, CancellationToken cancellationToken)
-    {
-        byte[] header = new byte[LogRecordHeader.Length];
-        return await TryFillAsync(record.Segment, record.Offset, header, cancellationToken)
-            && LogRecordHeader.TryRead(header, writer.Log.Seed, record, out _);
     }
 
     private async ValueTask<bool> TryFillAsync(uint segment, long offset, Memory<byte> buffer, CancellationToken cancellationToken) =>

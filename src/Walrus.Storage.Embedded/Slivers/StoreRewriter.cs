@@ -193,37 +193,11 @@ internal sealed class StoreRewriter : IAsyncDisposable
             await Task.Delay(PauseCheck, _options.Time, cancellationToken);
     }
 
-    /// <summary>Appends the copies that are still live, on the write queue.</summary>
     private async Task AppendCopiesAsync(SliverLog log, List<RecordCopy> copies)
     {
-        await _writer.Queue.RunAsync(async () =>
-        {
-            if (log != _writer.Log)
-                return;
-            List<LogEntry> entries = Arrange(
-                await _writer.Index.QueryInOrderAsync(
-                    contents => copies.FindAll(copy => contents.Catalog.IsLive(copy.Header, copy.Location))));
-            await _writer.AppendAsync(entries);
-            Interlocked.Add(ref _rewrittenBytes, entries.Sum(static entry => (long)entry.HeaderLength + entry.Payload.Length));
-        });
+        List<LogEntry> entries = await RecordCopy.AppendAsync(_writer, log, copies);
+        Interlocked.Add(ref _rewrittenBytes, entries.Sum(static entry => (long)entry.HeaderLength + entry.Payload.Length));
         copies.ForEach(static copy => copy.Dispose());
-    }
-
-    /// <summary>
-    /// Groups each blob's entries into one bundle. A lone entry that came from a bundle is bundled again, because index lookups assume that
-    /// a bundle part never becomes a standalone record.
-    /// </summary>
-    private static List<LogEntry> Arrange(List<RecordCopy> copies)
-    {
-        List<LogEntry> entries = [];
-        foreach (IEnumerable<RecordCopy> group in copies.GroupBy(static copy => (copy.Header.Key.Blob, copy.Header.Kind)))
-        {
-            int first = entries.Count;
-            entries.AddRange(group.Select(static copy => copy.Entry));
-            if (entries.Count - first > 1 || entries[first].Former is { IsPart: true })
-                LogEntry.Bundle(entries, first);
-        }
-        return entries;
     }
 
     /// <summary>
@@ -270,24 +244,6 @@ internal sealed class StoreRewriter : IAsyncDisposable
         Array.ForEach(causes, static segment => segment.HasCausedRebuild = true);
         return true;
     }
-}
-
-/// <summary>A record that was read in order to be appended again.</summary>
-internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, PooledPayload? Payload) : IDisposable
-{
-    /// <summary>The entry to append.</summary>
-    public LogEntry Entry => new(Header.Kind, Header.Key, Payload?.Memory ?? default, Header.PayloadChecksum) { Former = Location };
-
-    /// <summary>Reads and verifies the current record. Returns null if it is damaged.</summary>
-    public static async ValueTask<RecordCopy?> ReadAsync(LogSegment segment, LogWalk walk, uint seed, CancellationToken cancellationToken)
-    {
-        if (walk.Header.Kind != LogRecordKind.Put)
-            return new RecordCopy(walk.Header, walk.Location, null);
-        PooledPayload? payload = await LogRecords.ReadAsync(segment, walk.Header.Key, walk.Location, seed, cancellationToken);
-        return payload is null ? null : new RecordCopy(walk.Header, walk.Location, payload);
-    }
-
-    public void Dispose() => Payload?.Dispose();
 }
 
 /// <summary>The live bytes of a segment, and its size on the disk.</summary>

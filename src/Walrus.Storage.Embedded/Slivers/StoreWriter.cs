@@ -151,6 +151,13 @@ internal sealed class StoreWriter : IAsyncDisposable
         return ValueTask.CompletedTask;
     });
 
+    /// <summary>Makes a hidden entry available again.</summary>
+    public ValueTask UnhideAsync(EntryKey key) => Queue.RunAsync(() =>
+    {
+        Hidden.Remove(key);
+        return ValueTask.CompletedTask;
+    });
+
     /// <summary>Schedules a rebuild of the index, because a segment has records that are missing from the index.</summary>
     public void ReportWrongIndex(LogSegment segment)
     {

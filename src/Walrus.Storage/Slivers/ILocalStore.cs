@@ -23,6 +23,9 @@ internal interface ILocalStore
     /// <summary>Lists a blob's entries that are reported as missing after a failed read, but may still be intact.</summary>
     IEnumerable<EntryKey> ListUnreadable(BlobId blob);
 
+    /// <summary>Reads a blob's unreadable entries again, and makes them available if the error has passed.</summary>
+    ValueTask RetryUnreadableAsync(BlobId blob);
+
     /// <summary>Rebuilds the index from the log. Returns false if the old index lacked entries.</summary>
     /// <exception cref="IOException">The log cannot be read.</exception>
     ValueTask<bool> VerifyIndexAsync(CancellationToken cancellationToken);

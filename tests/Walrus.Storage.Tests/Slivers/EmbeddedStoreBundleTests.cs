@@ -70,25 +70,6 @@ public sealed class EmbeddedStoreBundleTests
     }
 
     [Fact]
-    public async Task The_scrub_reports_all_slivers_of_a_bundle_with_a_damaged_header()
-    {
-        SliverKey[] keys = Bytes.Keys(1, 5);
-        await using (EmbeddedSliverStore store = await OpenAsync(_disk))
-        {
-            await store.PutTogetherAsync(keys[..3], Bytes.For);
-            await store.PutTogetherAsync(keys[3..], Bytes.For);
-            using (IStorageFile segment = _disk.Open(First, FileAccess.ReadWrite))
-                await segment.WriteAsync(LogFormat.HeaderLength + 20, [Bytes.Of("rot")]);
-            ScrubReport report = await new SliverScrub(store).RunAsync(
-                async (damage, stop) => await store.PutSliverAsync(damage.Key!.Value, Bytes.For(damage.Key.Value), stop),
-                CancellationToken.None);
-            Assert.Equal(3, report.Damaged);
-        }
-        await using EmbeddedSliverStore rebuilt = await OpenAsync(_disk);
-        Assert.Equal(keys.Select(Bytes.For), await rebuilt.ReadTogetherAsync(keys));
-    }
-
-    [Fact]
     public async Task Rarely_read_slivers_are_intact_during_concurrent_writes_and_after_a_restart()
     {
         using TemporaryFolder folder = new();

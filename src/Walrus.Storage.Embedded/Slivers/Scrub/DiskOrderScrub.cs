@@ -10,7 +10,7 @@ namespace Walrus.Storage.Slivers.Scrub;
 /// Scrubs an embedded store one segment at a time. Finding the records that a suspect segment should contain requires a scan of the index,
 /// so suspect segments are collected and checked in a single scan.
 /// </summary>
-internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, StoreWriter writer, StoreReader reader) : IScrubWalk
+internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, StoreWriter writer) : IScrubWalk
 {
     private const int PageSize = 256;
 
@@ -73,27 +73,15 @@ internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, 
             rows.RemoveAll(row => !pass.Suspects.Contains(row.Location.Segment));
             try
             {
-                damaged += rows.Count == 0 ? 0 : await CountDamagedAsync(blob, rows, callbacks, cancellationToken);
+                damaged += rows.Count == 0 ? 0 : await new BlobCheck(store, writer, blob, callbacks).RunAsync(rows, cancellationToken);
             }
-            catch (StoreUnreachableException closed)
+            catch (Exception error) when (error is StoreUnreachableException or StoreUnwritableException or IOException)
             {
-                pass = pass with { Skipped = closed.Message };
+                pass = pass with { Skipped = error.Message };
             }
         }
 
         await callbacks.OnRead(page.Count * BytesPerLookup, cancellationToken);
         return pass with { After = page[^1], Totals = pass.Totals.Plus(new ScrubReport(damaged, Bytes: 0, damaged)) };
-    }
-
-    private async Task<long> CountDamagedAsync(
-        BlobId blob, List<IndexRow> rows, ScrubCallbacks callbacks, CancellationToken cancellationToken)
-    {
-        List<EntryKey> headless = await reader.HideHeadlessAsync(blob, cancellationToken);
-        foreach (EntryKey key in headless)
-            await callbacks.OnDamaged(key.Corrupted(null), cancellationToken);
-        long damaged = headless.Count;
-        foreach (IndexRow row in rows)
-            damaged += (await BlobOrderScrub.CheckAsync(store, new EntryKey(blob, row.Slot), callbacks, cancellationToken)).Damaged;
-        return damaged;
     }
 }

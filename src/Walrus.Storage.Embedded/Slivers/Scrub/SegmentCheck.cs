@@ -1,3 +1,4 @@
+using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers.Index;
 using Walrus.Storage.Slivers.Log;
 
@@ -13,13 +14,14 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
     private long _end;
     private long _foundBytes;
     private uint _countedBundle;
+    private bool _differsFromCache;
 
     public ScrubReport Totals { get; private set; } = new(0, 0, 0);
 
     private bool IsErased => _use is { HasUnerased: false, PendingGarbage: 0 };
 
     /// <summary>
-    /// Checks the segment, and returns whether every live record was found. A concurrent deletion can also make this false.
+    /// Checks the segment, and returns whether every live record is on the disk. A concurrent deletion can also make this false.
     /// </summary>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
@@ -29,7 +31,7 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
             await WalkAsync(cancellationToken);
             if (IsErased && _foundBytes > _use.LiveBytes)
                 writer.ReportWrongIndex(segment);
-            return _foundBytes == _use.LiveBytes;
+            return _foundBytes == _use.LiveBytes && !_differsFromCache;
         }
         catch (Exception error) when (error is IOException || (error is ObjectDisposedException && log.Find(segment.Number) is null))
         {
@@ -46,7 +48,8 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
         // Reading holes causes no disk I/O, so they do not count against the rate limit.
         log.Sizes.Invalidate(segment.Number, segment.File);
         double density = Math.Min(1, log.Sizes.Of(segment.Number) / (double)Math.Max(_end, 1));
-        ScrubWindow window = new(segment.File, _end, (bytes, token) => callbacks.OnRead((long)(bytes * density), token));
+        UncachedFile file = new(segment.File);
+        ScrubWindow window = new(file, _end, (bytes, token) => callbacks.OnRead((long)(bytes * density), token));
         using LogWalk walk = new(segment, log.Seed, start: 0, _end, window) { SkipsHoles = false };
 
         await CheckHeaderAsync(window, cancellationToken);
@@ -94,9 +97,12 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
             checksum = Checksum.Of(piece.Span, checksum);
         }
 
-        // The record may have just been erased. On a mismatch, a normal read determines whether it is really damaged.
-        return checksum == walk.Header.PayloadChecksum
-            ? new ScrubReport(Entries: 1, payload.Length, Damaged: 0)
-            : await BlobOrderScrub.CheckAsync(store, walk.Header.Key, callbacks, cancellationToken);
+        if (checksum == walk.Header.PayloadChecksum)
+            return new ScrubReport(Entries: 1, payload.Length, Damaged: 0);
+
+        // The record may have just been erased, or the page cache may have the right bytes. A normal read tells these from damage.
+        ScrubReport read = await BlobOrderScrub.CheckAsync(store, walk.Header.Key, callbacks, cancellationToken);
+        _differsFromCache |= read is { Entries: 1, Damaged: 0 };
+        return read;
     }
 }

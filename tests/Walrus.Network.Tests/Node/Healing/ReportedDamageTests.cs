@@ -58,6 +58,20 @@ public sealed class ReportedDamageTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Columns_that_were_hidden_after_a_passing_error_return_if_the_blob_cannot_be_healed()
+    {
+        await Network.Nodes[3].StopAsync();
+        _site.BreakSlivers();
+        using (StoredSlivers read = await _site.Store.ReadSliversAsync(_columns, Test))
+            Assert.Equal(_columns.Length, read.Damaged.Count);
+
+        _site.MendSlivers();
+
+        await AssertHealsAsync(_columns.Length);
+        await _blob.AssertReadsAsync(Network.Gateway);
+    }
+
+    [Fact]
     public async Task A_challenge_reports_damaged_columns_that_it_has_read_but_not_picked()
     {
         ISliverStore store = Network.Nodes[1].Store;

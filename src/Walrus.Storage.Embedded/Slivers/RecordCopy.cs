@@ -1,0 +1,79 @@
+using Walrus.Storage.Slivers.Log;
+
+namespace Walrus.Storage.Slivers;
+
+/// <summary>A record that was read in order to be appended again. The original becomes garbage once the copy is durable.</summary>
+internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, PooledPayload? Payload) : IDisposable
+{
+    private LogEntry Entry => new(Header.Kind, Header.Key, Payload?.Memory ?? default, Header.PayloadChecksum) { Former = Location };
+
+    /// <summary>Reads and verifies the current record. Returns null if it is damaged.</summary>
+    public static async ValueTask<RecordCopy?> ReadAsync(LogSegment segment, LogWalk walk, uint seed, CancellationToken cancellationToken)
+    {
+        if (walk.Header.Kind != LogRecordKind.Put)
+            return new RecordCopy(walk.Header, walk.Location, null);
+        PooledPayload? payload = await LogRecords.ReadAsync(segment, walk.Header.Key, walk.Location, seed, cancellationToken);
+        return payload is null ? null : new RecordCopy(walk.Header, walk.Location, payload);
+    }
+
+    /// <summary>
+    /// Reads an entry whose header may have one wrong byte. Returns null if the damage is worse. Another payload, key or place would change
+    /// more bytes, because the header has checksums of the payload and of itself.
+    /// </summary>
+    public static async ValueTask<RecordCopy?> SalvageAsync(LogSegment segment, EntryKey key, LogLocation location, uint seed)
+    {
+        PooledPayload bytes = new(location.HeaderLength, location.Length);
+        RecordCopy? copy = null;
+        try
+        {
+            if (await segment.File.ReadAsync(location.Record.Offset, bytes.Whole, CancellationToken.None) < bytes.Whole.Length)
+                return null;
+            LogEntry put = LogEntry.Put(key, bytes.Memory);
+            byte[] expected = new byte[location.HeaderLength];
+            LogRecords.WriteHeader(expected, put, location, seed);
+            LogRecordHeader header = new(LogRecordKind.Put, key, location.Length, put.PayloadChecksum, location.Record, default);
+            int wrong = expected.Where((value, i) => value != bytes.Whole.Span[i]).Count();
+            return copy = wrong <= 1 ? new RecordCopy(header, location, bytes) : null;
+        }
+        finally
+        {
+            if (copy is null)
+                bytes.Dispose();
+        }
+    }
+
+    /// <summary>Appends the copies that are still live, and returns the appended entries. The caller still owns the copies.</summary>
+    /// <param name="log">The log that the copies were read from. Nothing is appended if it has been wiped since.</param>
+    public static async Task<List<LogEntry>> AppendAsync(StoreWriter writer, SliverLog log, List<RecordCopy> copies)
+    {
+        List<LogEntry> entries = [];
+        await writer.Queue.RunAsync(async () =>
+        {
+            if (log != writer.Log)
+                return;
+            entries = Arrange(await writer.Index.QueryInOrderAsync(
+                contents => copies.FindAll(copy => contents.Catalog.IsLive(copy.Header, copy.Location))));
+            await writer.AppendAsync(entries);
+        });
+        return entries;
+    }
+
+    public void Dispose() => Payload?.Dispose();
+
+    /// <summary>
+    /// Groups each blob's entries into one bundle. A lone entry that came from a bundle is bundled again, because index lookups assume that
+    /// a bundle part never becomes a standalone record.
+    /// </summary>
+    private static List<LogEntry> Arrange(List<RecordCopy> copies)
+    {
+        List<LogEntry> entries = [];
+        foreach (IEnumerable<RecordCopy> group in copies.GroupBy(static copy => (copy.Header.Key.Blob, copy.Header.Kind)))
+        {
+            int first = entries.Count;
+            entries.AddRange(group.Select(static copy => copy.Entry));
+            if (entries.Count - first > 1 || entries[first].Former is { IsPart: true })
+                LogEntry.Bundle(entries, first);
+        }
+        return entries;
+    }
+}

@@ -1,0 +1,75 @@
+using Walrus.Core.Identifiers;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Slivers.Index;
+using Walrus.Storage.Slivers.Log;
+
+namespace Walrus.Storage.Slivers.Scrub;
+
+/// <summary>
+/// Checks a blob's entries in suspect segments one by one. An entry can be readable and yet in danger: a rebuild of the index would miss it
+/// if its bundle's header is damaged, and a reboot would lose it if only the page cache has it. Such an entry is stored again.
+/// </summary>
+internal sealed class BlobCheck(ISliverStore store, StoreWriter writer, BlobId blob, ScrubCallbacks callbacks)
+{
+    private readonly SliverLog _log = writer.Log;
+
+    /// <summary>Returns the number of entries that were dropped or stored again.</summary>
+    /// <exception cref="StoreUnreachableException">The disk is failing.</exception>
+    /// <exception cref="StoreUnwritableException">An entry in danger cannot be stored again. It stays readable.</exception>
+    public async Task<long> RunAsync(List<IndexRow> rows, CancellationToken cancellationToken)
+    {
+        long damaged = 0;
+        foreach (IGrouping<LogPoint, IndexRow> record in rows.Where(row => !writer.Hidden.Contains(KeyOf(row))).GroupBy(StartOfRecord))
+            damaged += await CheckAsync(record, cancellationToken);
+        return damaged;
+    }
+
+    private static LogPoint StartOfRecord(IndexRow row) => row.Location.IsPart ? row.Location.BundleHeader.Start : row.Location.Record;
+
+    private EntryKey KeyOf(IndexRow row) => new(blob, row.Slot);
+
+    private async Task<long> CheckAsync(IGrouping<LogPoint, IndexRow> record, CancellationToken cancellationToken)
+    {
+        long dropped = 0;
+        List<IndexRow> endangered = [];
+        bool hasHeader = await IsOnDiskAsync(record.Key.Segment, async segment =>
+            await LogRecords.ReadHeaderAsync(segment, record.Key, blob, bundle: 0, _log.Seed, cancellationToken) is not null);
+        foreach (IndexRow row in record)
+        {
+            if (hasHeader && await IsOnDiskAsync(row, cancellationToken))
+                continue;
+            ScrubReport read = await BlobOrderScrub.CheckAsync(store, KeyOf(row), callbacks, cancellationToken);
+            dropped += read.Damaged;
+            if (read is { Entries: 1, Damaged: 0 })
+                endangered.Add(row);
+        }
+
+        int rescued = await writer.RescueAsync(blob, endangered);
+        if (rescued > 0)
+            await writer.FlushAsync();
+        return dropped + rescued;
+    }
+
+    private async Task<bool> IsOnDiskAsync(IndexRow row, CancellationToken cancellationToken)
+    {
+        await callbacks.OnRead(row.Location.Length, cancellationToken);
+        return await IsOnDiskAsync(row.Location.Segment, async segment =>
+        {
+            using PooledPayload? payload = await LogRecords.ReadAsync(segment, KeyOf(row), row.Location, _log.Seed, cancellationToken);
+            return payload is not null;
+        });
+    }
+
+    /// <summary>Runs a check on a segment as it is on the disk. Returns false after an error, which a normal read then examines.</summary>
+    private async Task<bool> IsOnDiskAsync(uint number, Func<LogSegment, Task<bool>> check)
+    {
+        try
+        {
+            return _log.Find(number) is { } segment && await check(new LogSegment(new UncachedFile(segment.File), number, end: null));
+        }
+        catch (Exception error) when (error is IOException or ObjectDisposedException)
+        {
+            return false;
+        }
+    }
+}
