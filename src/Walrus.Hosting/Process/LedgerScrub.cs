@@ -18,6 +18,10 @@ internal sealed partial class LedgerScrub(
     ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthRegistry registry, ILogger<LedgerScrub> logger,
     ILedgerBookmark? note = null) : IJob
 {
+    // Notes without a version are from releases that did not notice a failed sync. They count as missing, which starts a pass at once.
+    private const byte NoteVersion = 1;
+    private const int NoteLength = 2 * sizeof(ulong) + 1;
+
     private static readonly Problem Damaged = new("journal_damaged") { IsLogged = false };
     private static readonly TimeSpan Pause = TimeSpan.FromDays(1);
     private static readonly TimeSpan PauseWhereNothingIsOrdered = TimeSpan.FromMinutes(1);
@@ -52,7 +56,7 @@ internal sealed partial class LedgerScrub(
     private static (long Position, DateTimeOffset SavedAt) Parse(ReadOnlyMemory<byte> bytes)
     {
         BcsReader reader = new(bytes.Span);
-        return bytes.IsEmpty ? default : ((long)reader.U64(), DateTimeOffset.FromUnixTimeSeconds((long)reader.U64()));
+        return bytes.Length < NoteLength ? default : ((long)reader.U64(), DateTimeOffset.FromUnixTimeSeconds((long)reader.U64()));
     }
 
     /// <summary>Saves the scrub position and the current time. Position 0 marks the end of a pass.</summary>
@@ -61,6 +65,7 @@ internal sealed partial class LedgerScrub(
         BcsWriter writer = new();
         writer.U64((ulong)position);
         writer.U64((ulong)time.GetUtcNow().ToUnixTimeSeconds());
+        writer.U8(NoteVersion);
         return _note.WriteAsync(writer.Written, stopping);
     }
 

@@ -30,7 +30,10 @@ internal sealed record ScrubPass
 /// <summary>The scrub state that is persisted across restarts.</summary>
 internal sealed record ScrubCursor
 {
-    private const byte Version = 2;
+    private const byte Version = 3;
+
+    // Release 1.3 wrote the same fields. It did not notice a failed sync, so it may have lost writes that its passes did not cover.
+    private const byte UnsyncedVersion = 2;
 
     /// <summary>When the last complete pass ended; null before the first.</summary>
     public DateTimeOffset? Ended { get; init; }
@@ -44,18 +47,21 @@ internal sealed record ScrubCursor
     /// <summary>The pass in progress, if any.</summary>
     public ScrubPass? Pass { get; init; }
 
-    /// <summary>Parses a saved cursor. A cursor from another store or version is treated as empty.</summary>
+    /// <summary>
+    /// Parses a saved cursor. A cursor from another store or an unknown version is treated as empty. One from release 1.3 gets a new pass.
+    /// </summary>
     public static ScrubCursor Parse(ReadOnlySpan<byte> bytes, Guid storeId)
     {
         BcsReader reader = new(bytes);
-        if (reader.U8() != Version || new Guid(reader.Fixed(16)) != storeId)
+        byte version = reader.U8();
+        if (version is not (Version or UnsyncedVersion) || new Guid(reader.Fixed(16)) != storeId)
             return new ScrubCursor();
         return new ScrubCursor
         {
             Ended = reader.Option(static (ref BcsReader r) => DateTimeOffset.FromUnixTimeMilliseconds((long)r.U64())),
             Last = ReadTotals(ref reader),
             Skipped = ReadText(ref reader),
-            Pass = reader.Bool() ? ReadPass(ref reader) : null,
+            Pass = version == UnsyncedVersion ? new ScrubPass() : reader.Bool() ? ReadPass(ref reader) : null,
         };
     }
 

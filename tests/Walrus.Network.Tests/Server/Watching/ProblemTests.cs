@@ -165,6 +165,25 @@ public sealed class ProblemTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_first_start_after_an_upgrade_scrubs_the_journal_although_an_earlier_release_has_just_done_so()
+    {
+        using DataFolder folder = new();
+        await using LocalLedgerJournal journal = new(folder.Path);
+        await journal.AppendAsync(await journal.AcquireWriterAsync(Cancel), [new byte[5000]], Cancel);
+        File.Delete(Assert.Single(Directory.GetFiles(folder.Path, "*.journal")));
+        MemoryLedgerBookmark note = new();
+        byte[] endedNow = [.. new byte[8], .. BitConverter.GetBytes(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds())];
+        await note.WriteAsync(endedNow, Cancel);
+        HealthRegistry registry = CreateBoard();
+
+        await new LedgerScrub(
+            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLogger<LedgerScrub>.Instance, note)
+            .StepAsync(Cancel);
+
+        Assert.Equal("journal_damaged", NamesOn(registry));
+    }
+
+    [Fact]
     public async Task A_process_that_cannot_write_its_events_reports_it_and_still_follows_the_ledger()
     {
         NetworkClock clock = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow());
