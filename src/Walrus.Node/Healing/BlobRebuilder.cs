@@ -198,11 +198,25 @@ public sealed partial class BlobRebuilder(
             .Except(node.Store.ListSlivers(metadata.BlobId)),
     ];
 
-    private Task RunStepAsync(LocalNode node, long bytes, Func<BoundedWork, Task> step) => Budget.RunAsync(bytes, work =>
+    /// <summary>Runs a step within the budget, except while it waits for a stalled disk of the node.</summary>
+    private async Task RunStepAsync(LocalNode node, long bytes, Func<BoundedWork, Task> step)
     {
-        node.ThrowIfStopped();
-        return step(work);
-    });
+        Task? running = null;
+        while (running is null)
+        {
+            await Budget.Stalls.WaitAsync(node);
+            await Budget.RunAsync(bytes, work =>
+            {
+                node.ThrowIfStopped();
+                if (Budget.Stalls.Affect(node))
+                    return Task.CompletedTask;
+                running = Task.Run(() => step(work));
+                return Budget.Stalls.WatchAsync(node, running);
+            });
+        }
+
+        await running;
+    }
 
     private async Task<VerifiedBlobMetadata> FetchMetadataAsync(LocalNode node, BlobId blob, CancellationToken cancellationToken)
     {

@@ -35,6 +35,8 @@ internal sealed class RepairBudget(Func<bool> isPaused, TimeProvider time) : IDi
 
     public TimeProvider Time => time;
 
+    public StalledDisks Stalls { get; } = new(time);
+
     private bool HasUsers => time.GetTimestamp() < Volatile.Read(ref _usersUntil);
 
     /// <summary>Records that a user has just read or written.</summary>

@@ -30,6 +30,7 @@ internal sealed class ColumnRebuild(
         while (node.Store.ListIncompleteShards(replica, metadata.BlobId, committees.ShardsOf(node.Name)).Length > 0)
         {
             node.ThrowIfStopped();
+            await budget.Stalls.WaitAsync(node);
             Decode own = new(node, metadata);
             Decode decode = _running.GetOrAdd(metadata.BlobId, own);
             if (decode == own)
@@ -46,7 +47,7 @@ internal sealed class ColumnRebuild(
         }
     }
 
-    private static bool AcceptsColumns(LocalNode node) => node is { HasForeignSlivers: false, IsDiskHung: false, DiskFailure: null };
+    private static bool AcceptsColumns(LocalNode node) => node is { HasForeignSlivers: false, DiskFailure: null };
 
     private void Remove(Decode decode) => _running.TryRemove(KeyValuePair.Create(decode.Metadata.BlobId, decode));
 
@@ -75,17 +76,30 @@ internal sealed class ColumnRebuild(
         if (recipients.Count == 0)
             return;
 
-        using RepairedSlivers columns = new(metadata, recipients.SelectMany(static recipient => recipient.Shards));
-        if (!await recovery.DecodeAsync(metadata, columns, [.. recipients.Select(static recipient => recipient.Id)], work))
-            throw new InconsistentBlobException(metadata.BlobId);
+        RepairedSlivers columns = new(metadata, recipients.SelectMany(static recipient => recipient.Shards));
+        Task[] writes = [];
+        try
+        {
+            if (!await recovery.DecodeAsync(metadata, columns, [.. recipients.Select(static recipient => recipient.Id)], work))
+                throw new InconsistentBlobException(metadata.BlobId);
+            writes = [.. recipients.Select(recipient => Task.Run(() => StoreAsync(recipient, metadata, columns)))];
+        }
+        finally
+        {
+            DisposeAfterAsync(writes, columns).Ignore();
+        }
 
-        foreach (Recipient recipient in recipients)
-            decode.Writes[recipient.Node] = Task.Run(() => StoreAsync(recipient, metadata, columns));
-        Task allWrites = Task.WhenAll(decode.Writes.Values);
+        foreach ((Recipient recipient, Task write) in recipients.Zip(writes))
+            decode.Writes[recipient.Node] = write;
         decode.Finished.SetResult();
+        await Task.WhenAll(recipients.Zip(writes, (recipient, write) => budget.Stalls.WatchAsync(recipient.Node, write)));
+    }
 
+    private static async Task DisposeAfterAsync(Task[] writes, RepairedSlivers columns)
+    {
         // A node whose write fails still lacks the columns, so its own repair retries the write and reports the error.
-        await allWrites.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(writes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        columns.Dispose();
     }
 
     private List<Recipient> ListRecipients(Decode decode)
@@ -96,7 +110,7 @@ internal sealed class ColumnRebuild(
         {
             if (committee.Members.FirstOrDefault(member => member.Name == node.Name) is not { } seat)
                 continue;
-            if (node != decode.Requester && !AcceptsColumns(node))
+            if (budget.Stalls.Affect(node) || (node != decode.Requester && !AcceptsColumns(node)))
                 continue;
             if (node.Store.ListIncompleteShards(replica, decode.Metadata.BlobId, seat.Shards) is [_, ..] shards)
                 recipients.Add(new Recipient(node, seat.NodeId, shards));

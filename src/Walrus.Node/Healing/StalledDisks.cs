@@ -1,0 +1,60 @@
+using System.Collections.Concurrent;
+using Walrus.Grains.Nodes;
+using Walrus.Storage.Disks;
+
+namespace Walrus.Node.Healing;
+
+/// <summary>
+/// Keeps a hung disk from holding the <see cref="RepairBudget"/> that all nodes share. A step that waits for such a disk leaves the budget,
+/// but keeps its buffers. To bound that memory, the disk's nodes start no steps until those have ended. This class is thread-safe.
+/// </summary>
+internal sealed class StalledDisks(TimeProvider time)
+{
+    private static readonly TimeSpan SlowCall = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Recheck = TimeSpan.FromMilliseconds(250);
+
+    // The number of running steps that have left the budget because of each disk.
+    private readonly ConcurrentDictionary<DiskStore, int> _leftSteps = new();
+
+    /// <summary>Returns whether the node must not start a step now.</summary>
+    public bool Affect(LocalNode node) => DisksOf(node).Any(disk => IsSlow(disk) || _leftSteps.GetValueOrDefault(disk) > 0);
+
+    /// <summary>Waits until the node may start a step. Call this outside the budget.</summary>
+    /// <exception cref="IOException">A disk of the node is hung.</exception>
+    public async Task WaitAsync(LocalNode node)
+    {
+        while (Affect(node))
+        {
+            node.ThrowIfStopped();
+            if (node.IsDiskHung)
+                throw new IOException("The node cannot store slivers: its disk does not respond.");
+            await Task.Delay(Recheck, time);
+        }
+    }
+
+    /// <summary>Completes when a step ends, or when a disk of its node stalls. The caller must still await the step itself.</summary>
+    public async Task WatchAsync(LocalNode node, Task step)
+    {
+        while (!step.IsCompleted)
+        {
+            if (Array.Find(DisksOf(node), IsSlow) is { } disk)
+            {
+                CountUntilEndedAsync(disk, step).Ignore();
+                return;
+            }
+
+            await step.WaitAsync(Recheck, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static DiskStore[] DisksOf(LocalNode node) => node.Store is MultiDiskStore spread ? spread.Disks.InService : [];
+
+    private static bool IsSlow(DiskStore disk) => disk.Monitor.LongestWait >= SlowCall;
+
+    private async Task CountUntilEndedAsync(DiskStore disk, Task step)
+    {
+        _leftSteps.AddOrUpdate(disk, 1, static (_, count) => count + 1);
+        await step.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _leftSteps.AddOrUpdate(disk, 0, static (_, count) => count - 1);
+    }
+}

@@ -1,0 +1,65 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Nodes;
+using Walrus.Node.Healing;
+using Walrus.Server.Tests.Disks;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Node.Tests.Healing;
+
+[LinuxOnly]
+public sealed class HungDiskRepairTests : IAsyncDisposable
+{
+    // More than the budget admits at first, so the hung node could occupy all of it.
+    private const int Blobs = RepairBudget.BlobsBesideUsers + 8;
+
+    private readonly SimulatedServer _server = new();
+
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_hung_disk_delays_only_the_repairs_of_its_own_node(bool isCompact)
+    {
+        SimulatedDisk[] disks = _server.AddDisks("a", "b", "c", "d");
+        await _server.RestartAsync(disks);
+        await _server.WaitUntilHealthyAsync();
+        if (isCompact)
+            await Task.WhenAll(Enumerable.Range(0, Blobs).Select(blob => CompactBlob.StoreAsync(_server.Gateway, 5000 + blob)));
+        else
+            await _server.StoreAsync(Blobs);
+        await _server.WaitUntilHealthyAsync();
+        IReadOnlyList<LocalNode> nodes = _server.Services.GetRequiredService<LocalNodes>().All;
+        LocalNode hung = nodes.Single(node => IsOn(node, disks[0])), other = nodes.Single(node => IsOn(node, disks[1]));
+        BlobId[] blobs = [.. hung.Store.ListBlobs(null, Blobs)];
+        SliverKey[] lostByHung = await LoseAsync(hung, blobs), lostByOther = await LoseAsync(other, blobs);
+        BlobRebuilder rebuilder = _server.Services.GetRequiredService<BlobRebuilder>();
+
+        disks[0].Hang(DiskCalls.Writes);
+        Task delayed = Task.WhenAll(blobs.Select(blob => Task.Run(() => rebuilder.RebuildAsync(hung, blob))));
+        await Until("the repairs wait for the disk", () => rebuilder.Budget.Stalls.Affect(hung));
+        Task healing = Task.WhenAll(blobs.Select(blob => Task.Run(() => rebuilder.RebuildAsync(other, blob))));
+
+        await Until("the other node has healed", () => healing.IsCompleted);
+        await healing;
+        Assert.All(lostByOther, key => Assert.True(other.Store.ContainsSliver(key)));
+        Assert.False(delayed.IsCompletedSuccessfully);
+
+        disks[0].Resume();
+        Array.ForEach(blobs, _server.Services.GetRequiredService<NodeHealers>().For(hung).Add);
+        await Until("the hung node has caught up", () => lostByHung.All(hung.Store.ContainsSliver));
+    }
+
+    private static bool IsOn(LocalNode node, SimulatedDisk disk) =>
+        ((IDiskStore)node.Store.ListParts()[0]).Location.StartsWith(disk.Folder, StringComparison.Ordinal);
+
+    private static async Task<SliverKey[]> LoseAsync(LocalNode node, BlobId[] blobs)
+    {
+        SliverKey[] lost = Array.ConvertAll(blobs, blob => node.Store.ListSlivers(blob)[0]);
+        foreach (SliverKey key in lost)
+            await node.Store.DeleteSliverAsync(key);
+        await node.Store.FlushAsync();
+        return lost;
+    }
+}
