@@ -78,6 +78,9 @@ public sealed class BlobRead : IAsyncDisposable
     /// <summary>The whole blob, if slivers were missing and it had to be decoded. It is valid until the read is disposed.</summary>
     internal NativeBlobTarget? Rebuilt => _rebuilt?.Bytes;
 
+    /// <summary>Whether the read may decode the whole blob in memory. If not, it throws a <see cref="MemoryBudgetException"/>.</summary>
+    internal bool MayRebuild { get; set; } = true;
+
     /// <summary>Whether this read shares a rebuild of the blob with reads of other ranges.</summary>
     private bool IsShared => Length < Metadata.UnencodedLength && Metadata.UnencodedLength >= SharedRebuilds.MinBlobBytes;
 
@@ -265,6 +268,8 @@ public sealed class BlobRead : IAsyncDisposable
 
     private async Task RebuildAsync(CancellationToken cancellationToken)
     {
+        if (!MayRebuild)
+            throw new MemoryBudgetException(BlobRebuild.MemoryOf(Metadata), limit: 0, "This read may not decode the blob in memory.");
         List<FetchedSliver> held = _window is { } window ? await window.TakeAllAsync().ConfigureAwait(false) : [];
 
         // Release the current lease first. Holding memory while waiting for more could deadlock all reads.

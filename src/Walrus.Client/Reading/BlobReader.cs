@@ -101,6 +101,24 @@ public sealed class BlobReader
         return new BlobRead(metadata, fetcher, _rebuilds, work, _options, _time, whole, ConsistencyCheck.Skip);
     }
 
+    /// <summary>Creates a fetcher of verified slivers for a node that is repairing its own.</summary>
+    internal SliverFetcher CreateFetcher(
+        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, ObjectId? healing, BoundedWork work) =>
+        new(metadata, committee, _clients, work, Reputation) { Healing = healing };
+
+    /// <summary>Creates a verified read of a whole compact blob, without starting it. The caller accounts for its memory.</summary>
+    internal CompactRead CreateCompactRead(
+        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work, int windowBytes)
+    {
+        SliverFetcher fetcher = CreateFetcher(metadata, committee, healing: null, work);
+        ByteRange whole = new(0, metadata.UnencodedLength);
+        return new CompactRead(metadata, fetcher.CreateCompactFetcher(_time, askedLast), work, whole, windowBytes)
+        {
+            SkipsVerification = false,
+            Served = fetcher.Served,
+        };
+    }
+
     /// <summary>
     /// Fetches k whole columns of a compact blob from any nodes that hold them, and verifies each against its root. The caller accounts for
     /// their memory, which is about the size of the blob.

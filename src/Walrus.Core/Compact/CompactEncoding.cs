@@ -16,13 +16,15 @@ internal sealed unsafe class CompactEncoding : IUnitWorker, IDisposable
     private readonly IBlobSource _source;
     private readonly SliverOutput _output;
     private readonly CompactHashes? _hashes;
+    private readonly int _firstBlock;
     private readonly bool _needsParity;
     private readonly CodeEncoder _encoder;
     private readonly NativeMemoryBlock _row;
     private readonly NativeMemoryBlock _leaves;
 
-    private CompactEncoding(CompactGeometry geometry, IBlobSource source, SliverOutput output, CompactHashes? hashes)
+    private CompactEncoding(CompactGeometry geometry, IBlobSource source, SliverOutput output, CompactHashes? hashes, int firstBlock)
     {
+        _firstBlock = firstBlock;
         _geometry = geometry;
         _source = source;
         _output = output;
@@ -41,12 +43,21 @@ internal sealed unsafe class CompactEncoding : IUnitWorker, IDisposable
     {
         int units = (geometry.Rows + CompactHashes.BlockRows - 1) / CompactHashes.BlockRows;
         ProgressMeter? progress = ProgressMeter.For(options, geometry.BlobSize, units);
-        ParallelWork.Run(units, options, () => new CompactEncoding(geometry, source, output, hashes), progress);
+        ParallelWork.Run(units, options, () => new CompactEncoding(geometry, source, output, hashes, firstBlock: 0), progress);
+    }
+
+    /// <summary>Encodes some rows, and reads only those from the source. They must be whole blocks, except at the blob's end.</summary>
+    public static void RunRows(
+        CompactGeometry geometry, int first, int count, IBlobSource source, SliverOutput output, CompactHashes hashes,
+        EncodingOptions options)
+    {
+        int units = (count + CompactHashes.BlockRows - 1) / CompactHashes.BlockRows;
+        ParallelWork.Run(units, options, () => new CompactEncoding(geometry, source, output, hashes, first / CompactHashes.BlockRows));
     }
 
     public void Process(int unit)
     {
-        int first = unit * CompactHashes.BlockRows;
+        int block = _firstBlock + unit, first = block * CompactHashes.BlockRows;
         int count = Math.Min(CompactHashes.BlockRows, _geometry.Rows - first);
         int size = _geometry.SymbolSize;
         Span<byte> symbols = _row.Span(0, _geometry.Columns * size);
@@ -60,7 +71,7 @@ internal sealed unsafe class CompactEncoding : IUnitWorker, IDisposable
             Write(first + i, symbols);
         }
 
-        _hashes?.Add(unit, _leaves.Span(0, count * LeavesLength));
+        _hashes?.Add(block, _leaves.Span(0, count * LeavesLength));
         _output.Complete();
     }
 

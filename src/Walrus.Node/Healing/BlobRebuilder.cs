@@ -296,7 +296,7 @@ public sealed partial class BlobRebuilder(
         try
         {
             ShardIndex[] shards = ShardsOf(lost);
-            long bytes = WholeBlobRebuild.MemoryOf(metadata, shards.Length);
+            long bytes = byBlob.MemoryOf(metadata, shards.Length);
             await RunStepAsync(node, bytes, work => byBlob.RebuildAsync(node, metadata, shards, work, cancellationToken));
             return true;
         }

@@ -1,3 +1,4 @@
+using Walrus.Client.Buffers;
 using Walrus.Client.Committees;
 using Walrus.Client.Reading;
 using Walrus.Client.Work;
@@ -19,8 +20,8 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
 {
     private static readonly long GroupBytes = RepairBudget.MaxBytes / 4;
 
-    // A larger blob is streamed into a file.
-    private static readonly int MaxBlobInMemory = (int)(RepairBudget.MaxBytes / 4);
+    /// <summary>The size above which a blob passes through temporary files.</summary>
+    internal int MaxBlobInMemory { get; init; } = (int)(RepairBudget.MaxBytes / 4);
 
     /// <summary>Rebuilds and stores the sliver pairs of the given shards.</summary>
     /// <exception cref="BlobUnavailableException">Too few other nodes respond.</exception>
@@ -35,7 +36,7 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
     }
 
     /// <summary>Returns the memory needed for the slivers that are read, the blob, and one group of encoded pairs.</summary>
-    internal static long MemoryOf(VerifiedBlobMetadata metadata, int shards) =>
+    internal long MemoryOf(VerifiedBlobMetadata metadata, int shards) =>
         Math.Min(BlobRebuild.MemoryOf(metadata), 2L * MaxBlobInMemory)
         + RepairedSlivers.BytesPerPair(metadata) * Math.Min(shards, RepairedSlivers.PairsIn(GroupBytes, metadata));
 
@@ -50,20 +51,33 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
         {
             // The re-encoded slivers are verified, so the fetched slivers do not have to be.
             await using BlobRead read = reader.CreateUnverified(metadata, committee, self, pool);
+            read.MayRebuild = fitsInMemory;
             await (fitsInMemory ? read.StartWholeAsync(cancellationToken) : read.StartAsync(cancellationToken));
-            await EncodeAsync(read);
+            await EncodeReadAsync(read);
         }
-        catch (Exception wrong) when (wrong is InvalidSliverException or InconsistentBlobException)
+        catch (Exception wrong) when (fitsInMemory && wrong is InvalidSliverException or InconsistentBlobException)
         {
             // Either a node sent wrong data, or the blob is inconsistent. A verified read distinguishes the two cases.
             await using BlobRead read = await reader.OpenAsync(metadata, committee, null, ConsistencyCheck.Default, cancellationToken);
-            await EncodeAsync(read);
+            await EncodeReadAsync(read);
+        }
+        catch (Exception failure) when (!fitsInMemory && failure is InvalidSliverException or MemoryBudgetException)
+        {
+            // A node may have sent wrong data, or too many slivers are missing to stream the blob. This decode verifies its slivers.
+            SliverFetcher fetcher = reader.CreateFetcher(metadata, committee, self, pool);
+            await using SpooledDecode blob = new(metadata, fetcher, spoolFolder, stripeBytes: MaxBlobInMemory / 2);
+            await blob.RunAsync(pool, cancellationToken);
+            await EncodeAsync(blob);
         }
 
-        async Task EncodeAsync(BlobRead read)
+        async Task EncodeReadAsync(BlobRead read)
         {
             await using BlobSpool spool = new(spoolFolder, fitsInMemory ? MaxBlobInMemory : 0);
-            IBlobSource blob = (IBlobSource?)read.Rebuilt ?? await FillAsync(spool, read, cancellationToken);
+            await EncodeAsync((IBlobSource?)read.Rebuilt ?? await FillAsync(spool, read, cancellationToken));
+        }
+
+        async Task EncodeAsync(IBlobSource blob)
+        {
             foreach (ShardIndex[] group in lacking.Chunk(RepairedSlivers.PairsIn(GroupBytes, metadata)))
             {
                 using RepairedSlivers slivers = new(metadata, group);

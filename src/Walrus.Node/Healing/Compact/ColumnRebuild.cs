@@ -56,7 +56,7 @@ internal sealed class ColumnRebuild(
         try
         {
             int columns = ListRecipients(decode).Sum(static recipient => recipient.Shards.Length);
-            await budget.RunAsync(CompactRecovery.MemoryOf(decode.Metadata, columns), work => DecodeAndStoreAsync(decode, work));
+            await budget.RunAsync(recovery.MemoryOf(decode.Metadata, columns), work => DecodeAndStoreAsync(decode, work));
             decode.Finished.TrySetResult();
         }
         catch (Exception failure)
@@ -76,11 +76,11 @@ internal sealed class ColumnRebuild(
         if (recipients.Count == 0)
             return;
 
-        RepairedSlivers columns = new(metadata, recipients.SelectMany(static recipient => recipient.Shards));
+        IColumnDecode columns = recovery.Prepare(metadata, recipients.SelectMany(static recipient => recipient.Shards));
         Task[] writes = [];
         try
         {
-            if (!await recovery.DecodeAsync(metadata, columns, [.. recipients.Select(static recipient => recipient.Id)], work))
+            if (!await recovery.DecodeAsync(metadata.BlobId, columns, [.. recipients.Select(static recipient => recipient.Id)], work))
                 throw new InconsistentBlobException(metadata.BlobId);
             writes = [.. recipients.Select(recipient => Task.Run(() => StoreAsync(recipient, metadata, columns)))];
         }
@@ -95,11 +95,11 @@ internal sealed class ColumnRebuild(
         await Task.WhenAll(recipients.Zip(writes, (recipient, write) => budget.Stalls.WatchAsync(recipient.Node, write)));
     }
 
-    private static async Task DisposeAfterAsync(Task[] writes, RepairedSlivers columns)
+    private static async Task DisposeAfterAsync(Task[] writes, IColumnDecode columns)
     {
         // A node whose write fails still lacks the columns, so its own repair retries the write and reports the error.
         await Task.WhenAll(writes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        columns.Dispose();
+        await columns.DisposeAsync();
     }
 
     private List<Recipient> ListRecipients(Decode decode)
@@ -119,12 +119,12 @@ internal sealed class ColumnRebuild(
         return recipients;
     }
 
-    private async Task StoreAsync(Recipient recipient, VerifiedBlobMetadata metadata, RepairedSlivers columns)
+    private async Task StoreAsync(Recipient recipient, VerifiedBlobMetadata metadata, IColumnDecode columns)
     {
         LocalNode node = recipient.Node;
         if (!node.Store.ContainsMetadata(metadata.BlobId))
             await node.Store.PutMetadataAsync(metadata.BlobId, BcsFormat.ToBytes(metadata.Metadata));
-        await columns.StoreAsync(node.Store, columns.SlotsOf(recipient.Shards), CancellationToken.None);
+        await columns.StoreAsync(node.Store, recipient.Shards);
         await node.DropIfEndedAsync(replica, metadata.BlobId);
     }
 

@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
 using Walrus.Client.Reading;
 using Walrus.Client.Work;
-using Walrus.Core.Compact;
-using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
+using Walrus.Grains;
 using Walrus.Grains.Epochs;
 
 namespace Walrus.Node.Healing;
@@ -23,9 +22,10 @@ internal enum CompactVerdict
 /// Decodes compact blobs from verified columns and encodes them again. This yields any lost column, and shows whether the blob is
 /// consistent. Concurrent checks by the nodes of a process share one decode.
 /// </summary>
-internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees reading, RepairBudget repairs) : IDisposable
+internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees reading, RepairBudget repairs, ActorParts parts) : IDisposable
 {
     private const int MaxVerdicts = 4096;
+    private const int WindowsPerBudget = 8;
 
     // Repairs pause during a storage challenge, so the challenge's checks need their own budget.
     private readonly RepairBudget _challenges = new(isPaused: static () => false, repairs.Time);
@@ -36,9 +36,17 @@ internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees readi
     /// <summary>The number of decodes since startup.</summary>
     public long Decodes => Interlocked.Read(ref _decodes);
 
+    /// <summary>The memory for one decode. A blob whose columns exceed it is decoded in windows.</summary>
+    public long MaxBytes { get; set; } = RepairBudget.MaxBytes;
+
     /// <summary>Returns the memory needed for the columns that are read, and for those that are rebuilt.</summary>
-    public static long MemoryOf(VerifiedBlobMetadata metadata, int rebuilt) =>
-        (long)metadata.Geometry.ColumnLength * (metadata.Geometry.SourceColumns + rebuilt);
+    public long MemoryOf(VerifiedBlobMetadata metadata, int rebuilt) =>
+        FitsInMemory(metadata) ? (long)metadata.Geometry.ColumnLength * (metadata.Geometry.SourceColumns + rebuilt) : MaxBytes;
+
+    /// <summary>Prepares a decode that yields the columns of the given shards.</summary>
+    public IColumnDecode Prepare(VerifiedBlobMetadata metadata, IEnumerable<ShardIndex> wanted) => FitsInMemory(metadata)
+        ? new WholeColumnDecode(reader, metadata, wanted)
+        : new WindowedColumnDecode(reader, metadata, wanted, parts.SpoolFolder, MaxBytes / WindowsPerBudget);
 
     /// <summary>Returns the result of a recent decode, or null. A blob's consistency never changes.</summary>
     public CompactVerdict? FindVerdict(BlobId blob) => _verdicts.TryGetValue(blob, out CompactVerdict verdict) ? verdict : null;
@@ -50,12 +58,10 @@ internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees readi
     /// <summary>Works like <see cref="CheckAsync"/>, but within the repair budget.</summary>
     public Task<CompactVerdict> CheckAsRepairAsync(BlobId blob) => JoinCheck(blob, repairs);
 
-    /// <summary>Fills the target's columns. Returns false if the blob is inconsistent, in which case they must not be used.</summary>
+    /// <summary>Runs a decode. Returns false if the blob is inconsistent, in which case its columns must not be stored.</summary>
     /// <exception cref="BlobUnavailableException">Too few valid columns are available.</exception>
-    public async Task<bool> DecodeAsync(
-        VerifiedBlobMetadata metadata, RepairedSlivers? target, HashSet<ObjectId> incompleteNodes, BoundedWork work)
+    public async Task<bool> DecodeAsync(BlobId blob, IColumnDecode decode, HashSet<ObjectId> incompleteNodes, BoundedWork work)
     {
-        BlobId blob = metadata.BlobId;
         if (FindVerdict(blob) == CompactVerdict.Inconsistent)
             return false;
 
@@ -68,21 +74,16 @@ internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees readi
 
         async Task<bool> TryRebuildAsync()
         {
-            using FetchedColumns columns =
-                await reader.FetchColumnsAsync(metadata, reading.For(blob), incompleteNodes, work, CancellationToken.None);
-            bool hasSameId = await work.RunAsync(() => Rebuild(columns), CancellationToken.None);
+            bool hasSameId = await decode.TryRunAsync(reading.For(blob), incompleteNodes, work);
             Interlocked.Increment(ref _decodes);
             return hasSameId;
-        }
-
-        bool Rebuild(FetchedColumns columns)
-        {
-            EncodingOptions options = new() { MaxDegreeOfParallelism = work.AvailableThreads };
-            return CompactRepair.TryRebuild(metadata, columns.Slivers, target?.Pairs ?? [], target?.Memory, options);
         }
     }
 
     public void Dispose() => _challenges.Dispose();
+
+    private bool FitsInMemory(VerifiedBlobMetadata metadata) =>
+        (long)metadata.Geometry.ColumnLength * metadata.Geometry.Columns <= MaxBytes;
 
     private Task<CompactVerdict> JoinCheck(BlobId blob, RepairBudget budget) =>
         _checks.GetOrAdd((blob, budget), _ => new(() => Task.Run(() => RunCheckAsync(blob, budget)))).Value;
@@ -93,8 +94,11 @@ internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees readi
         {
             VerifiedBlobMetadata metadata = await reader.ReadMetadataAsync(blob, reading.For(blob), CancellationToken.None);
             bool isConsistent = false;
-            await budget.RunAsync(
-                MemoryOf(metadata, rebuilt: 0), async work => isConsistent = await DecodeAsync(metadata, target: null, [], work));
+            await budget.RunAsync(MemoryOf(metadata, rebuilt: 0), async work =>
+            {
+                await using IColumnDecode decode = Prepare(metadata, wanted: []);
+                isConsistent = await DecodeAsync(blob, decode, [], work);
+            });
             return isConsistent ? CompactVerdict.Consistent : CompactVerdict.Inconsistent;
         }
         catch (BlobUnavailableException)

@@ -1,0 +1,37 @@
+using Walrus.Client.Committees;
+using Walrus.Client.Reading;
+using Walrus.Client.Work;
+using Walrus.Core.Compact;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Metadata;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Node.Healing;
+
+/// <summary>Decodes a compact blob in memory, from whole columns. This takes the fewest requests and disk seeks.</summary>
+internal sealed class WholeColumnDecode(BlobReader reader, VerifiedBlobMetadata metadata, IEnumerable<ShardIndex> wanted) : IColumnDecode
+{
+    private readonly RepairedSlivers _rebuilt = new(metadata, wanted);
+
+    public async Task<bool> TryRunAsync(CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work)
+    {
+        using FetchedColumns columns = await reader.FetchColumnsAsync(metadata, committee, askedLast, work, CancellationToken.None);
+        return await work.RunAsync(Rebuild, CancellationToken.None);
+
+        bool Rebuild()
+        {
+            EncodingOptions options = new() { MaxDegreeOfParallelism = work.AvailableThreads };
+            return CompactRepair.TryRebuild(metadata, columns.Slivers, _rebuilt.Pairs, _rebuilt.Memory, options);
+        }
+    }
+
+    public Task StoreAsync(ISliverStore store, ShardIndex[] shards) =>
+        _rebuilt.StoreAsync(store, _rebuilt.SlotsOf(shards), CancellationToken.None);
+
+    public ValueTask DisposeAsync()
+    {
+        _rebuilt.Dispose();
+        return ValueTask.CompletedTask;
+    }
+}

@@ -1,0 +1,133 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Buffers;
+using Walrus.Client.Reading;
+using Walrus.Client.StorageNodes;
+using Walrus.Client.Work;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Metadata;
+using Walrus.Grains;
+using Walrus.Grains.Epochs;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Tests.Networks;
+using Walrus.Node.Healing;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Slivers;
+using Walrus.Support.Stores;
+using Walrus.Testing;
+
+namespace Walrus.Node.Tests.Healing;
+
+/// <summary>Repairs may use 100 KB here, so a blob of a megabyte must be healed in pieces. Four nodes hold 31 shards.</summary>
+public sealed class LargeBlobHealingTests : IAsyncLifetime
+{
+    private const int RepairBytes = 100_000, BlobBytes = 1_000_003;
+
+    private WalrusNetwork _network = null!;
+    private long _longestRead;
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    private CompactRecovery Recovery => Get<CompactRecovery>();
+
+    public async ValueTask InitializeAsync()
+    {
+        Queue<ISliverStore> stores = [];
+        while (stores.Count < 4)
+            stores.Enqueue(await EmbeddedSliverStore.OpenAsync(new FaultyDevice(new MemoryDevice(), Measure), null, null, Test));
+        _network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 31, Silos = 1, Scrub = null, CreateStore = stores.Dequeue });
+        await NodeMonitor.EventuallyAllAttestAsync(_network);
+        Recovery.MaxBytes = RepairBytes;
+    }
+
+    public ValueTask DisposeAsync() => _network.DisposeAsync();
+
+    [Fact]
+    public async Task A_compact_blob_is_healed_without_reading_a_whole_column()
+    {
+        CompactBlob blob = await CompactBlob.StoreAsync(_network.Gateway, BlobBytes);
+        Dictionary<SliverKey, byte[]?> lost = await LoseAsync(blob.Id, node: 0);
+        _longestRead = 0;
+
+        await Get<BlobRebuilder>().RebuildAsync(NodeAt(0), blob.Id, Test);
+
+        Assert.InRange(_longestRead, 1, lost.Values.First()!.Length / 4);
+        await AssertRestoredAsync(lost, node: 0);
+        Assert.Equal(1, Recovery.Decodes);
+    }
+
+    [Fact]
+    public async Task Lying_nodes_cannot_make_a_blob_look_inconsistent_to_a_decode_in_windows()
+    {
+        CompactBlob blob = await CompactBlob.StoreAsync(_network.Gateway, BlobBytes);
+        await _network.Nodes[1].InjectAsync(TestFault.Lie);
+        Assert.Equal(CompactVerdict.Consistent, await Recovery.CheckAsync(blob.Id, Test));
+
+        await _network.Nodes[2].InjectAsync(TestFault.Lie);
+        Assert.Equal(CompactVerdict.Unavailable, await Recovery.CheckAsync(blob.Id, Test));
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(30)]
+    public async Task A_decode_in_windows_detects_a_wrong_source_or_parity_column(int column)
+    {
+        DishonestWriter writer = new(_network, Content.Of(1, BlobBytes), column, EncodingType.Compact);
+        await writer.StoreAsync();
+
+        Assert.Equal(CompactVerdict.Inconsistent, await Recovery.CheckAsync(writer.Blob, Test));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_full_blob_that_cannot_be_streamed_is_decoded_in_temporary_files(bool lacksPrimarySlivers)
+    {
+        BlobId blob = Assert.Single(await NodeMonitor.StoreAsync(_network, BlobBytes)).BlobId;
+        Dictionary<SliverKey, byte[]?> lost = await LoseAsync(blob, node: 0);
+        if (lacksPrimarySlivers)
+            await Task.WhenAll(Enumerable.Range(1, 3).Select(node => LoseAsync(blob, node, Axis.Primary)));
+        else
+            await LoseAsync(blob, node: 1);
+        VerifiedBlobMetadata metadata = await Get<BlobReader>().ReadMetadataAsync(blob, NodeMonitor.Committee(_network), Test);
+
+        // This reader has too little memory to decode the whole blob.
+        using BoundedWork work = new();
+        MemoryBudget memory = new(BlobBytes * 3 / 2, TimeProvider.System);
+        BlobReader reader = new(Get<StorageNodeClients>(), memory, work, TimeProvider.System);
+        string folder = Get<ActorParts>().SpoolFolder;
+        WholeBlobRebuild rebuild = new(reader, work, Get<ReadingCommittees>(), folder) { MaxBlobInMemory = RepairBytes };
+        await rebuild.RebuildAsync(NodeAt(0), metadata, NodeMonitor.Member(_network, 0).Shards, Test);
+
+        await AssertRestoredAsync(lost, node: 0);
+    }
+
+    private T Get<T>() where T : notnull => _network.Services(0).GetRequiredService<T>();
+
+    private LocalNode NodeAt(int index) => Get<LocalNodes>().All[index];
+
+    private DeviceFault Measure(DeviceOperation operation)
+    {
+        if (operation.Kind == DeviceOperationKind.Read)
+            _longestRead = Math.Max(_longestRead, operation.Length);
+        return default;
+    }
+
+    /// <summary>Deletes a node's slivers of a blob without telling its healer, and returns them.</summary>
+    private async Task<Dictionary<SliverKey, byte[]?>> LoseAsync(BlobId blob, int node, Axis? axis = null)
+    {
+        await NodeMonitor.EventuallyHoldsAsync(_network, node, blob);
+        ISliverStore store = _network.Nodes[node].Store;
+        Dictionary<SliverKey, byte[]?> lost = [];
+        foreach (SliverKey key in store.ListSlivers(blob).Where(key => key.Axis == (axis ?? key.Axis)))
+        {
+            lost[key] = await Bytes.TakeAsync(store.ReadSliverAsync(key, Test));
+            await store.DeleteSliverAsync(key, Test);
+        }
+
+        await store.FlushAsync(Test);
+        return lost;
+    }
+
+    private async Task AssertRestoredAsync(Dictionary<SliverKey, byte[]?> lost, int node) =>
+        Assert.Equal(lost.Values, await _network.Nodes[node].Store.ReadTogetherAsync([.. lost.Keys]));
+}
