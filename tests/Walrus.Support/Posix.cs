@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using System.Text;
+using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Support;
 
@@ -28,6 +29,18 @@ internal static class Posix
         if (Rename(Encoding.UTF8.GetBytes($"{from}\0"), Encoding.UTF8.GetBytes($"{to}\0")) != 0)
             throw new Win32Exception();
     }
+
+    /// <summary>Shuts down the ext4 file system that holds a file, without writing its journal or its data.</summary>
+    public static void ShutDownFileSystem(SafeFileHandle file)
+    {
+        const uint ShutDown = 0x8004587D;
+        uint withoutFlushing = 2;
+        if (Control(file, ShutDown, ref withoutFlushing) != 0)
+            throw new Win32Exception();
+    }
+
+    [DllImport("libc", EntryPoint = "ioctl", SetLastError = true)]
+    private static extern int Control(SafeFileHandle file, nuint request, ref uint argument);
 
     [DllImport("libc", EntryPoint = "kill", SetLastError = true)]
     private static extern int Kill(int process, int signal);

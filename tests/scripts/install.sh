@@ -22,6 +22,7 @@ packages_of() {
     Chromium) echo /usr/bin/chromium-headless-shell=chromium-headless-shell ;;
     Compose) echo /usr/bin/docker-compose=docker-compose ;;
     Emulators) echo /usr/lib/wine/wine64=wine64 /usr/bin/wine=wine /usr/bin/qemu-aarch64=qemu-user ;;
+    Ext4) echo /usr/sbin/mkfs.ext4=e2fsprogs /usr/sbin/losetup=mount ;;
     Faketime) echo "/usr/lib/$(uname -m)-linux-gnu/faketime/libfaketimeMT.so.1=libfaketime" ;;
     Litestream) echo /usr/bin/sqlite3=sqlite3 ;;
     NetlifyRedirector) ;;

@@ -9,7 +9,6 @@ public static partial class DurableFile
 {
     private const int Interrupted = 4, InvalidArgument = 22, NoSuchControl = 25, NotSupportedOnMacOS = 45;
     private const int FullSync = 51;
-    private const int NotNeeded = 4;
 
     /// <summary>Writes a stream's buffer, and makes its file durable.</summary>
     /// <exception cref="IOException">The data may not have reached the disk.</exception>
@@ -21,7 +20,7 @@ public static partial class DurableFile
 
     /// <summary>
     /// Makes a file's contents durable. After a failure, the caller must write the data again or give it up. The system reports each lost
-    /// write only once, so a second sync would succeed without it.
+    /// write only once, so a second sync would succeed without it, and reads may still return it from the cache.
     /// </summary>
     /// <param name="name">The file's name, for the error message.</param>
     /// <exception cref="IOException">The data may not have reached the disk. The HResult is the system's error code.</exception>
@@ -40,10 +39,8 @@ public static partial class DurableFile
             error = TrySync(file);
         }
         while (error == Interrupted);
-        if (error == 0)
-            return;
-        DropCachedPages(file);
-        throw Failure("fsync", name, error);
+        if (error != 0)
+            throw Failure("fsync", name, error);
     }
 
     /// <summary>Returns 0 on success, otherwise the system's error code.</summary>
@@ -60,22 +57,9 @@ public static partial class DurableFile
         return SyncFile(file) == 0 ? 0 : Marshal.GetLastPInvokeError();
     }
 
-    /// <summary>
-    /// Makes later reads come from the disk. Linux keeps the pages that it failed to write, so a recovery would otherwise find them intact.
-    /// </summary>
-    private static void DropCachedPages(SafeFileHandle file)
-    {
-        // This entry point takes 64-bit offsets only on 64-bit systems.
-        if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)
-            _ = Advise(file, offset: 0, length: 0, NotNeeded);
-    }
-
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int SyncFile(SafeFileHandle file);
 
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Control(SafeFileHandle file, int command);
-
-    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
-    private static partial int Advise(SafeFileHandle file, long offset, long length, int advice);
 }
