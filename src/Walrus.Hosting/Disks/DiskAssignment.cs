@@ -19,8 +19,9 @@ internal sealed class DiskAssignment(IReadOnlyList<KnownDisk> disks, IReadOnlyDi
         if (disks.Count >= shards.Count)
             return GiveEachDiskOneNode().ToLookup(static pair => pair.Key, static pair => pair.Value);
 
-        ILookup<KnownDisk, string> kept = GiveEachNodeOneDisk(keepsDisks: true), balanced = GiveEachNodeOneDisk(keepsDisks: false);
-        return kept.Count == disks.Count && WorstLoss(kept) <= WorstLoss(balanced) ? kept : balanced;
+        Dictionary<string, KnownDisk> homes = GiveEachNodeOneDisk(keepsDisks: true);
+        Rebalance(homes, goal: WorstLoss(GiveEachNodeOneDisk(keepsDisks: false)));
+        return homes.ToLookup(static pair => pair.Value, static pair => pair.Key);
     }
 
     private Dictionary<KnownDisk, string> GiveEachDiskOneNode()
@@ -48,7 +49,7 @@ internal sealed class DiskAssignment(IReadOnlyList<KnownDisk> disks, IReadOnlyDi
         double SpacePerShard(string node) => DisksOf(node).Sum(static disk => (double)disk.Size) / shards[node];
     }
 
-    private ILookup<KnownDisk, string> GiveEachNodeOneDisk(bool keepsDisks)
+    private Dictionary<string, KnownDisk> GiveEachNodeOneDisk(bool keepsDisks)
     {
         Dictionary<string, KnownDisk> homes = [];
         foreach (string node in keepsDisks ? _heaviestFirst : [])
@@ -58,11 +59,36 @@ internal sealed class DiskAssignment(IReadOnlyList<KnownDisk> disks, IReadOnlyDi
         }
 
         foreach (string node in _heaviestFirst.Where(node => !homes.ContainsKey(node)))
-            homes[node] = disks.MinBy(disk => (Load(disk), !disk.Nodes.Contains(node), -disk.Size))!;
-        return homes.ToLookup(static pair => pair.Value, static pair => pair.Key);
-
-        int Load(KnownDisk disk) => homes.Where(pair => pair.Value == disk).Sum(pair => shards[pair.Key]);
+            homes[node] = FindLightest(homes);
+        return homes;
     }
 
-    private int WorstLoss(ILookup<KnownDisk, string> plan) => plan.Max(nodes => nodes.Sum(node => shards[node]));
+    /// <summary>
+    /// Moves nodes to the lightest disk, one at a time, until every disk is used and none has more shards than the goal. A moving node
+    /// depends on both of its disks, so nodes never trade places. That would put more shards at risk than before.
+    /// </summary>
+    private void Rebalance(Dictionary<string, KnownDisk> homes, int goal)
+    {
+        while (WorstLoss(homes) > goal || disks.Any(disk => !homes.ContainsValue(disk)))
+        {
+            KnownDisk target = FindLightest(homes);
+            IEnumerable<string> helpful =
+                from node in _heaviestFirst
+                let source = Load(homes, homes[node])
+                let grown = Load(homes, target) + shards[node]
+                where grown < source
+                orderby source descending, Math.Max(source - shards[node], grown), shards[node]
+                select node;
+            if (helpful.FirstOrDefault() is not { } moved)
+                return;
+            homes[moved] = target;
+        }
+    }
+
+    private KnownDisk FindLightest(Dictionary<string, KnownDisk> homes) => disks.MinBy(disk => (Load(homes, disk), -disk.Size))!;
+
+    private int WorstLoss(Dictionary<string, KnownDisk> homes) => disks.Max(disk => Load(homes, disk));
+
+    private int Load(Dictionary<string, KnownDisk> homes, KnownDisk disk) =>
+        homes.Where(pair => pair.Value == disk).Sum(pair => shards[pair.Key]);
 }

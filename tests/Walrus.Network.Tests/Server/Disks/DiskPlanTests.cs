@@ -13,7 +13,7 @@ public sealed class DiskPlanTests
     [InlineData("-", "abcd")]
     [InlineData("- -", "ac bd")]
     [InlineData("ad bc", "ad bc")]
-    [InlineData("abcd -", "ac bd")]
+    [InlineData("abcd -", "bd ac")]
     [InlineData("bd ac -", "b a cd")]
     [InlineData("abcd - - -", "a b c d")]
     [InlineData("d - b a", "d c b a")]
@@ -39,6 +39,26 @@ public sealed class DiskPlanTests
         NodeDeviceBody[] devices =
             [.. layout.Split(' ').SelectMany(static (disk, number) => disk.Select(node => new NodeDeviceBody($"{node}", $"{number}")))];
         Assert.Equal(new ToleranceBody(writes, reads), new Margin(nodes, 10, HasCompactBlobs: false, new(devices)).OfDisks());
+    }
+
+    [Theory]
+    [InlineData(3, 3)]
+    [InlineData(4, 2)]
+    [InlineData(5, 1)]
+    [InlineData(8, 1)]
+    public void An_added_disk_takes_over_few_nodes_and_no_node_moves_to_an_old_disk(int oldDisks, int mostMoves)
+    {
+        Dictionary<string, int> shards = Enumerable.Range(0, 10).ToDictionary(static node => $"{node}", static node => node == 0 ? 31 : 30);
+        KnownDisk[] disks =
+            [.. Enumerable.Range(0, oldDisks + 1).Select(static number => new KnownDisk(Guid.Empty, number, "", false, Size: 1000, []))];
+        ILookup<KnownDisk, string> before = new DiskAssignment(disks[..^1], shards).Plan();
+        disks = Array.ConvertAll(disks, disk => disk with { Nodes = [.. before[disk]] });
+
+        ILookup<KnownDisk, string> after = new DiskAssignment(disks, shards).Plan();
+
+        Assert.InRange(after[disks[^1]].Count(), 1, mostMoves);
+        Assert.All(disks[..^1], disk => Assert.Empty(after[disk].Except(disk.Nodes)));
+        Assert.Equal((10 + oldDisks) / (oldDisks + 1), after.Max(static nodes => nodes.Count()));
     }
 
     private static string Plan(string layout)
