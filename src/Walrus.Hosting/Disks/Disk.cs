@@ -30,7 +30,10 @@ internal sealed record DiskSpace(long Total, long Free)
     }
 }
 
-/// <summary>A folder that is listed in <c>--disks</c>, or that was removed from the list and is being emptied.</summary>
+/// <summary>
+/// A folder that is listed in <c>--disks</c>, or that was removed from the list and is being emptied. A replacement is a new instance with
+/// the same name.
+/// </summary>
 internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardware)
 {
     private Task _check = Task.CompletedTask;
@@ -63,10 +66,30 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     /// <summary>The reason why one of the disk's stores failed to open.</summary>
     public string? OpenError { get; set; }
 
-    /// <summary>The stores on this disk. The list is complete before the process starts serving requests.</summary>
+    /// <summary>The stores on this disk. The list is complete before other threads see this disk.</summary>
     public List<DiskTenant> Tenants { get; } = [];
 
     public string? Failure => OpenError ?? FindFirst(static tenant => tenant.Part.Failure);
+
+    /// <summary>Whether the disk is missing or has failed, and no store on it is in use.</summary>
+    public bool IsOutOfService => (Absence ?? Failure) is not null && !Tenants.Exists(static tenant => tenant.IsInService);
+
+    /// <summary>The reason why the disk that is now at this disk's path cannot replace it, and the remedy.</summary>
+    public string? Refusal { get; set; }
+
+    /// <summary>What the operator should do about a disk that does not work, or null. The text may contain the folder.</summary>
+    public string? Advice => State switch
+    {
+        DiskBody.Hung => "If it does not recover, stop the server, unplug the disk, and start again.",
+        DiskBody.Missing when !isListed => "Mount it there and restart, or wait until the nodes have healed its blobs.",
+        DiskBody.Failed when !isListed => "Repair it and restart, or unmount it and restart to give up its blobs.",
+        DiskBody.Missing or DiskBody.Failed when Refusal is not null => Refusal,
+        DiskBody.Missing => $"Mount it and restart, or replace it: {DescribeReplacement(firstStep: "")}",
+        DiskBody.Failed when IsOutOfService => $"Repair it and restart, or replace it: {DescribeReplacement("unmount it, ")}",
+        DiskBody.Failed or DiskBody.ReadOnly =>
+            $"Repair it and restart, or replace it: {DescribeReplacement("unmount it with `umount --lazy`, ")}",
+        _ => null,
+    };
 
     public string? WriteError => FindFirst(static tenant => tenant.IsInService ? tenant.Part.WriteError : null);
 
@@ -99,6 +122,7 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     public KnownDisk ToRecord() => Known with
     {
         Leaving = [.. from tenant in Tenants where tenant.Part.IsLeaving && tenant.IsInService select tenant.Node],
+        OutOfService = [.. Known.Nodes.Where(node => !Tenants.Exists(tenant => tenant.Node == node && tenant.IsInService))],
         LogEnds = _logEnds,
     };
 
@@ -144,6 +168,14 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
             }
         }
     }
+
+    /// <summary>
+    /// Returns the steps of a replacement. A service or a container that has its own mount of the folder keeps seeing the old disk there.
+    /// </summary>
+    private string DescribeReplacement(string firstStep) => Mount is { IsSubfolder: true } own && own.Point == Folder
+        ? $"mount a blank disk in its place, create {Folder} on it, and restart the server, which cannot see a new mount there."
+        : $"{firstStep}mount a blank disk in its place, and create {Folder} on it. The server takes the new disk into service within a "
+            + "minute. If it does not, restart the server.";
 
     private string? FindFirst(Func<DiskTenant, string?> find) => Tenants.Select(find).FirstOrDefault(static text => text is not null);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Networks;
@@ -12,8 +13,7 @@ namespace Walrus.Hosting.Disks;
 /// </summary>
 internal sealed class DiskBookmark(DiskSet disks, NetworkId network, IDiskHardware hardware) : ILedgerBookmark
 {
-    private readonly Dictionary<DiskStore, Copy> _copies =
-        disks.All.ToDictionary(static disk => disk, disk => new Copy(disks, disk, hardware));
+    private readonly ConcurrentDictionary<DiskStore, Copy> _copies = [];
 
     /// <summary>
     /// Whether the node has accepted the ledger in this run. No blobs are moved before that, as they may belong to another network.
@@ -28,7 +28,7 @@ internal sealed class DiskBookmark(DiskSet disks, NetworkId network, IDiskHardwa
         {
             try
             {
-                if (await _copies[disk].ReadAsync(cancellationToken) is { IsEmpty: false } place)
+                if (await CopyOn(disk).ReadAsync(cancellationToken) is { IsEmpty: false } place)
                     headers.Add(BcsFormat.FromBytes<BlockHeader>(place.Span));
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -45,13 +45,15 @@ internal sealed class DiskBookmark(DiskSet disks, NetworkId network, IDiskHardwa
     /// <summary>Fails only if the write fails on every disk. An older bookmark on a full or hung disk is still valid.</summary>
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> place, CancellationToken cancellationToken = default)
     {
-        Task[] writes = [.. disks.InService.Select(disk => _copies[disk].WriteAsync(place, cancellationToken))];
+        Task[] writes = [.. disks.InService.Select(disk => CopyOn(disk).WriteAsync(place, cancellationToken))];
         Task all = Task.WhenAll(writes);
         await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         if (!writes.Any(static write => write.IsCompletedSuccessfully))
             await all;
         IsWritten = true;
     }
+
+    private Copy CopyOn(DiskStore disk) => _copies.GetOrAdd(disk, _ => new Copy(disks, disk, hardware));
 
     /// <summary>The bookmark on one disk. The node's grain calls this class, so its methods must not block on the disk.</summary>
     private sealed class Copy(DiskSet disks, DiskStore disk, IDiskHardware hardware)

@@ -24,6 +24,11 @@ internal static class DiskFolders
     /// <summary>Whether the disk has a folder for the node, or a link to one that may be missing.</summary>
     public static bool HasStore(string disk, string node) => Path.Exists(Store(disk, node));
 
+    /// <summary>Whether a disk has no label and no store. This lists the folders, so that a read error cannot pass for that.</summary>
+    /// <exception cref="IOException">The disk's folder does not exist or cannot be read.</exception>
+    public static bool IsBlank(string disk) =>
+        !Directory.GetFileSystemEntries(disk).Contains(Slivers(disk)) || Directory.GetFileSystemEntries(Slivers(disk)) is [];
+
     /// <summary>Whether a copy of a disk has each segment of the original at its full length. Segments only grow.</summary>
     public static bool HasAllSegments(string copy, string original) =>
         ListStoresOn(original).SelectMany(static store => new DirectoryInfo(store).EnumerateFiles("*.slivers")).All(segment =>

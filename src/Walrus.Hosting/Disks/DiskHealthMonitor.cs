@@ -13,21 +13,17 @@ internal sealed class DiskHealthMonitor : IJob
     public DiskHealthMonitor(ProcessDisks disks, HealthRegistry registry)
     {
         _disks = disks;
-        Watch(new("disk_missing"), DiskBody.Missing, static disk => disk.IsListed
-            ? $"is missing: {disk.Absence} Then restart. If it is gone for good, take it out of --disks."
-            : $"is missing: {disk.Absence} Mount it there and restart, or wait until the nodes have healed its blobs.");
-        Watch(new("disk_failed"), DiskBody.Failed, static disk =>
-            $"is out of service: {disk.Failure?.TrimEnd('.')}. Repair or replace it, and restart.");
-        Watch(new("disk_read_only"), DiskBody.ReadOnly, static disk =>
-            $"serves only reads: {disk.WriteError?.TrimEnd('.')}. Repair or replace it, and restart.");
+        Watch(new("disk_missing"), DiskBody.Missing, static disk => $"is missing: {disk.Absence}");
+        Watch(new("disk_failed"), DiskBody.Failed, static disk => $"at {disk.Folder} has failed: {disk.Failure}");
+        Watch(new("disk_read_only"), DiskBody.ReadOnly, static disk => $"at {disk.Folder} serves only reads: {disk.WriteError}");
         Watch(new("disk_hung"), DiskBody.Hung, static disk =>
-            $"has not responded for {disk.Monitor.LongestWait.TotalSeconds:0} s, so its nodes take no uploads. Check {disk.Folder}. "
-            + "If it does not recover, stop the server, unplug the disk, and start again.");
+            $"at {disk.Folder} has not responded for {disk.Monitor.LongestWait.TotalSeconds:0} s, so its nodes take no uploads.");
         registry.Watch(new Problem("disk_full"), ExplainFullDisks);
 
         void Watch(Problem problem, string state, Func<Disk, string> explain) => registry.Watch(problem, () =>
         {
-            string[] reasons = [.. from disk in disks.All where disk.State == state select $"{disk.Name} {explain(disk)}"];
+            string[] reasons =
+                [.. from disk in disks.All where disk.State == state select $"{disk.Name} {explain(disk).TrimEnd('.')}. {disk.Advice}"];
             return reasons is [] ? null : string.Join(' ', reasons);
         });
     }

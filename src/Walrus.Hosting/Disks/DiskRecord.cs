@@ -22,6 +22,9 @@ internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSy
     /// <summary>The nodes that were still moving blobs off this disk.</summary>
     public string[] Leaving { get; init; } = [];
 
+    /// <summary>The nodes whose store on this disk had failed or was missing. They had already begun to rebuild its contents.</summary>
+    public string[] OutOfService { get; init; } = [];
+
     /// <summary>For each node, a position up to which its log was durable. A store that ends before it is an older copy.</summary>
     public Dictionary<string, ulong> LogEnds { get; init; } = [];
 }
@@ -41,8 +44,17 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
 
     private string? _saved;
 
-    /// <summary>The nodes that have lost slivers and are not yet known to have recovered all of them.</summary>
+    /// <summary>The nodes that have lost or missed slivers, and are not yet known to have recovered all of them.</summary>
     public string[] Healing { get; set; } = [];
+
+    /// <summary>The nodes that have lost a whole store, and are not yet known to have rebuilt it.</summary>
+    public string[] Rebuilding { get; set; } = [];
+
+    /// <summary>
+    /// For each node, the number of shards that depend on its disks. A shard that is moving counts for its former and its new owner. The
+    /// disks are checked before the ledger can be read, and release 1.3 did not record this.
+    /// </summary>
+    public Dictionary<string, int> Shards { get; init; } = [];
 
     /// <summary>
     /// The epoch of the last start with <c>--disks-were-replaced</c>, or zero. It has the maximum value until a node has read the ledger.

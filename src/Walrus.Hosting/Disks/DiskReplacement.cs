@@ -4,40 +4,42 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Compares the current disks with the disks of the previous startup, before anything is written. It rejects a change that would make blobs
-/// unreadable, which is usually caused by a wrong mount.
+/// Compares the current disks with the recorded ones, before anything is written. It rejects a change that would make blobs unreadable,
+/// which is usually caused by a wrong mount.
 /// </summary>
-internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> found)
+/// <param name="estimates">The nodes of this process, with the number of shards to assume if the record has none.</param>
+/// <param name="total">The number of shards in the network.</param>
+internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> found, IReadOnlyDictionary<string, int> estimates, int total)
 {
     private const string Flag = "--disks-were-replaced";
 
-    /// <summary>The nodes that lack slivers because a disk is gone, or because they have not finished healing an earlier loss.</summary>
-    public string[] ListIncompleteNodes() => [.. record.Disks.SelectMany(ListNodesWithoutStore).Union(record.Healing)];
+    /// <summary>Lists the nodes that have lost a store since the record was saved.</summary>
+    public string[] ListNewLosses() =>
+        [.. record.Disks.SelectMany(disk => ListNodesWithoutStore(disk).Except(disk.OutOfService)).Distinct()];
 
     /// <summary>
     /// Verifies that the data on the replaced disks can be recovered from the other disks and from the nodes of other processes.
     /// </summary>
-    /// <param name="shards">The nodes of this process, with their number of shards.</param>
-    /// <param name="total">The number of shards in the network.</param>
     /// <exception cref="OptionException">Too few shards are left.</exception>
-    public void RequireEnoughShards(IReadOnlyDictionary<string, int> shards, int total)
+    public void RequireEnoughShards()
     {
         KnownDisk[] gone = [.. record.Disks.Where(disk => ListNodesWithoutStore(disk).Any())];
-        int left = Math.Max(0, total - ListIncompleteNodes().Sum(shards.GetValueOrDefault));
-        int needed = StoredEncodings.ShardsToRead(total, record.HasCompactBlobs);
-        if (left >= needed || gone.All(IsAwaited))
+        if (gone.All(IsAwaited) || FindShortage(ListNewLosses()) is not { } shortage)
             return;
         string names = string.Join(", ", gone.Select(static disk => $"disk-{disk.Number} ({disk.Folder})"));
-        string healing = record.Healing is [] ? "" : $" These nodes have not healed yet: {string.Join(", ", record.Healing)}.";
-        string read = record.HasCompactBlobs ? "a compact blob" : "a read";
         string earlier = gone.Any(IsReplacedByUsedDisk)
-            ? " That flag also brings back earlier disks or copies, but blobs that were stored since their last use are then lost."
+            ? " That flag also brings back earlier disks or copies, but blobs that were stored since their last use are then lost. To keep "
+                + "everything, mount both sets of disks, and list them all in --disks."
             : "";
         throw new OptionException(
-            $"--disks: these disks are blank, missing, older or different from the last start: {names}.{healing} That leaves {left} of "
-            + $"{total} shards, and {read} needs {needed}. Mount the disks of the last start. If they are lost for good, start once with "
-            + $"{Flag}.{earlier}");
+            $"--disks: these disks are blank, missing, older or different from the last start: {names}. {shortage} Mount the disks of the "
+            + $"last start. If they are lost for good, start once with {Flag}.{earlier}");
     }
+
+    /// <summary>Returns why the disks that are out of service must not be replaced while the server runs, or null if they may be.</summary>
+    public string? FindObstacleToSwap() => FindShortage(newLosses: []) is { } shortage
+        ? $"{shortage} Mount the original disks, and restart. If they are lost for good, restart once with {Flag}."
+        : null;
 
     /// <summary>Checks that a copy that replaces a disk is complete, if the original is still available for comparison.</summary>
     /// <exception cref="OptionException">The original has slivers that the copy lacks.</exception>
@@ -52,6 +54,23 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
                 + $"{DiskFolders.Slivers(copy.Folder)} aside and start again; the server then moves the blobs itself. "
                 + $"To use the copy as it is, start once with {Flag}.");
         }
+    }
+
+    /// <summary>Describes how many shards are left if that is too few to read the blobs. Otherwise returns null.</summary>
+    private string? FindShortage(string[] newLosses)
+    {
+        // Uploads that a node has missed matter only if a working disk is taken away. Release 1.3 recorded a failed disk only as healing.
+        bool takesWorkingDisk = newLosses.Any(node => record.Shards.Count > 0 || !record.Healing.Contains(node));
+        string[] unhealed = [.. record.Rebuilding.Union(takesWorkingDisk ? record.Healing : [])];
+        int left = Math.Max(0, total - unhealed.Union(newLosses).Sum(CountShards));
+        int needed = StoredEncodings.ShardsToRead(total, record.HasCompactBlobs);
+        if (left >= needed)
+            return null;
+        string healing = unhealed is [] ? "" : $"These nodes have not healed yet: {string.Join(", ", unhealed)}. ";
+        string read = record.HasCompactBlobs ? "a compact blob" : "a read";
+        return $"{healing}That leaves {left} of {total} shards, and {read} needs {needed}.";
+
+        int CountShards(string node) => record.Shards.GetValueOrDefault(node, estimates.GetValueOrDefault(node));
     }
 
     /// <summary>Whether the disk is missing but has not been replaced. Such a disk keeps its nodes.</summary>

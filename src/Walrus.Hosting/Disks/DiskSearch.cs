@@ -47,6 +47,47 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         return disks;
     }
 
+    /// <summary>
+    /// Looks for a blank disk at the path of one that is out of service. The server is running, so this accesses no other disk.
+    /// </summary>
+    /// <returns>The blank disk, or null if the path shows the failed disk or nothing.</returns>
+    /// <exception cref="OptionException">The path shows something that cannot replace the disk.</exception>
+    public Disk? FindBlank(Disk lost, IReadOnlyList<Disk> working)
+    {
+        if (!IsReadable(lost.Folder))
+            return null;
+        List<Sighting> others = [.. working.Select(static disk => new Sighting(disk.Folder, Obstacle: null, disk.Known.Id, disk.Mount))];
+        Sighting sighting = RejectMountPoint(Inspect(lost.Folder), others);
+        if (sighting.Obstacle is { } obstacle)
+            return obstacle == lost.Absence ? null : throw new OptionException(obstacle);
+        if (!DiskFolders.IsBlank(lost.Folder))
+        {
+            bool isFailedDisk = lost.Absence is null && (sighting.Label ?? lost.Known.Id) == lost.Known.Id;
+            return isFailedDisk ? null : throw new OptionException($"{lost.Folder} has slivers. Restart the server to use that disk.");
+        }
+
+        Add(sighting, isListed: true);
+        Disk blank = _found[^1];
+        Disk? sharing = working.FirstOrDefault(disk => disk.Mount!.FileSystem == blank.Mount!.FileSystem);
+        blank.Known = blank.Known with { FileSystem = sharing?.Known.FileSystem ?? blank.Known.Number };
+        return blank;
+    }
+
+    /// <summary>Returns false for a missing folder and for a failing disk, on which every file may seem to be absent.</summary>
+    /// <exception cref="UnauthorizedAccessException">The folder exists, but this process may not read it.</exception>
+    private static bool IsReadable(string folder)
+    {
+        try
+        {
+            _ = DiskFolders.IsBlank(folder);
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
     private bool IsKnown(Sighting sighting) => known.Any(disk => disk.Id == sighting.Label);
 
     private bool IsAtKnownPath(Sighting sighting) => Unmatched.Any(disk => disk.Folder == sighting.Folder);

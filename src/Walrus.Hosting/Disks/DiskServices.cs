@@ -41,7 +41,7 @@ internal static class DiskServices
 
         services.AddSingleton(provider => ReportOn(listed, provider.GetRequiredService<RebuildMonitor>(), options.Hardware));
         services.AddSingleton(listed);
-        services.AddJob<DiskHealthMonitor>().AddJob<DiskMoves>().AddJob<HealingRecorder>();
+        services.AddJob<DiskHealthMonitor>().AddJob<DiskMoves>().AddJob<DiskSwaps>().AddJob<HealingRecorder>();
     }
 
     private static DiskReport ReportOn(ProcessDisks disks, RebuildMonitor rebuilds, IDiskHardware hardware)

@@ -1,17 +1,20 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Ledger.Nodes;
+using Walrus.Node.Healing;
 using Walrus.Storage;
 
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Records which nodes are still healing and how long their logs are, so that the next startup does not count their disks or older copies
-/// as redundancy. It also tells the rebuilder when the operator last accepted a loss of disks.
+/// Records each node's shards, whether it is still healing and how long its logs are, so that a replacement does not count its disks or
+/// older copies as redundancy. It also tells the rebuilder when the operator last accepted a loss of disks.
 /// </summary>
 internal sealed partial class HealingRecorder(
     ProcessDisks disks, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, LedgerReplica replica,
@@ -54,23 +57,29 @@ internal sealed partial class HealingRecorder(
     }
 
     /// <summary>
-    /// Returns whether a node is missing slivers. A backlog alone does not prove this, because every node has a backlog under load and
-    /// while it checks blobs that turn out to be complete.
+    /// Returns whether a node is missing slivers, apart from the shards that it is receiving. A backlog alone does not prove this, because
+    /// every node has a backlog under load and while it checks blobs that turn out to be complete.
     /// </summary>
-    private static bool LacksSlivers(LocalNode node, NodeHealer healer) =>
-        !healer.Repair.IsComplete
-        || !healer.Repair.Cursor.Lacking.IsEmpty
-        || (healer.Backlog > 0 && (node.IsDiskHung || node.DiskFailure is not null));
+    private static bool LacksSlivers(LocalNode node, NodeHealer healer)
+    {
+        RepairCursor cursor = healer.Repair.Cursor;
+        return (!healer.Repair.IsComplete && cursor.Incoming.IsEmpty)
+            || !cursor.Lacking.IsSubsetOf(cursor.Incoming)
+            || (healer.Backlog > 0 && (node.IsDiskHung || node.DiskFailure is not null));
+    }
 
     private void Record(bool includesGrowth)
     {
+        HashSet<ShardIndex> moving = [.. nodes.All.SelectMany(node => healers.For(node).Repair.Cursor.Incoming)];
         foreach (LocalNode node in nodes.All)
         {
-            // A node has no plan until it has compared its store with the store from the previous startup.
-            NodeHealer healer = healers.For(node);
-            if (healer.Repair.Plan.Owned.IsEmpty)
+            // A node's cursor says nothing about a store until the node has compared that store with its previous one.
+            if (node.Shards.RepairedStore is not { } store || store != node.Store.StoreId)
                 continue;
-            disks.RecordHealing(node.Name, LacksSlivers(node, healer));
+            NodeHealer healer = healers.For(node);
+            ShardPlan plan = healer.Repair.Plan;
+            int outgoing = plan.Lost.Union(plan.Old).Count(moving.Contains);
+            disks.RecordNode(node.Name, new NodeCondition(store, plan.Owned.Count, outgoing, LacksSlivers(node, healer)));
             disks.RecordCompactBlobs(replica.Read(StoredEncodings.HasCompactBlobs));
             rebuilder.DisksReplacedIn = disks.DateReplacement(healer.Repair.Cursor.Epoch);
         }
@@ -83,3 +92,9 @@ internal sealed partial class HealingRecorder(
     [LoggerMessage(1, LogLevel.Warning, "The record of the disks cannot be saved, so the next start may count a node as healing: {Reason}")]
     private static partial void LogNotSaved(ILogger logger, string reason);
 }
+
+/// <summary>What a node holds, as far as replacing its disks is concerned.</summary>
+/// <param name="Store">The id of the store that this describes.</param>
+/// <param name="Owned">The number of shards that the node owns.</param>
+/// <param name="Outgoing">The number of its former shards that other nodes of this process are still receiving.</param>
+internal sealed record NodeCondition(Guid Store, int Owned, int Outgoing, bool LacksSlivers);

@@ -1,6 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
+using Walrus.Storage;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
@@ -16,13 +17,19 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     private readonly string _data = DiskFolders.Normalize(options.DataFolder!);
     private readonly Dictionary<string, MultiDiskStore> _stores = [];
     private DiskRecord _record = new([], [], []);
-    private List<Disk> _disks = [];
+    private IReadOnlyDictionary<string, int> _estimatedShards = new Dictionary<string, int>();
+    private int _totalShards;
+
+    // Once the process is running, this list is only replaced as a whole.
+    private volatile List<Disk> _disks = [];
     private IDisposable? _folderLock;
 
     public IReadOnlyList<Disk> All => _disks;
 
-    /// <summary>The stores of the running nodes, by name. The caller of <see cref="OpenStoreAsync"/> closes them.</summary>
+    /// <summary>The stores of the nodes, by name. The caller of <see cref="OpenStoreAsync"/> closes them.</summary>
     public IReadOnlyDictionary<string, MultiDiskStore> Stores => _stores;
+
+    private DiskReplacement Replacement => new(_record, _disks, _estimatedShards, _totalShards);
 
     private string IndexesFolder => Path.Combine(_data, "indexes");
 
@@ -48,20 +55,20 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     public void Assign(IReadOnlyDictionary<string, int> shards, int totalShards)
     {
         _folderLock = new LocalDevice(IndexesFolder).Lock("lock");
+        (_estimatedShards, _totalShards) = (shards, totalShards);
         _record = DiskRecord.Read(_data);
         _disks = new DiskSearch(options, _record.Disks).Run();
-        DiskReplacement replacement = new(_record, _disks);
         if (options.DisksWereReplaced)
         {
             _record.ReplacedInEpoch = uint.MaxValue;
         }
         else
         {
-            replacement.RequireCurrentCopies();
-            replacement.RequireEnoughShards(shards, totalShards);
+            Replacement.RequireCurrentCopies();
+            Replacement.RequireEnoughShards();
         }
 
-        _record.Healing = replacement.ListIncompleteNodes();
+        Array.ForEach(Replacement.ListNewLosses(), RecordLoss);
         _disks.RemoveAll(disk => disk is { IsListed: false, Absence: null } && NodesOn(disk) is []);
         foreach (Disk disk in _disks.Where(disk => !_record.Disks.Any(known => known.Id == disk.Known.Id)))
             Label(disk);
@@ -76,8 +83,10 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
 
     public bool HasRun(string node) => _record.Rosters.ContainsKey(node) || _disks.Exists(disk => DiskFolders.HasStore(disk.Folder, node));
 
-    /// <summary>Opens a node's stores on its assigned disks, and on the disks that it is moving data off.</summary>
-    /// <exception cref="IOException">None of the node's disks can be used.</exception>
+    /// <summary>
+    /// Opens a node's stores on its assigned disks, and on the disks that it is moving data off. A node without a usable disk gets an empty
+    /// store, so that it can run until a disk is mounted.
+    /// </summary>
     public async Task<MultiDiskStore> OpenStoreAsync(string node, CancellationToken cancellationToken)
     {
         // Remove duplicates, because a node's old store folder may be a link to one of its new folders.
@@ -86,11 +95,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         Task<DiskStore?>[] openings = [.. disks.Select(disk => TryOpenAsync(disk, node, cancellationToken))];
         try
         {
-            DiskStore?[] parts = await Task.WhenAll(openings);
-            if (parts.Any(static part => part is not null))
-                return Combine(node, disks, parts);
-            IEnumerable<string?> reasons = _disks.Where(IsOwn).Select(static disk => disk.Absence ?? disk.OpenError);
-            throw new IOException(string.Join(' ', reasons));
+            return Combine(node, disks, await Task.WhenAll(openings));
         }
         catch
         {
@@ -103,8 +108,11 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     }
 
     /// <summary>Removes the emptied disks from the record, and saves it. Call it once all stores are open, before any is used.</summary>
+    /// <exception cref="IOException">No disk can be used.</exception>
     public void FinishOpening()
     {
+        if (_disks.TrueForAll(static disk => disk.Tenants is []))
+            throw new IOException($"No disk can be used: {string.Join(' ', _disks.Select(static disk => disk.Absence ?? disk.OpenError))}");
         _disks.RemoveAll(static disk => disk is { IsListed: false, Absence: null, Tenants: [], OpenError: null });
         _disks.ForEach(static disk => disk.Check());
         _disks.ForEach(static disk => disk.RecordLogEnds(includesGrowth: true));
@@ -123,11 +131,45 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
             return _record.Healing.Contains(node);
     }
 
-    /// <summary>Records whether a node still lacks slivers. The next call to <see cref="Save"/> persists the change.</summary>
-    public void RecordHealing(string node, bool isHealing)
+    /// <summary>
+    /// Takes a blank disk into service in place of one that is out of service, after the same checks as at a start. The caller must have
+    /// closed the old disk's stores, which would otherwise write into the new folders.
+    /// </summary>
+    /// <returns>False if there is no new disk at the path.</returns>
+    /// <exception cref="OptionException">The new disk is refused.</exception>
+    public async Task<bool> TryReplaceAsync(Disk lost)
+    {
+        Disk[] working = [.. _disks.Where(static disk => disk is { Mount: not null, IsOutOfService: false })];
+        KnownDisk[] known = [.. _disks.Select(static disk => disk.Known)];
+        if (new DiskSearch(options, known).FindBlank(lost, working) is not { } blank)
+            return false;
+        lock (_lock)
+        {
+            Save();
+            if (Replacement.FindObstacleToSwap() is { } obstacle)
+                throw new OptionException($"The blank disk at {lost.Folder} is not used. {obstacle}");
+        }
+
+        LocalLedgerStore.Replace(DiskFolders.Label(blank.Folder), LabelOf(blank));
+        await OpenTenantsAsync(blank);
+        TakeIntoService(blank, lost);
+        return true;
+    }
+
+    /// <summary>Records a node's condition, unless its store has changed since. The next call to <see cref="Save"/> persists it.</summary>
+    public void RecordNode(string node, NodeCondition condition)
     {
         lock (_lock)
-            _record.Healing = isHealing ? [.. _record.Healing.Union([node])] : [.. _record.Healing.Except([node])];
+        {
+            if (_stores[node].StoreId != condition.Store)
+                return;
+            _record.Shards[node] = condition.Owned + condition.Outgoing;
+            _record.Healing = condition.LacksSlivers ? [.. _record.Healing.Union([node])] : [.. _record.Healing.Except([node])];
+
+            // The shards that a node was handing over when it lost its store are incomplete until their new owners have rebuilt them.
+            if (condition is { LacksSlivers: false, Outgoing: 0 })
+                _record.Rebuilding = [.. _record.Rebuilding.Except([node])];
+        }
     }
 
     /// <summary>
@@ -154,7 +196,13 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         {
             _record = _record with { Disks = [.. _disks.Select(static disk => disk.ToRecord())] };
             foreach ((string node, MultiDiskStore store) in _stores)
-                _record.Rosters[node] = store.Disks.TakeRoster();
+            {
+                DiskRoster roster = store.Disks.TakeRoster();
+                if (_record.Rosters.TryGetValue(node, out DiskRoster? before) && before.StoreId != roster.StoreId)
+                    RecordLoss(node);
+                _record.Rosters[node] = roster;
+            }
+
             _record.Save(_data);
         }
     }
@@ -208,9 +256,49 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
+    private static string LabelOf(Disk disk) => $"{disk.Known.Id}\n";
+
+    private void RecordLoss(string node)
+    {
+        _record.Healing = [.. _record.Healing.Union([node])];
+        _record.Rebuilding = [.. _record.Rebuilding.Union([node])];
+    }
+
+    /// <summary>Creates the stores of a blank disk. If that fails, the disk counts as failed, and can be replaced in turn.</summary>
+    private async Task OpenTenantsAsync(Disk blank)
+    {
+        try
+        {
+            foreach (string node in blank.Known.Nodes.Where(_stores.ContainsKey))
+            {
+                if (await TryOpenAsync(blank, node, CancellationToken.None) is { } part)
+                    blank.Tenants.Add(new DiskTenant(node, _stores[node].Disks, part));
+            }
+        }
+        catch (StorageException unusable)
+        {
+            blank.OpenError = unusable.Message;
+        }
+    }
+
+    private void TakeIntoService(Disk blank, Disk lost)
+    {
+        lock (_lock)
+        {
+            foreach ((_, DiskSet set, DiskStore part) in blank.Tenants)
+            {
+                part.Room = blank.Space.Room;
+                set.Add(part);
+            }
+
+            _disks = _disks.ConvertAll(disk => disk == lost ? blank : disk);
+            Save();
+        }
+    }
+
     private void Label(Disk disk)
     {
-        string file = DiskFolders.Label(disk.Folder), id = $"{disk.Known.Id}\n";
+        string file = DiskFolders.Label(disk.Folder), id = LabelOf(disk);
         try
         {
             if (!File.Exists(file) || File.ReadAllText(file) != id)

@@ -81,7 +81,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     }
 
     /// <summary>
-    /// Opens all nodes in parallel, because each waits for its disk. A node whose disk fails is skipped, unless all nodes fail.
+    /// Opens all nodes in parallel, because each waits for its disk. A node that cannot be opened is skipped, unless all fail.
     /// </summary>
     public async Task<List<HostedNode>> OpenAsync(IReadOnlyList<PlannedNode> planned, CancellationToken cancellationToken)
     {
@@ -119,7 +119,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     }
 
     /// <summary>
-    /// Assigns the disks. The ledger is not open yet, so each node's shard count is estimated from its stake in the genesis.
+    /// Assigns the disks by each node's stake in the genesis, so that no data moves between disks when shards change their owners.
     /// </summary>
     private void AssignDisks(IReadOnlyList<PlannedNode> planned)
     {

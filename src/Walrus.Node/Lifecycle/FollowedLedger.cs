@@ -50,16 +50,18 @@ internal sealed partial class FollowedLedger(
         || (block.Network == replica.Read(static machine => machine.Head.Header.Network) && await archive.IsSkippedAsync(block.Height));
 
     /// <summary>
-    /// Moves the bookmark to the replica's head. This happens immediately when an epoch begins or <paramref name="now"/> is set, and
-    /// otherwise soon after a block that may affect slivers. Losing other blocks cannot harm slivers, so idle disks are not written to.
+    /// Moves the bookmark to the replica's head. This happens immediately when an epoch begins, a disk is replaced or
+    /// <paramref name="now"/> is set, and otherwise soon after a block that may affect slivers. Losing other blocks cannot harm slivers, so
+    /// idle disks are not written to.
     /// </summary>
     public async Task KeepAsync(bool now = false)
     {
         if (_isOurs != true)
             return;
         (BlockHeader head, ulong nextEvent) = replica.Read(static machine => (machine.Head.Header, machine.NextEventPosition));
-        LedgerChanges changes = new(head.Epoch, nextEvent, head.AvailabilityRoot);
-        bool isDue = head.Epoch != _saved?.Epoch || (changes != _saved && time.GetElapsedTime(_moved) >= Interval);
+        LedgerChanges changes = new(head.Epoch, node.Store.StoreId, nextEvent, head.AvailabilityRoot);
+        bool isUrgent = head.Epoch != _saved?.Epoch || changes.Store != _saved?.Store;
+        bool isDue = isUrgent || (changes != _saved && time.GetElapsedTime(_moved) >= Interval);
         if (!now && !isDue)
             return;
         try
@@ -77,7 +79,7 @@ internal sealed partial class FollowedLedger(
     }
 
     /// <summary>A value that changes with every block that registers, certifies, extends, deletes or moves anything.</summary>
-    private readonly record struct LedgerChanges(Epoch Epoch, ulong NextEvent, Bytes32 Availability);
+    private readonly record struct LedgerChanges(Epoch Epoch, Guid Store, ulong NextEvent, Bytes32 Availability);
 
     private static partial class Log
     {

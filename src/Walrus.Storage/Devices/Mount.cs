@@ -10,6 +10,9 @@ internal sealed partial record Mount(string Point, string FileSystem, string Dis
 {
     private const string LinuxTable = "/proc/self/mountinfo";
 
+    /// <summary>Whether the mount shows only a subfolder of its file system, as those of a service or a container often do.</summary>
+    public bool IsSubfolder { get; init; }
+
     /// <summary>Finds the mount of a folder, which need not exist. This reads the system's mount table, so cache the result.</summary>
     public static Mount Of(string folder)
     {
@@ -46,7 +49,7 @@ internal sealed partial record Mount(string Point, string FileSystem, string Dis
         (string type, string source) = (fields[separator + 1], fields[separator + 2]);
         string fileSystem = type == "zfs" ? source.Split('/')[0] : fields[2];
         string point = OctalEscape().Replace(fields[4], static escape => $"{(char)Convert.ToInt32(escape.Value[1..], 8)}");
-        return new Mount(point, fileSystem, fileSystem);
+        return new Mount(point, fileSystem, fileSystem) { IsSubfolder = fields[3] != "/" };
     }
 
     private static Mount At(string point) => new(point, point, point);

@@ -107,10 +107,11 @@ internal sealed class BlobPlacement(DiskSet disks)
         }
     }
 
-    private StoreUnwritableException NoDisk() => new(disks.All[0].Folder, disks.FindObstacle() ?? "no other disk has room")
-    {
-        IsDiskFull = disks.InService.Any(static disk => disk is { IsFull: true, IsLeaving: false, WriteError: null }),
-    };
+    private StoreUnwritableException NoDisk() =>
+        new(disks.All is [var first, ..] ? first.Folder : "The node", disks.FindObstacle() ?? "no other disk has room")
+        {
+            IsDiskFull = disks.InService.Any(static disk => disk is { IsFull: true, IsLeaving: false, WriteError: null }),
+        };
 
     /// <summary>
     /// Picks a disk with a probability proportional to its free space, so that all disks share the writes and fill up together.

@@ -11,18 +11,18 @@ internal sealed record DiskRoster(Guid StoreId, Guid[] Stores, Guid[] WithDuplic
 
 /// <summary>
 /// The disks that a node has in service. Their combined id changes whenever a disk is lost, which makes the node recover its missing data.
-/// A store that leaves service stays open, because readers may still be using it.
+/// A store that leaves service is closed only later, because readers may still be using it.
 /// </summary>
 internal sealed class DiskSet
 {
     private readonly Lock _lock = new();
-    private volatile DiskStore[] _inService;
+    private volatile DiskStore[] _all, _inService;
     private Guid _id;
     private long _moves;
 
     public DiskSet(IReadOnlyList<DiskStore> disks, DiskRoster? before)
     {
-        All = disks;
+        _all = [.. disks];
         DiskStore[] used = [.. disks.Where(static disk => disk.Store.GetStatistics().Blobs > 0)];
         if (before is null)
             _id = used is [var only] ? only.Store.StoreId : NewId();
@@ -36,13 +36,10 @@ internal sealed class DiskSet
         // Reads and writes use the first disk that has the blob. Prefer a recovered copy to one on a disk that was offline.
         _inService = [.. disks.OrderBy(static disk => disk.MayHaveDuplicates)];
         foreach (DiskStore disk in disks)
-        {
-            if (disk.Store is ILocalStore local)
-                local.Failed += reason => Fail(disk, reason);
-        }
+            WatchForFailure(disk);
     }
 
-    public IReadOnlyList<DiskStore> All { get; }
+    public IReadOnlyList<DiskStore> All => _all;
 
     public DiskStore[] InService => _inService;
 
@@ -61,7 +58,23 @@ internal sealed class DiskSet
             return new DiskRoster(_id, IdsOf(_inService), IdsOf(_inService.Where(static disk => disk.MayHaveDuplicates)));
     }
 
-    /// <summary>Takes a disk out of service until the next start. Its blobs count as lost.</summary>
+    /// <summary>
+    /// Takes an empty store into service, in place of any closed store in the same folder. The id changes, so the node starts its recovery
+    /// at once instead of waiting for its next retry.
+    /// </summary>
+    public void Add(DiskStore disk)
+    {
+        lock (_lock)
+        {
+            _all = [.. _all.Where(other => other.Folder != disk.Folder), disk];
+            _inService = [.. _inService, disk];
+            RecordLoss();
+        }
+
+        WatchForFailure(disk);
+    }
+
+    /// <summary>Takes a disk out of service. Its blobs count as lost.</summary>
     public void Fail(DiskStore disk, string reason)
     {
         lock (_lock)
@@ -132,6 +145,12 @@ internal sealed class DiskSet
             return null;
         string[] reasons = [.. from disk in All where !disk.IsLeaving select disk.Failure ?? disk.WriteError ?? $"{disk.Folder} is full"];
         return reasons is [] ? "it has no disk for new blobs" : string.Join("; ", reasons.Select(static text => text.TrimEnd('.')));
+    }
+
+    private void WatchForFailure(DiskStore disk)
+    {
+        if (disk.Store is ILocalStore local)
+            local.Failed += reason => Fail(disk, reason);
     }
 
     private static Guid[] IdsOf(IEnumerable<DiskStore> disks) => [.. disks.Select(static disk => disk.Store.StoreId)];

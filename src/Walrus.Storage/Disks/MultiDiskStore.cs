@@ -10,7 +10,7 @@ namespace Walrus.Storage.Disks;
 /// </summary>
 internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads, IBitRot
 {
-    /// <summary>Creates a store over one or more disks, and takes ownership of their stores.</summary>
+    /// <summary>Creates a store over the given disks, and takes ownership of their stores. Without a disk, it refuses writes.</summary>
     public MultiDiskStore(IReadOnlyList<DiskStore> disks, DiskRoster? before = null)
     {
         Disks = new DiskSet(disks, before);
@@ -243,7 +243,7 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
     }
 
     private ValueTask WaitToReadAsync(ISliverStore part, CancellationToken cancellationToken) =>
-        Disks.All.First(disk => disk.Store == part).WaitToReadAsync(cancellationToken);
+        Disks.All.FirstOrDefault(disk => disk.Store == part)?.WaitToReadAsync(cancellationToken) ?? ValueTask.CompletedTask;
 
     private async ValueTask<T> WriteAsync<T>(BlobId blob, Func<ISliverStore, ValueTask<T>> write, CancellationToken cancellationToken)
     {

@@ -1,0 +1,149 @@
+using System.Collections.Concurrent;
+using System.Net;
+using Walrus.Client.Json;
+using Walrus.Client.S3;
+using Walrus.Support.Servers;
+using Walrus.Support.Stores;
+
+namespace Walrus.Server.Tests.Disks;
+
+/// <summary>Runs a production server with a compact bucket on four real file systems, and tracks its acknowledged objects.</summary>
+internal sealed class Ext4Server : IAsyncDisposable
+{
+    private readonly DataFolder _root = new();
+    private readonly ServerPorts _ports = ServerPorts.Find();
+    private readonly int _s3Port = FreePorts.Take();
+    private readonly HttpClient _s3 = new() { Timeout = TimeSpan.FromMinutes(2) };
+    private readonly List<Ext4Disk> _created = [];
+    private readonly ConcurrentDictionary<int, int> _lengths = [];
+    private ServerProcessHandle? _process;
+    private S3Signer? _signer;
+    private long _diskBytes;
+    private int _lastKey;
+
+    public Ext4Disk[] Disks { get; } = new Ext4Disk[4];
+
+    public HttpClient Gateway => _process!.Gateway;
+
+    /// <summary>The server's options, apart from those for its folders and ports.</summary>
+    public string[] Options { get; init; } = ["--shards", "10"];
+
+    private string Mounts => Path.Combine(_root.Path, "mnt");
+
+    private string Data => Path.Combine(Mounts, "ssd", "data");
+
+    public string FolderOf(int disk) => Path.Combine(Disks[disk].Point, "walrus");
+
+    /// <summary>Mounts the disks below a shared mount, whose changes reach other mount namespaces as they do under systemd.</summary>
+    public async Task MountDisksAsync(long bytes)
+    {
+        _diskBytes = bytes;
+        Directory.CreateDirectory(Data);
+        await ServerProcess.RunAsync("mount", "--bind", "--make-shared", Mounts, Mounts);
+        for (int i = 0; i < Disks.Length; i++)
+            await MountBlankAsync(i);
+    }
+
+    public Task<Ext4Disk> MountDataFolderAsync() => CreateAsync("ssd", bytes: 1L << 30);
+
+    /// <summary>
+    /// Returns a shell command that runs the server as <c>ProtectSystem=strict</c> and <c>ReadWritePaths</c> would. systemd gives the
+    /// service a namespace that receives the host's mounts. It binds each writable path that is not a mount point onto itself.
+    /// </summary>
+    public string IsolateLikeSystemd(string[] writable)
+    {
+        IEnumerable<string> binds = writable.Append(Data).Select(static path => $"(mountpoint -q {path} || mount --bind {path} {path})");
+        string setup = $"{string.Join(" && ", binds)} && mount -o remount,bind,ro {Mounts}";
+        return $"exec unshare --mount --propagation slave sh -c '{setup} && exec dotnet \"$@\"' sh \"$@\"";
+    }
+
+    public async Task StartAsync(string? shellSetup = null)
+    {
+        string[] options =
+        [
+            "--dev", "false", "--nodes", "4", "--roles", "node,gateway,s3", "--s3-port", $"{_s3Port}", "--s3-encoding", "compact",
+            "--disks", string.Join(',', Enumerable.Range(0, Disks.Length).Select(FolderOf)), .. Options,
+        ];
+        _process = await ServerProcessHandle.StartAsync(
+            ServerProcessHandle.Arguments(_ports, Data, options), environment: null, _ports.Gateway, shellSetup: shellSetup);
+        if (_signer is not null)
+            return;
+        S3Probe probe = new(Data);
+        _signer = new S3Signer(
+            new Uri(probe.Variables["AWS_ENDPOINT_URL"]), probe.Variables["AWS_ACCESS_KEY_ID"], probe.Variables["AWS_SECRET_ACCESS_KEY"],
+            TimeProvider.System);
+        await probe.SendAsync(HttpMethod.Put, "/photos");
+    }
+
+    public async Task KillAsync()
+    {
+        await (_process?.DisposeAsync() ?? ValueTask.CompletedTask);
+        _process = null;
+    }
+
+    /// <summary>Puts a new object, and returns whether the server acknowledged it.</summary>
+    public async Task<bool> TryPutAsync(int length)
+    {
+        int key = Interlocked.Increment(ref _lastKey);
+        using HttpRequestMessage request = _signer!.CreateRequest(HttpMethod.Put, $"/photos/{key}", null, null, Bytes.Random(key, length));
+        try
+        {
+            using HttpResponseMessage response = await _s3.SendAsync(request);
+            return response.StatusCode == HttpStatusCode.OK && _lengths.TryAdd(key, length);
+        }
+        catch (HttpRequestException)
+        {
+            // A server stops if its ledger cannot be saved.
+            return false;
+        }
+    }
+
+    public async Task AssertAllObjectsReadAsync()
+    {
+        foreach ((int key, int length) in _lengths)
+        {
+            using HttpRequestMessage request = _signer!.CreateRequest(HttpMethod.Get, $"/photos/{key}", null, null, null);
+            using HttpResponseMessage response = await _s3.SendAsync(request);
+            byte[] read = await response.Content.ReadAsByteArrayAsync();
+            Assert.True(read.AsSpan().SequenceEqual(Bytes.Random(key, length)), $"Object {key} cannot be read: {response.StatusCode}");
+        }
+    }
+
+    public async Task KillDiskAsync(int disk)
+    {
+        Disks[disk].Kill();
+        await Gateway.WaitForAsync("the disk has failed", status => status.Disk(FolderOf(disk)).State == DiskBody.Failed);
+    }
+
+    /// <summary>Does what the status advises. The unmount succeeds only once the server has closed its files.</summary>
+    public async Task ReplaceDiskAsync(int disk)
+    {
+        await Disks[disk].UnmountAsync();
+        await MountBlankAsync(disk);
+    }
+
+    public Task<NetworkStatusBody> WaitForFullMarginAsync() => Gateway.WaitForAsync("every disk holds its share", static status =>
+        status.IsSettled() && status.DiskTolerance?.Reads == 1 && status.ListDisks().All(static entry => entry.Disk.State == DiskBody.Ok));
+
+    public async ValueTask DisposeAsync()
+    {
+        await KillAsync();
+        _s3.Dispose();
+        foreach (Ext4Disk disk in _created)
+            await disk.DisposeAsync();
+        await ServerProcess.RunAsync("umount", "--lazy", Mounts);
+        _root.Dispose();
+    }
+
+    private async Task MountBlankAsync(int disk)
+    {
+        Disks[disk] = await CreateAsync($"disk{disk + 1}", _diskBytes);
+        Directory.CreateDirectory(FolderOf(disk));
+    }
+
+    private async Task<Ext4Disk> CreateAsync(string name, long bytes)
+    {
+        _created.Add(await Ext4Disk.CreateAsync(Path.Combine(Mounts, name), bytes));
+        return _created[^1];
+    }
+}
