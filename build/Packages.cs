@@ -6,8 +6,8 @@ namespace Walrus.Pack;
 /// <summary>Builds the NuGet packages of a checkout. Directory.Build.targets decides which projects become packages.</summary>
 internal sealed class Packages(Checkout checkout)
 {
-    /// <summary>The commit of release 1.2.0, whose API includes that of all earlier releases and must remain compatible.</summary>
-    private const string BaselineCommit = "0a1f8fb8";
+    /// <summary>The commit of release 1.3.0, whose API includes that of all earlier releases and must remain compatible.</summary>
+    private const string BaselineCommit = "908ba1bd";
 
     /// <summary>The platforms that the server runs on. RocksDB is not available for any others.</summary>
     public static readonly string[] Platforms = ["linux-x64", "linux-arm64", "osx-x64", "osx-arm64", "win-x64"];

@@ -8,6 +8,7 @@ using Walrus.Grains.Time;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Releases;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Epochs;
@@ -90,7 +91,7 @@ internal sealed partial class PreimageSupplier(
     private async Task<bool> TrySendToGrainAsync(PendingRound round, Bytes32 preimage, CancellationToken cancellationToken)
     {
         // The grain may be active in a process of release 1.2, which does not accept preimages.
-        if (!release.IsCurrent)
+        if (!release.IsAtLeast(new Release(1, 3)))
             return false;
         try
         {

@@ -77,7 +77,7 @@ internal sealed partial class NodeStatements(
         if (replica.Read(machine => Draft(machine, local, id)) is not { } transaction)
             return null;
         // Any process of the cluster may become the orderer, so the stated release must apply to all of them.
-        if (transaction.Commands is [ChangeNodeProfile] && !cluster.IsCurrent)
+        if (transaction.Commands is [ChangeNodeProfile] && !cluster.IsAtLeast(Release.Current))
             return null;
         try
         {

@@ -10,9 +10,9 @@ internal sealed class ClusterRelease(ISiloStatusOracle silos, ISiloMetadataCache
     public const string MetadataKey = "walrus.release";
 
     /// <summary>
-    /// Whether all active silos run this release or a later one. A silo whose metadata has not arrived yet is assumed to be older.
+    /// Whether all active silos run the given release or a later one. A silo whose metadata has not arrived yet is assumed to be older.
     /// </summary>
-    public bool IsCurrent => silos.GetApproximateSiloStatuses(onlyActive: true).Keys
+    public bool IsAtLeast(Release release) => silos.GetApproximateSiloStatuses(onlyActive: true).Keys
         .Where(silo => !silo.Equals(silos.SiloAddress))
-        .All(silo => Release.Parse(metadata.GetSiloMetadata(silo).Metadata.GetValueOrDefault(MetadataKey)) >= Release.Current);
+        .All(silo => Release.Parse(metadata.GetSiloMetadata(silo).Metadata.GetValueOrDefault(MetadataKey)) >= release);
 }

@@ -133,8 +133,8 @@ internal static class CatalogSchema
     }
 
     /// <summary>
-    /// Adds counters, indexes and holds without changing the schema version. Release 1.1 stops writing when the version changes, and it
-    /// must keep serving during a rolling upgrade.
+    /// Adds counters, indexes and holds without changing the schema version. Release 1.2 added them in this way, so a database
+    /// of <see cref="CompatibleVersion"/> may or may not have them.
     /// </summary>
     private static async Task AddUnversionedAsync(SqlSession db, ISqlEngine engine)
     {

@@ -10,7 +10,7 @@ public sealed class UpgradeGateTests(Networks networks)
 {
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task The_schema_and_its_snapshots_change_only_after_every_process_is_upgraded()
+    public async Task The_schema_and_its_snapshots_change_only_after_every_process_has_release_1_3()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Silos = 2 });
         IServiceProvider services = network.Services(0);
@@ -25,7 +25,7 @@ public sealed class UpgradeGateTests(Networks networks)
         for (int snapshot = 0; snapshot < 6; snapshot++)
             Assert.Equal(4, await SaveAsync(second));
 
-        peers.Upgraded = services.GetRequiredService<ISiloMetadataCache>();
+        peers.Release = "1.3";
         await Until("the schema is upgraded", async () => await first.TryUpgradeAsync(default));
         await second.WriteAsync(static db => db.Execute("DELETE FROM change"), default);
         Assert.Equal(CatalogSchema.Version, await SaveAsync(second));
@@ -44,8 +44,15 @@ public sealed class UpgradeGateTests(Networks networks)
 
     private sealed class Peers : ISiloMetadataCache
     {
-        public ISiloMetadataCache? Upgraded { get; set; }
+        public string Release { get; set; } = "1.2";
 
-        public SiloMetadata GetSiloMetadata(SiloAddress siloAddress) => Upgraded?.GetSiloMetadata(siloAddress) ?? SiloMetadata.Empty;
+        public SiloMetadata GetSiloMetadata(SiloAddress siloAddress)
+        {
+            // Orleans has no public way to create metadata.
+            SiloMetadata metadata = new();
+            typeof(SiloMetadata).GetProperty(nameof(SiloMetadata.Metadata))!
+                .SetValue(metadata, metadata.Metadata.Add(ClusterRelease.MetadataKey, Release));
+            return metadata;
+        }
     }
 }

@@ -21,10 +21,11 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
 
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
+    /// <summary>Release 1.0 is included because only its networks lack every rule that a vote can add.</summary>
     [Theory]
     [InlineData(Release10)]
-    [InlineData(Release11)]
     [InlineData(Release12)]
+    [InlineData(Release13)]
     public async Task New_features_are_enabled_only_after_all_operators_have_upgraded(string release)
     {
         _old = await Release.BuildAsync(release);
@@ -42,7 +43,8 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
                 Assert.Contains(Operators[3].Name, await Operators[0].RunAsync($"! {command} 2>&1"), StringComparison.Ordinal);
 
             await UpgradeAsync(Operators[3]);
-            await VoteAsync(release);
+            if (ListVotesFor(release) is not [])
+                await VoteAsync(release);
         }
         finally
         {
@@ -63,6 +65,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
     [InlineData(Release10)]
     [InlineData(Release11)]
     [InlineData(Release12)]
+    [InlineData(Release13)]
     public async Task Old_clients_work_on_a_new_network(string release)
     {
         _old = await Release.BuildAsync(release);
@@ -72,7 +75,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
     }
 
     /// <summary>Returns the commands that enable the rules that are missing from a network founded with the given release.</summary>
-    private static string[] ListVotesFor(string release) => release == Release10 ? [Propose, Adopt] : [Adopt];
+    private static string[] ListVotesFor(string release) => release switch { Release10 => [Propose, Adopt], Release12 => [Adopt], _ => [] };
 
     private async Task UpgradeAsync(OperatorHost each)
     {
@@ -109,7 +112,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
             await VoteForOpenNetworkAsync();
         await Operators[0].RunAsync(Adopt);
         await Task.WhenAll(Operators.Skip(1).Take(2).Select(static each => each.RunAsync(Adopt)));
-        int features = release switch { Release10 => 7, Release11 => 6, _ => 3 };
+        int features = release == Release10 ? 7 : 3;
         await _network.UntilAsync("the features are on", async () =>
             (await Operators[0].GetEventsAsync("ProtocolVersionUpdated")).Length == features);
         await UntilFeesAsync();
