@@ -34,6 +34,7 @@ internal sealed class DataRecorder(string server, string output)
         await OldKeeperTests.RecordAsync(_release, output);
         await OldDiskTests.RecordAsync(_release, output);
         await OldHoldTests.RecordAsync(_release, output);
+        await OldMoveTests.RecordAsync(_release, output);
         await RecordStoppedAsync();
         await RecordKilledAsync();
         await RecordPostgresAsync();

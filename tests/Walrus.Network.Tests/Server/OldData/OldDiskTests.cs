@@ -16,15 +16,16 @@ public sealed class OldDiskTests
     private const int Shards = 10;
 
     // There is one more disk than there are nodes, so one node has two stores.
-    private static readonly string[] DiskNames = ["disk-a", "disk-b", "disk-c", "disk-d", "disk-e"];
+    private const int Disks = 5;
 
     [Theory]
     [InlineData("v6")]
+    [InlineData("v7")]
     public async Task The_disks_of_an_earlier_version_keep_their_nodes_indexes_and_blobs(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Disks);
-        JsonArray recorded = await RelocateDisksAsync(network);
-        await using HostedServer server = await HostedServer.StartAsync(ServerPorts.Find(), network.Data, DiskOptions(network));
+        JsonArray recorded = await OldDisks.RelocateAsync(network, Disks);
+        await using HostedServer server = await HostedServer.StartAsync(ServerPorts.Find(), network.Data, OldDisks.Options(network, Disks));
 
         NetworkStatusBody status = await server.Gateway.WaitForAsync("the nodes have settled", static status => status.IsSettled());
         foreach (JsonNode? known in recorded)
@@ -47,9 +48,9 @@ public sealed class OldDiskTests
     internal static async Task RecordAsync(ReleasedPrograms release, string output)
     {
         using OldNetwork network = OldNetwork.Create(OldNetwork.Disks);
-        foreach (string name in DiskNames)
-            Directory.CreateDirectory(Path.Combine(network.Root, name));
-        await using ServerProcessHandle server = await release.StartAsync(network, [.. OldNetwork.Founding, .. DiskOptions(network)]);
+        OldDisks.Create(network, Disks);
+        await using ServerProcessHandle server =
+            await release.StartAsync(network, [.. OldNetwork.Founding, .. OldDisks.Options(network, Disks)]);
         await OldBlobs.FillAsync(network, server.Gateway);
 
         // Store several blobs, so that both of the node's disks receive some.
@@ -58,23 +59,5 @@ public sealed class OldDiskTests
         await server.Gateway.WaitForAsync("the nodes have settled", static status => status.IsSettled());
         Assert.Equal(0, await server.TerminateAsync());
         await network.PackAsync(output);
-    }
-
-    private static string[] DiskOptions(OldNetwork network) =>
-        ["--disks", string.Join(',', DiskNames.Select(name => Path.Combine(network.Root, name)))];
-
-    /// <summary>
-    /// Writes the unpacked disks' paths into <c>disks.json</c>, because in a real upgrade the disks are still at their recorded paths.
-    /// </summary>
-    private static async Task<JsonArray> RelocateDisksAsync(OldNetwork network)
-    {
-        string file = Path.Combine(network.Data, "disks.json");
-        JsonNode record = JsonNode.Parse(await File.ReadAllTextAsync(file))!;
-        JsonArray disks = record["disks"]!.AsArray();
-        Assert.Equal(DiskNames.Length, disks.Count);
-        foreach (JsonNode? disk in disks)
-            disk!["folder"] = Path.Combine(network.Root, Path.GetFileName((string)disk["folder"]!));
-        await File.WriteAllTextAsync(file, record.ToJsonString());
-        return disks;
     }
 }

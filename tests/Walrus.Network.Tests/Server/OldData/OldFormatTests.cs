@@ -33,6 +33,8 @@ public sealed class OldFormatTests
     [InlineData("v5", OldNetwork.Killed)]
     [InlineData("v6", OldNetwork.Stopped)]
     [InlineData("v6", OldNetwork.Killed)]
+    [InlineData("v7", OldNetwork.Stopped)]
+    [InlineData("v7", OldNetwork.Killed)]
     public async Task Slivers_are_found_through_the_old_index_and_pass_verification(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -58,6 +60,7 @@ public sealed class OldFormatTests
     [InlineData("v4")]
     [InlineData("v5")]
     [InlineData("v6")]
+    [InlineData("v7")]
     public async Task Old_key_files_match_the_genesis(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);
@@ -77,6 +80,7 @@ public sealed class OldFormatTests
     [InlineData("v4")]
     [InlineData("v5")]
     [InlineData("v6")]
+    [InlineData("v7")]
     public async Task An_unsettled_voucher_of_an_earlier_version_is_readable(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Killed);
@@ -103,6 +107,8 @@ public sealed class OldFormatTests
     [InlineData("v5", OldNetwork.Killed)]
     [InlineData("v6", OldNetwork.Stopped)]
     [InlineData("v6", OldNetwork.Killed)]
+    [InlineData("v7", OldNetwork.Stopped)]
+    [InlineData("v7", OldNetwork.Killed)]
     public async Task Old_grain_state_refers_only_to_types_that_still_exist(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -132,6 +138,7 @@ public sealed class OldFormatTests
     [InlineData("v4")]
     [InlineData("v5")]
     [InlineData("v6")]
+    [InlineData("v7")]
     public async Task An_old_proof_verifies_and_an_old_sliver_folder_decodes(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);
@@ -152,6 +159,7 @@ public sealed class OldFormatTests
     [InlineData("v4")]
     [InlineData("v5")]
     [InlineData("v6")]
+    [InlineData("v7")]
     public async Task An_old_challenge_transcript_verifies(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);

@@ -47,6 +47,9 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>A backup with a hold, and the server that keeps the held quilt although most of its files were deleted.</summary>
     public const string Held = "held";
 
+    /// <summary>Compact, merged and converted objects on four disks, with undelivered events and a backup with a hold.</summary>
+    public const string Moved = "moved";
+
     /// <summary>Files that belong to no running network.</summary>
     public const string Files = "files";
 
@@ -61,7 +64,7 @@ internal sealed class OldNetwork : IDisposable
     private const int NodesAtMost = 10;
 
     private static readonly string[] ByPort =
-        [Stopped, Killed, Postgres, Azure, Buckets, BucketsInPostgres, BackedUp, Committee, Sites, Keeper, Disks, Held];
+        [Stopped, Killed, Postgres, Azure, Buckets, BucketsInPostgres, BackedUp, Committee, Sites, Keeper, Disks, Held, Moved];
 
     private readonly DataFolder _folder = new();
 

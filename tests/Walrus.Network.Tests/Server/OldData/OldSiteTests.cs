@@ -14,6 +14,7 @@ public sealed class OldSiteTests
     [Theory]
     [InlineData("v5")]
     [InlineData("v6")]
+    [InlineData("v7")]
     public async Task Collections_and_sites_of_an_earlier_release_keep_working_after_an_upgrade(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Sites);

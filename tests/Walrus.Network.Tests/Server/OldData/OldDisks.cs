@@ -1,0 +1,33 @@
+using System.Text.Json.Nodes;
+
+namespace Walrus.Server.Tests;
+
+/// <summary>The folders that a recorded network has as its <c>--disks</c>.</summary>
+internal static class OldDisks
+{
+    public static void Create(OldNetwork network, int count)
+    {
+        foreach (string folder in ListFolders(network, count))
+            Directory.CreateDirectory(folder);
+    }
+
+    public static string[] Options(OldNetwork network, int count) => ["--disks", string.Join(',', ListFolders(network, count))];
+
+    /// <summary>
+    /// Writes the unpacked disks' paths into <c>disks.json</c>, because in a real upgrade the disks are still at their recorded paths.
+    /// </summary>
+    public static async Task<JsonArray> RelocateAsync(OldNetwork network, int count)
+    {
+        string file = Path.Combine(network.Data, "disks.json");
+        JsonNode record = JsonNode.Parse(await File.ReadAllTextAsync(file))!;
+        JsonArray disks = record["disks"]!.AsArray();
+        Assert.Equal(count, disks.Count);
+        foreach (JsonNode? disk in disks)
+            disk!["folder"] = Path.Combine(network.Root, Path.GetFileName((string)disk["folder"]!));
+        await File.WriteAllTextAsync(file, record.ToJsonString());
+        return disks;
+    }
+
+    private static IEnumerable<string> ListFolders(OldNetwork network, int count) =>
+        Enumerable.Range('a', count).Select(letter => Path.Combine(network.Root, $"disk-{(char)letter}"));
+}
