@@ -59,6 +59,9 @@ internal sealed class LedgerComparison(ServerOptions options)
         // Read the data before the ledger, so that the data cannot appear to be ahead of a ledger that is still growing.
         IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(options).ReadAsync(cancellationToken);
         await using ILedgerJournal? journal = OpenJournal();
+        if (recovers && journal is LocalLedgerJournal local && await local.IsHeadLaggingAsync(cancellationToken))
+            await RecoverAsync(local, cancellationToken);
+
         Genesis? genesis = journal is null ? null : await LedgerFounding.FindAsync(journal, cancellationToken);
         DateTimeOffset? restored = LedgerStore.Of(options) is { } store ? await store.FindRestoreAsync(cancellationToken) : null;
         DateTimeOffset? newRestore = restored is { } time && await IsNewRestoreAsync(time, cancellationToken) ? restored : null;
@@ -80,9 +83,6 @@ internal sealed class LedgerComparison(ServerOptions options)
                 $"The ledger in {Place} belongs to network {network}, but {foreign.Data} belong to network {foreign.Last!.Network}. "
                 + "Nothing was changed.");
         }
-
-        if (recovers && journal is LocalLedgerJournal local && await local.IsHeadLaggingAsync(cancellationToken))
-            await RecoverAsync(local, cancellationToken);
 
         List<LedgerTrace> ahead = [];
         ulong first = await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken);
@@ -125,7 +125,8 @@ internal sealed class LedgerComparison(ServerOptions options)
     }
 
     /// <summary>
-    /// Recovers the journal by opening it as a writer. After a power failure, the last blocks appear lost until a writer opens it.
+    /// Recovers the journal by opening it as a writer. After a power failure, the last entries appear lost until a writer opens it. On a
+    /// new network, they include the genesis.
     /// </summary>
     private static async Task RecoverAsync(LocalLedgerJournal journal, CancellationToken cancellationToken)
     {

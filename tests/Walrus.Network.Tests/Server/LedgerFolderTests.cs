@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
+using Walrus.Storage.Journals;
 using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
@@ -104,6 +105,24 @@ public sealed class LedgerFolderTests
         await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         Assert.Equal(new byte[500], await new WalrusTestClient(again.Gateway).ReadAsync(id));
         Assert.DoesNotContain(again.Log, static line => line.Contains("Rebuilding", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_power_failure_just_after_the_first_start_does_not_make_the_ledger_look_empty()
+    {
+        using DataFolder data = new();
+        ServerPorts ports = ServerPorts.Find();
+        string ledger = Path.Combine(data.Path, "ledger"), head = Path.Combine(ledger, "head");
+
+        // The head file is synced when the journal is created, and not after the genesis has been appended.
+        await using (LocalLedgerJournal created = new(ledger))
+            await created.AcquireWriterAsync();
+        byte[] synced = await File.ReadAllBytesAsync(head);
+        BlobId id = await StoreAsync(ports, data.Path, SmallNetwork);
+        await File.WriteAllBytesAsync(head, synced);
+
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
+        Assert.Equal(new byte[500], await new WalrusTestClient(again.Gateway).ReadAsync(id));
     }
 
     [Fact]
