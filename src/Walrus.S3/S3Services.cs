@@ -32,6 +32,7 @@ internal static class S3Services
         services.AddSingleton<LockTerms>().AddSingleton<PermanentBlobs>().AddSingleton<BlobSizes>().AddSingleton<CompactStores>();
         services.AddSingleton<Traffic>();
 
+        services.AddSingleton<MovePause>();
         services.AddSingleton<ExtentMover>().AddSingleton<BucketConverter>().AddSingleton<SharingCheck>().AddSingleton<BlobMerger>();
         services.AddSingleton<IBlobMerger>(static provider => provider.GetRequiredService<BlobMerger>());
         services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();

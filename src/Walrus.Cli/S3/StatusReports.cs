@@ -71,6 +71,8 @@ internal static class StatusReports
             .Add("room for about", $"{Size(room.FullBytes)} in full buckets, or {Size(room.CompactBytes)} in compact ones");
         if (status.Fallback is { } cause)
             text.Add("fallback", $"compact buckets get full blobs: {cause}");
+        if (status.MovesPaused is { } pause)
+            text.Add("paused", pause);
         foreach (S3BucketBody bucket in status.Buckets)
         {
             if (bucket.Space is { ConvertingBytes: > 0 and var left } space)

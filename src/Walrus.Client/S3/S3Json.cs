@@ -41,6 +41,9 @@ internal sealed record S3StatusBody(
     /// <summary>The reason why compact buckets currently get full blobs.</summary>
     public string? Fallback { get; init; }
 
+    /// <summary>The reason why objects are not packed, merged or converted now. Only the root key gets it.</summary>
+    public string? MovesPaused { get; init; }
+
     /// <summary>The capacity that the network has not sold.</summary>
     public long? FreeBytes { get; init; }
 

@@ -83,6 +83,7 @@ public sealed class ServerProcess : IAsyncDisposable
         bool compares = options.Ledger is null || (options.LedgerWasRestored && await FollowerRewind.RunAsync(options, time, cancellation));
         bool restored = compares && await new LedgerComparison(options).RunAsync(cancellation);
         restored |= new PendingGrace(options).IsNoted;
+        new ReplacementNote(options).WriteIfFlagged();
         KeyRing keys = new(options.KeysFolder, options.Seed);
         Genesis? given = options.GenesisFile is { } file ? await OptionFiles.ReadGenesisAsync(file, cancellation) : null;
         if (options.ClusterSecret is not null)

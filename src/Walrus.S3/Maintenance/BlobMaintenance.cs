@@ -73,8 +73,7 @@ internal sealed partial class BlobMaintenance(
         });
         bool isOverdue = files is [var oldest, ..] && now - oldest.Created >= MaxWaitForFullQuilt;
         int count = isOverdue ? files.Count : files.Count - files.Count % sizes.FilesPerQuilt;
-        await mover.PackAsync(bucket, files[..count], cancellationToken);
-        return count;
+        return await mover.PackAsync(bucket, files[..count], cancellationToken);
     }
 
     /// <summary>

@@ -2,6 +2,7 @@ using System.Text;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance;
@@ -11,7 +12,8 @@ namespace Walrus.S3.Maintenance;
 /// public. Ages are measured with the machine's clock, like object timestamps.
 /// </summary>
 internal sealed class ObjectMaintenance(
-    S3Setup setup, CatalogDatabase catalog, ProgressTable saved, ContentStore store, ContentReader reader, NetworkClock clock)
+    S3Setup setup, CatalogDatabase catalog, ProgressTable saved, ContentStore store, ContentReader reader, NetworkClock clock,
+    MovePause pause)
 {
     private const int VersionsPerPage = 500;
 
@@ -152,6 +154,9 @@ internal sealed class ObjectMaintenance(
     /// </summary>
     private async Task<string?> TryEncryptAsync(Bucket bucket, ObjectSummary exposed, CancellationToken cancellationToken)
     {
+        if (await pause.FindCauseAsync(cancellationToken) is not null)
+            return "moves are paused, because disks were replaced";
+
         try
         {
             if (await catalog.QueryAsync(db => db.FindVersionsAsync([exposed.Id])) is [var version])

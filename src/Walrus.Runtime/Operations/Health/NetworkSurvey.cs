@@ -61,6 +61,13 @@ internal sealed class NetworkSurvey(
     public async Task<DiskLayout> ReadLayoutAsync() =>
         DiskLayout.Of([.. (await Task.WhenAll(ListSilos().Select(QueryProcessAsync))).OfType<ProcessStatusBody>()]);
 
+    /// <summary>Lists the problems of the cluster's processes, and omits the processes that do not respond.</summary>
+    public async Task<ActiveProblemBody[]> ListProblemsAsync()
+    {
+        ProcessStatusBody?[] processes = await Task.WhenAll(ListSilos().Select(QueryProcessAsync));
+        return [.. processes.SelectMany(static process => process?.Problems ?? [])];
+    }
+
     private SiloAddress[] ListSilos() => [.. silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Union([silos.SiloAddress])];
 
     private async Task<SurveyResult> SurveyAsync()

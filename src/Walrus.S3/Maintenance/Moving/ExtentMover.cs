@@ -12,7 +12,8 @@ namespace Walrus.S3.Maintenance.Moving;
 /// still encrypted, and then points the extents to it. Versions refer to extents, so they do not change. The old blob is deleted like any
 /// other that has no live bytes, and after a crash the sweep deletes the copy.
 /// </summary>
-internal sealed class ExtentMover(CatalogDatabase catalog, BlobNetwork network, BlobSizes sizes, ContentReader reader, SpoolSpace space)
+internal sealed class ExtentMover(
+    CatalogDatabase catalog, BlobNetwork network, BlobSizes sizes, ContentReader reader, SpoolSpace space, MovePause pause)
 {
     // Uploads wait for at most this many rows.
     private const int FilesPerWrite = 250;
@@ -23,7 +24,7 @@ internal sealed class ExtentMover(CatalogDatabase catalog, BlobNetwork network, 
     /// </summary>
     public async Task<int> EmptyAsync(long[] blobs, StorePurpose purpose, BucketEncoding? merged, CancellationToken cancellationToken)
     {
-        if (blobs is [])
+        if (blobs is [] || await pause.FindCauseAsync(cancellationToken) is not null)
             return 0;
 
         (ILookup<long, Extent> owners, BucketEncodings encodings, int merges) = await catalog.ReadAsync(async db => (
@@ -53,11 +54,11 @@ internal sealed class ExtentMover(CatalogDatabase catalog, BlobNetwork network, 
         return RequireProgress(moved, failures);
     }
 
-    /// <summary>Moves small files from the database to the network.</summary>
-    public async Task PackAsync(long bucket, List<ExtentSummary> pending, CancellationToken cancellationToken)
+    /// <summary>Moves small files from the database to the network, and returns their number.</summary>
+    public async Task<int> PackAsync(long bucket, List<ExtentSummary> pending, CancellationToken cancellationToken)
     {
-        if (pending is [])
-            return;
+        if (pending is [] || await pause.FindCauseAsync(cancellationToken) is not null)
+            return 0;
 
         StorePlan plan = new(StorePurpose.Move, ChooseEncoding(await catalog.QueryAsync(BucketEncodings.ReadAsync), bucket));
         IEnumerable<ExtentSummary> sorted = plan.MakesPack ? pending : pending.OrderBy(static file => file.Length);
@@ -66,9 +67,11 @@ internal sealed class ExtentMover(CatalogDatabase catalog, BlobNetwork network, 
             List<Extent> files = await catalog.QueryAsync(db => db.FindExtentsAsync(group.Select(static file => file.Id)));
             await MoveGroupAsync(bucket, files.FindAll(static file => file.Location is null), plan, failures: [], cancellationToken);
         }
+
+        return pending.Count;
     }
 
-    /// <summary>Moves files into full, permanent blobs.</summary>
+    /// <summary>Moves files into full, permanent blobs. A lock is a promise to the user, so it ignores the pause.</summary>
     public async Task LockAsync(long bucket, IEnumerable<Extent> files, long lockedEpoch, CancellationToken cancellationToken)
     {
         List<Exception> failures = [];

@@ -5,6 +5,7 @@ using Walrus.Grains.Health;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Model;
 using Walrus.S3.Notifications;
 using Walrus.S3.Protocol.Requests;
@@ -14,11 +15,13 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>Serves <c>GET /_walrus/status</c>: what the caller's buckets hold, what they cost, and how much more fits.</summary>
 internal sealed class StatusEndpoint(
     S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, CompactStores compact, SpaceMeter meter,
-    WebhookMonitor webhooks)
+    WebhookMonitor webhooks, MovePause pause)
 {
     public async Task GetAsync(S3Request request)
     {
         S3StatusBody status = await catalog.ReadAsync(db => ReadAsync(db, request));
+        if (request.Caller.Key!.IsRoot)
+            status = status with { MovesPaused = await pause.FindCauseAsync(request.Aborted) };
         await request.Response.WriteAsJsonAsync(status, S3Json.Default.S3StatusBody);
     }
 

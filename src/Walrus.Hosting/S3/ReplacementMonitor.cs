@@ -1,0 +1,53 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+using Walrus.S3.Maintenance.Moving;
+
+namespace Walrus.Hosting.S3;
+
+/// <summary>
+/// Pauses S3's moves while the <see cref="ReplacementNote"/> exists, and removes the note once this process's nodes lack no blob.
+/// </summary>
+internal sealed class ReplacementMonitor : IJob
+{
+    private readonly ReplacementNote _note;
+    private readonly LocalNodes _nodes;
+    private readonly NodeHealers _healers;
+    private readonly CommitteeDirectory _committees;
+    private volatile bool _isPaused = true;
+
+    public ReplacementMonitor(
+        ReplacementNote note, HealthRegistry registry, LocalNodes nodes, NodeHealers healers, CommitteeDirectory committees)
+    {
+        (_note, _nodes, _healers, _committees) = (note, nodes, healers, committees);
+        string reason = "Disks were replaced, so S3 packs, merges and converts nothing until the nodes have recovered every blob. "
+            + "If the earlier disks still exist, list both sets in --disks. "
+            + $"If they are lost for good, confirm that by deleting the file {note.FilePath}.";
+        registry.Watch(MovePause.DisksReplaced, () => _isPaused ? reason : null);
+    }
+
+    public JobOptions Options { get; } = new("replaced_disks");
+
+    public TimeSpan Period => TimeSpan.FromSeconds(1);
+
+    public static void AddIfNoted(IServiceCollection services, ServerOptions options, ProcessParts parts)
+    {
+        if (parts.Nodes is not [] && new ReplacementNote(options) is { Exists: true } note)
+            services.AddSingleton(note).AddJob<ReplacementMonitor>();
+    }
+
+    public Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        if (_nodes.All.Where(node => _committees.Find(node.Name) is not null).All(HasHealed))
+            _note.Remove();
+        _isPaused = _note.Exists;
+        return Task.FromResult(_isPaused ? StepResult.Done : StepResult.Finished);
+    }
+
+    /// <summary>A node has no plan until it has compared its store with the store from the previous startup.</summary>
+    private bool HasHealed(LocalNode node) => _healers.For(node).Repair is { Plan.Owned.IsEmpty: false, IsComplete: true, Cursor.Left: 0 };
+}
