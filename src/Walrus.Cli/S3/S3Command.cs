@@ -27,7 +27,7 @@ internal static class S3Command
         WebhookCommand.Create(console),
         new RestoreCommand(console).Create(),
         ReceiptCommand.Create(console),
-        Verify(console),
+        VerifyKeysCommand.Create(console),
     };
 
     private static Command Env(CommandConsole console)
@@ -122,21 +122,6 @@ internal static class S3Command
                 await s3.ReleaseHoldAsync(number, cancellationToken);
                 return new FieldReport().Add("released", number);
             });
-    }
-
-    private static Command Verify(CommandConsole console)
-    {
-        Option<string> bucket = new("--bucket") { Description = "Check only this bucket.", HelpName = "NAME" };
-        Command command = new("verify", "Lists the keys that are lost or at risk, and exits with 1 if there are any.") { bucket };
-        return command.Calls(console, async (s3, parsed, cancellationToken) =>
-        {
-            VerifyReport report = new();
-            await s3.VerifyAsync(parsed.GetValue(bucket), report.Add, cancellationToken);
-            if (report.Failure is not { } failure)
-                return report;
-            console.Write(report, parsed.WantsJson());
-            throw failure;
-        });
     }
 
     public static Report Describe(S3SnapshotBody snapshot) => new(

@@ -11,6 +11,7 @@ internal sealed class VerifyReport : IReport
     private readonly List<S3FindingBody> _findings = [];
     private readonly List<string> _warnings = [];
     private long _keys;
+    private long? _readBytes;
 
     public CommandFailedException? Failure => _findings.Count == 0 ? null : new CommandFailedException(
         $"{_findings.Count} of {_keys} keys are lost or at risk.",
@@ -21,6 +22,7 @@ internal sealed class VerifyReport : IReport
     public void Add(S3VerifiedBody page)
     {
         _keys += page.Keys;
+        _readBytes = page.ReadBytes ?? _readBytes;
         _findings.AddRange(page.Findings);
         _warnings.AddRange(page.Warnings ?? []);
     }
@@ -43,7 +45,10 @@ internal sealed class VerifyReport : IReport
         }
 
         _warnings.ForEach(warning => output.WriteLine($"Warning: {warning.Visible()}"));
-        new FieldReport().Add("keys", _keys).Add("lost", Lost).Add("at risk", _findings.Count - Lost).WriteText(output);
+        FieldReport totals = new FieldReport().Add("keys", _keys).Add("lost", Lost).Add("at risk", _findings.Count - Lost);
+        if (_readBytes is { } read)
+            totals.Add("read", RoundText.Size(read));
+        totals.WriteText(output);
     }
 
     public void WriteJson(Utf8JsonWriter json)
@@ -52,6 +57,8 @@ internal sealed class VerifyReport : IReport
         json.WriteNumber("keys", _keys);
         json.WriteNumber("lost", Lost);
         json.WriteNumber("atRisk", _findings.Count - Lost);
+        if (_readBytes is { } read)
+            json.WriteNumber("readBytes", read);
         json.WritePropertyName("findings");
         JsonSerializer.Serialize(json, [.. _findings], S3Json.Default.S3FindingBodyArray);
         json.WriteStartArray("warnings");

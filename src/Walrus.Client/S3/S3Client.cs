@@ -160,10 +160,15 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
             request, PageTimeout, (answer, _, stop) => ReadAllAsync(answer, (int)place.Size, stop), cancellationToken);
     }
 
-    /// <summary>Checks every key in one bucket or in all buckets, and reports the results as they arrive.</summary>
-    public async Task VerifyAsync(string? bucket, Action<S3VerifiedBody> found, CancellationToken cancellationToken)
+    /// <summary>
+    /// Checks every key in one bucket or in all buckets, and reports the results as they arrive. With a rate in bytes per second, the
+    /// server also reads the content.
+    /// </summary>
+    public async Task VerifyAsync(string? bucket, Action<S3VerifiedBody> found, CancellationToken cancellationToken, long? readRate = null)
     {
         Dictionary<string, string> query = bucket is null ? [] : new() { ["bucket"] = bucket };
+        if (readRate is not null)
+            query["read-rate"] = $"{readRate}";
         using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Get, "/_walrus/verify", query);
         await ExchangeAsync(request, PageTimeout, ReadPagesAsync, cancellationToken);
 

@@ -201,7 +201,17 @@ internal sealed record S3FindingBody(
 /// One line of the response to <c>GET /_walrus/verify</c>: the number of keys checked, and the keys that are lost or at risk.
 /// <c>Warnings</c> refer to a bucket's policy.
 /// </summary>
-internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool IsComplete = false, string[]? Warnings = null);
+internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool IsComplete = false, string[]? Warnings = null)
+{
+    /// <summary>The lowest rate at which the content can be read, in bytes per second.</summary>
+    public const long MinReadRate = 64 << 10;
+
+    /// <summary>The bytes that have been read so far. It is absent unless the content is read.</summary>
+    public long? ReadBytes { get; init; }
+
+    /// <summary>An estimate of all bytes to read. Only the first line has it, and only if the content is read.</summary>
+    public long? TotalBytes { get; init; }
+}
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

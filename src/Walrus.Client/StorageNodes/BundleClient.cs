@@ -14,7 +14,7 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
     public static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
     // The routes are tracked separately, because release 1.0 supports sliver bundles but not symbol bundles.
-    private readonly OptionalRoute _slivers = new(time), _symbols = new(time);
+    private readonly OptionalRoute _slivers = new(time), _symbols = new(time), _inventory = new(time);
 
     /// <summary>False while the node is known to lack the routes for slivers.</summary>
     public bool IsOffered => _slivers.IsOffered;
@@ -66,6 +66,15 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
         () => channel.DownloadAsync(
             request.Path, request.Pairs.Count * request.EntryLength(symbolSize), options.TransferTimeout, cancellationToken),
         hasBody: false);
+
+    /// <summary>Lists the slivers of a blob that the node holds. Returns null if it lacks the route, as before release 1.4.</summary>
+    public async Task<SliverInventory?> TryListAsync(BlobId blob, int shards, CancellationToken cancellationToken)
+    {
+        using PooledBytes? answer = await _inventory.TryAsync(
+            () => channel.GetBytesAsync($"v1/blobs/{blob}/slivers/status", shards, options.RequestTimeout, cancellationToken),
+            hasBody: false).ConfigureAwait(false);
+        return answer is null ? null : new SliverInventory(answer.Memory.ToArray());
+    }
 
     private static string PathOf(BlobId blob) => $"v1/blobs/{blob}/slivers/bundle";
 

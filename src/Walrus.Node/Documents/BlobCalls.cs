@@ -96,6 +96,9 @@ internal static class BlobCalls
                     + "plain text for a malformed path or query."),
             Refused(404, "None of the slivers is stored (SLIVER_NOT_FOUND)."), Blocked,
             Refused(501, "The node's store reads only whole slivers; plain text.")),
+        .. Read("/v1/blobs/{blob_id}/slivers/status", "listSlivers", "List the stored slivers of a blob (not in the official API)", [Blob],
+            Bytes("One byte for each pair. Bit 0 is set if its primary sliver is stored, and bit 1 if its secondary sliver is."),
+            Refused(400, "Plain text for a malformed path.")),
         Send("PUT", Bundle, "putSliverBundle", "Store metadata and several slivers, and get the confirmation (not in the official API)",
             [
                 Blob,

@@ -61,6 +61,8 @@ public static class StorageNodeEndpoints
             Map("/v1/blobs/{blob_id}/slivers/symbols", Reading, bundles.GetSymbolsAsync);
         }
 
+        if (node is IListingNode listing)
+            Map("/v1/blobs/{blob_id}/slivers/status", Reading, new InventoryHandler(listing).GetAsync);
         return routes;
     }
 }

@@ -31,7 +31,7 @@ namespace Walrus.Node.Services;
 /// Implements a storage node. It validates uploads against the ledger's replica and the blob's metadata, appends them to the store, and
 /// asks the node's grain to sign. Verification runs on a bounded pool, never in a grain's turn.
 /// </summary>
-public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNode
+public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNode, IListingNode
 {
     private static readonly long ExpansionBytes = Math.Min(MemoryPlan.Current.NodeBufferBytes, 64L << 20);
     private static readonly TimeSpan MaxRegistrationWait = TimeSpan.FromSeconds(5);
@@ -223,6 +223,14 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     {
         SliverKey key = HeldOrAssigned(KeyOf(blob, pair, axis));
         return ValueTask.FromResult(StatusOf(_node.Store.ContainsSliver(key), _intake.Pending.Contains(key)));
+    }
+
+    SliverInventory IListingNode.ListSlivers(BlobId blob)
+    {
+        SliverInventory inventory = new(Parameters.Shards);
+        foreach (SliverKey key in _held.Of(blob))
+            inventory.Add(Parameters.PairOf(key.Shard, blob), key.Axis);
+        return inventory;
     }
 
     /// <inheritdoc/>

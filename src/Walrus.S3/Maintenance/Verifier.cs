@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Time;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
@@ -10,52 +10,55 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>
-/// Verifies that the ledger and the nodes have the blobs of every key in the catalog. It reads no content and changes nothing.
-/// </summary>
-internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalog)
+/// <summary>Verifies that the ledger and the nodes have the blobs of every key in the catalog. Each instance serves one run.</summary>
+internal sealed class Verifier(CatalogDatabase catalog, ContentAudit audit, ContentReader reader, NetworkClock clock)
 {
-    private const int KeysPerPage = 500, BlobsAtOnce = 8, MaxVerdicts = 100_000;
+    private const int BlobsAtOnce = 8, MaxVerdicts = 100_000;
 
+    private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(2);
     private static readonly BlobTrouble NoExtent = new(IsLost: true, "the database does not say where its bytes are");
     private static readonly BlobTrouble NoRecord = new(IsLost: false, "the network does not enforce its lock yet");
 
-    /// <summary>The extents of a version or of an open upload. A missing extent is null.</summary>
-    private sealed record Entry(string Key, string? Version, string? Upload, Extent?[] Extents)
-    {
-        /// <summary>The files that contain the version's lock records.</summary>
-        public Extent?[] Records { get; init; } = [];
+    private readonly ConcurrentDictionary<ObjectId, BlobTrouble?> _verdicts = [];
+    private ContentCheck? _content;
 
-        public bool LacksRecord { get; init; }
-    }
-
-    /// <summary>Yields one batch for each page of keys, so that a long run shows progress.</summary>
+    /// <summary>Yields a line for each page of keys, so that a long run shows progress. With a rate, it also reads the content.</summary>
     public async IAsyncEnumerable<S3VerifiedBody> VerifyAsync(
-        string? onlyBucket, [EnumeratorCancellation] CancellationToken cancellationToken)
+        string? onlyBucket, long? readRate, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        ContentAudit audit = ActivatorUtilities.CreateInstance<ContentAudit>(services);
-        ConcurrentDictionary<ObjectId, BlobTrouble?> verdicts = [];
-        ParallelOptions parallel = new() { MaxDegreeOfParallelism = BlobsAtOnce, CancellationToken = cancellationToken };
         List<Bucket> buckets = await catalog.QueryAsync(
             async db => onlyBucket is null ? await db.ListBucketsAsync() : [await db.GetBucketAsync(onlyBucket)]);
         HashSet<string> users = await catalog.QueryAsync(AccessKeyTable.ListUsersAsync);
+        if (readRate is { } rate)
+        {
+            _content = new ContentCheck(catalog, reader, clock.Underlying, rate);
+            yield return DescribeProgress() with { TotalBytes = await catalog.ReadAsync(db => MeasureAsync(db, buckets)) };
+        }
+
         foreach (Bucket bucket in buckets)
         {
             if (CheckPolicy(bucket, users) is [_, ..] warnings)
-                yield return new S3VerifiedBody(Keys: 0, Findings: [], Warnings: warnings);
-            await foreach (List<Entry> page in ReadPagesAsync(bucket))
+                yield return DescribeProgress() with { Warnings = warnings };
+            await foreach (AuditPage page in new AuditPages(catalog).ListAsync(bucket))
             {
-                if (verdicts.Count > MaxVerdicts)
-                    verdicts.Clear();
-                IEnumerable<BlobLocation> unseen = page.SelectMany(static entry => entry.Extents.Concat(entry.Records))
-                    .Select(static extent => extent?.Location).OfType<BlobLocation>()
-                    .DistinctBy(static blob => blob.Object).Where(blob => !verdicts.ContainsKey(blob.Object));
-                await Parallel.ForEachAsync(
-                    unseen, parallel, async (blob, stop) => verdicts[blob.Object] = await audit.CheckAsync(blob, stop));
-                S3FindingBody[] findings = [.. page.Select(entry => Judge(bucket, entry, verdicts)).OfType<S3FindingBody>()];
-                yield return new S3VerifiedBody(page.Count, findings);
+                Task<S3VerifiedBody> checking = CheckAsync(bucket, page, cancellationToken);
+                while (_content is not null && !await EndsSoonAsync(checking))
+                    yield return DescribeProgress();
+                yield return await checking;
             }
         }
+    }
+
+    private static async Task<long> MeasureAsync(SqlSession db, List<Bucket> buckets)
+    {
+        long total = 0;
+        foreach (Bucket bucket in buckets)
+        {
+            ((_, long current), (_, long old)) = await db.MeasureAsync(bucket);
+            total += current + old;
+        }
+
+        return total;
     }
 
     private static string[] CheckPolicy(Bucket bucket, HashSet<string> users) =>
@@ -64,75 +67,62 @@ internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalo
             .Select(part => $"A part of the policy of '{bucket.Name}' can never match. {part.Reason}"),
     ];
 
-    /// <summary>Returns the worst problem of any extent. A file that is still pending in the database is safe.</summary>
-    private static S3FindingBody? Judge(Bucket bucket, Entry entry, ConcurrentDictionary<ObjectId, BlobTrouble?> verdicts)
+    private S3VerifiedBody DescribeProgress() => new(Keys: 0, Findings: []) { ReadBytes = _content?.ReadBytes };
+
+    private async Task<bool> EndsSoonAsync(Task work)
+    {
+        await work.WaitAsync(ProgressPeriod, clock.Underlying).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return work.IsCompleted;
+    }
+
+    private async Task<S3VerifiedBody> CheckAsync(Bucket bucket, AuditPage page, CancellationToken cancellationToken)
+    {
+        List<AuditEntry> entries = page.Entries;
+        if (_content is not null)
+        {
+            await _content.ReadAsync(entries.SelectMany(static entry => entry.AllExtents).Select(static of => of.Id), cancellationToken);
+            // Reading can take hours, during which objects move or are deleted.
+            entries = await page.ReloadAsync();
+        }
+
+        // A read may have found damage in a blob that an earlier page has counted.
+        if (_content is not null || _verdicts.Count > MaxVerdicts)
+            _verdicts.Clear();
+        IEnumerable<BlobLocation> unseen = entries.SelectMany(static entry => entry.AllExtents)
+            .Select(static extent => extent.Location).OfType<BlobLocation>()
+            .DistinctBy(static blob => blob.Object).Where(blob => !_verdicts.ContainsKey(blob.Object));
+        ParallelOptions parallel = new() { MaxDegreeOfParallelism = BlobsAtOnce, CancellationToken = cancellationToken };
+        await Parallel.ForEachAsync(unseen, parallel, async (blob, stop) => _verdicts[blob.Object] = await audit.CheckAsync(blob, stop));
+        S3FindingBody[] findings = [.. entries.Select(entry => Judge(bucket, entry)).OfType<S3FindingBody>()];
+        return DescribeProgress() with { Keys = entries.Count, Findings = findings };
+    }
+
+    /// <summary>Returns the worst problem of any extent.</summary>
+    private S3FindingBody? Judge(Bucket bucket, AuditEntry entry)
     {
         S3FindingBody?[] findings =
         [
-            .. entry.Extents.Select(extent => Describe(extent, TroubleOf(extent))),
-            .. entry.Records.Select(file => TroubleOf(file) is { } trouble
+            .. entry.Extents.Select(extent => Describe(extent, FindTrouble(extent))),
+            .. entry.Records.Select(file => FindTrouble(file) is { } trouble
                 ? Describe(file, new BlobTrouble(IsLost: false, $"its lock's record: {trouble.Reason}"))
                 : null),
             Describe(extent: null, entry.LacksRecord ? NoRecord : null),
         ];
         return findings.OfType<S3FindingBody>().MaxBy(static finding => finding.IsLost);
 
-        BlobTrouble? TroubleOf(Extent? extent) => extent is null ? NoExtent : extent.Location is { } blob ? verdicts[blob.Object] : null;
-
         S3FindingBody? Describe(Extent? extent, BlobTrouble? trouble) => trouble is null ? null : new(
             bucket.Name, entry.Key, entry.Upload, trouble.IsLost, extent?.Location?.Blob.ToString(), trouble.Reason, entry.Version);
     }
 
-    private async IAsyncEnumerable<List<Entry>> ReadPagesAsync(Bucket bucket)
+    /// <summary>
+    /// A file that is still pending in the database is safe. A failed read alone does not make a key lost, because its cause may pass.
+    /// </summary>
+    private BlobTrouble? FindTrouble(Extent? extent) => extent switch
     {
-        KeyRange all = new(bucket, prefix: "", delimiter: "");
-        VersionPosition position = VersionPosition.Start;
-        while (await catalog.QueryAsync(db => all.ScanVersionsAsync(db, position, KeysPerPage)) is [.., var last] versions)
-        {
-            yield return await catalog.ReadAsync(db => ReadVersionsAsync(db, versions));
-            position = VersionPosition.After(last);
-        }
-
-        (string key, string token) = ("", "");
-        while (await catalog.ReadAsync(db => ReadUploadsAsync(db, bucket, key, token)) is [.., var last] uploads)
-        {
-            yield return uploads;
-            (key, token) = (last.Key, last.Upload!);
-        }
-    }
-
-    private static async Task<List<Entry>> ReadVersionsAsync(SqlSession db, List<ObjectSummary> page)
-    {
-        long[] ids = [.. page.Where(static version => !version.IsMarker).Select(static version => version.Id)];
-        List<StoredObject> objects = [.. (await db.FindVersionsAsync(ids)).OrderBy(stored => Array.IndexOf(ids, stored.Summary.Id))];
-        Dictionary<long, Extent> extents = await FindExtentsAsync(db, objects.SelectMany(static stored => stored.Segments));
-        ILookup<long, LockRow> locks = (await db.FindLocksAsync(ids)).ToLookup(static row => row.Id);
-        var records = (await db.FindExtentsAsync(locks.SelectMany(static rows => rows.First().Records)))
-            .ToDictionary(static file => file.Id);
-        return objects.ConvertAll(stored => new Entry(
-            stored.Summary.Key, stored.Summary.Version, Upload: null, Select(extents, stored.Segments))
-        {
-            Records = [.. locks[stored.Summary.Id].SelectMany(static row => row.Records).Select(records.GetValueOrDefault)],
-            LacksRecord = locks[stored.Summary.Id].Any(row => row.Pending <= db.Now - LockTable.RequestTime),
-        });
-    }
-
-    private static async Task<List<Entry>> ReadUploadsAsync(SqlSession db, Bucket bucket, string key, string token)
-    {
-        List<Entry> entries = [];
-        foreach (MultipartUpload upload in
-            await new KeyRange(bucket, prefix: "", delimiter: "").ListUploadsAsync(db, key, token, limit: 20))
-        {
-            Segment[] segments = [.. (await db.ListPartsAsync(upload.Id)).SelectMany(static uploaded => uploaded.Part.Segments)];
-            entries.Add(new Entry(upload.Key, Version: null, upload.Token, Select(await FindExtentsAsync(db, segments), segments)));
-        }
-
-        return entries;
-    }
-
-    private static async Task<Dictionary<long, Extent>> FindExtentsAsync(SqlSession db, IEnumerable<Segment> segments) =>
-        (await db.FindExtentsAsync(segments.Select(static segment => segment.Extent))).ToDictionary(static extent => extent.Id);
-
-    private static Extent?[] Select(Dictionary<long, Extent> extents, IEnumerable<Segment> segments) =>
-        [.. segments.Select(segment => extents.GetValueOrDefault(segment.Extent))];
+        null => NoExtent,
+        { Location: null } => null,
+        _ when _verdicts[extent.Location.Object] is { IsLost: true } lost => lost,
+        _ when _content?.FindFailure(extent.Id) is { } failure => new BlobTrouble(IsLost: false, $"it could not be read: {failure}"),
+        _ => _verdicts[extent.Location.Object],
+    };
 }

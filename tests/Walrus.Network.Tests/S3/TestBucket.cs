@@ -154,9 +154,10 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
             .Order()];
 
     /// <summary>Returns the keys that <c>walrus s3 verify</c> reports, each followed by "lost" or "at risk".</summary>
-    internal async Task<string[]> VerifyAsync()
+    internal async Task<string[]> VerifyAsync(bool reads = false)
     {
-        string[] lines = (await GetAsync("/_walrus/verify")).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Reply reply = await GetAsync(reads ? "/_walrus/verify?read-rate=1000000000" : "/_walrus/verify");
+        string[] lines = reply.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         S3VerifiedBody[] pages = [.. lines.Select(static line => JsonSerializer.Deserialize(line, S3Json.Default.S3VerifiedBody)!)];
         Assert.True(pages[^1].IsComplete);
         return [.. pages.SelectMany(static page => page.Findings).Select(

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Reading;
 using Walrus.Client.S3;
 using Walrus.Client.Text;
@@ -17,8 +18,8 @@ namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>The endpoints for <c>walrus s3</c> and the dashboard. Requests are signed like any other, and responses are JSON.</summary>
 internal sealed class ManagementEndpoints(
-    CatalogDatabase catalog, AccessKeys keys, BlobAccount account, CatalogSnapshots snapshots, Verifier verifier, ContentReader reader,
-    BackupHolds holds, RestoreCheck restoreCheck, NetworkClock clock)
+    CatalogDatabase catalog, AccessKeys keys, BlobAccount account, CatalogSnapshots snapshots, ContentReader reader,
+    BackupHolds holds, RestoreCheck restoreCheck, NetworkClock clock, IServiceProvider services)
 {
     /// <summary>The first path segment of these endpoints. It is not a valid bucket name.</summary>
     public const string Prefix = "_walrus";
@@ -177,8 +178,10 @@ internal sealed class ManagementEndpoints(
     /// </summary>
     public async Task VerifyAsync(S3Request request)
     {
+        long? readRate = request.Number("read-rate", min: S3VerifiedBody.MinReadRate, max: long.MaxValue);
+        Verifier verifier = services.GetRequiredService<Verifier>();
         request.Response.ContentType = "application/x-ndjson";
-        await foreach (S3VerifiedBody page in verifier.VerifyAsync(request.Parameter("bucket"), request.Aborted))
+        await foreach (S3VerifiedBody page in verifier.VerifyAsync(request.Parameter("bucket"), readRate, request.Aborted))
             await WriteAsync(page);
         await WriteAsync(new S3VerifiedBody(Keys: 0, Findings: [], IsComplete: true));
 

@@ -70,6 +70,10 @@ public sealed class S3ServerTests : IDisposable
     private async Task VerifyAsync(ServerProcessHandle server)
     {
         Assert.Matches(@"^keys +3\nlost +0\nat risk +0\n$", (await RunAsync("verify")).Out);
+        CliRun read = await RunAsync("verify --read --rate 1GiB");
+        Assert.Matches(@"^keys +3\nlost +0\nat risk +0\nread +[1-9].*B\n$", read.Out);
+        Assert.StartsWith("Read 0 ", read.Error, StringComparison.Ordinal);
+        Assert.Equal((2, 2), ((await RunAsync("verify --rate 1GiB")).ExitCode, (await RunAsync("verify --read --rate 1")).ExitCode));
         (await RunAsync("verify --bucket unknown")).AssertFails(1, "NoSuchBucket: ");
 
         (await server.Gateway.PostAsync("/dev/v1/nodes/0/stop", content: null)).EnsureSuccessStatusCode();

@@ -1,0 +1,58 @@
+using Walrus.Client.Reading;
+using Walrus.Core;
+using Walrus.Http;
+using Walrus.S3.Catalog;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Content;
+
+/// <summary>
+/// Reads extents from the network for one audit, and verifies them against their blob ids. The nodes notice any damage that the reads meet.
+/// </summary>
+internal sealed class ContentCheck(CatalogDatabase catalog, ContentReader reader, TimeProvider time, long bytesPerSecond)
+{
+    private const int MaxResults = 100_000;
+
+    // The value is the cause of the failure, or null if the extent was read. Copies of an object share its extents.
+    private readonly Dictionary<long, string?> _results = [];
+    private long _readBytes;
+
+    /// <summary>The total size of the extents that have been tried so far.</summary>
+    public long ReadBytes => Volatile.Read(ref _readBytes);
+
+    /// <summary>Returns the reason why an extent of the last call could not be read, or null.</summary>
+    public string? FindFailure(long extent) => _results.GetValueOrDefault(extent);
+
+    /// <summary>Reads one extent at a time, and rests after each to keep the rate.</summary>
+    public async Task ReadAsync(IEnumerable<long> extents, CancellationToken cancellationToken)
+    {
+        if (_results.Count > MaxResults)
+            _results.Clear();
+        foreach (long id in extents.Where(id => !_results.ContainsKey(id)))
+        {
+            // The extent may have moved, or been deleted, while earlier ones were read.
+            if (await catalog.QueryAsync(db => db.FindExtentsAsync([id])) is not [{ Location: not null } extent])
+                continue;
+
+            long started = time.GetTimestamp();
+            _results[id] = await TryReadAsync(extent, cancellationToken);
+            TimeSpan rest = TimeSpan.FromSeconds((double)extent.Length / bytesPerSecond) - time.GetElapsedTime(started);
+            Task resting = rest > TimeSpan.Zero ? Task.Delay(rest, time, cancellationToken) : Task.CompletedTask;
+            Interlocked.Add(ref _readBytes, extent.Length);
+            await resting;
+        }
+    }
+
+    private async Task<string?> TryReadAsync(Extent extent, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await reader.CopyStoredAsync(extent, new ByteRange(0, extent.Length), static _ => ValueTask.CompletedTask, cancellationToken);
+            return null;
+        }
+        catch (Exception failure) when (failure is BlobUnavailableException or RefusalException or ProtocolException)
+        {
+            return failure.Message;
+        }
+    }
+}

@@ -1,0 +1,101 @@
+using System.Collections.Concurrent;
+using Walrus.Client.Committees;
+using Walrus.Client.StorageNodes;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Grains.Epochs;
+
+namespace Walrus.S3.Content;
+
+/// <summary>
+/// Counts the slivers of blobs for one audit. A node answers from its index, so it omits the damage that a read or a scrub has found.
+/// </summary>
+internal sealed class SliverCensus(BlobAccount account, ReadingCommittees committees, StorageNodeClients nodes)
+{
+    // A node that has failed once is not queried again, because each request would wait for the same timeout.
+    private readonly ConcurrentDictionary<ObjectId, bool> _unreachable = [];
+
+    /// <summary>Returns the problem if the nodes lack too many slivers of a blob. Otherwise returns null.</summary>
+    public async Task<BlobTrouble?> CheckAsync(BlobId blob, CancellationToken cancellationToken)
+    {
+        Subject subject = new(blob, committees.For(blob), account.IsCompact(blob));
+        CommitteeSnapshot committee = subject.Committee;
+        SliverInventory?[] answers = await ListAsync(subject, committee.Members, cancellationToken);
+        int shards = committee.Parameters.Shards, held = 0;
+        List<SliverPairIndex> unknown = [];
+        foreach ((CommitteeMember member, SliverInventory? answer) in committee.Members.Zip(answers))
+        {
+            if (answer is null)
+                unknown.AddRange(committee.PairsOf(member, blob));
+            else
+                held += committee.PairsOf(member, blob).Count(pair => subject.Axes.All(axis => answer.Contains(pair, axis)));
+        }
+
+        // A compact blob needs about a quorum just to be read, so every missing column puts it at risk.
+        if (subject.IsCompact ? held == shards : ShardWeights.IsQuorum(held, shards))
+            return null;
+
+        bool isLost = !subject.MayBeReadable(answers, unknown)
+            && !subject.MayBeReadable([.. answers, .. await ListAsync(subject, subject.FormerHolders, cancellationToken)], unknown);
+        string silent = unknown.Count > 0 ? $", and {unknown.Count} do not respond" : "";
+        return new BlobTrouble(isLost, $"only {held} of {shards} shards have the blob{silent}");
+    }
+
+    private Task<SliverInventory?[]> ListAsync(Subject subject, IEnumerable<CommitteeMember> members, CancellationToken stop) =>
+        Task.WhenAll(members.Select(member => TryListAsync(subject, member, stop)));
+
+    /// <summary>Returns null if the node does not respond.</summary>
+    private async Task<SliverInventory?> TryListAsync(Subject subject, CommitteeMember member, CancellationToken cancellationToken)
+    {
+        if (_unreachable.ContainsKey(member.NodeId))
+            return null;
+
+        try
+        {
+            return await nodes.For(member).Bundles.TryListAsync(subject.Blob, subject.Committee.Parameters.Shards, cancellationToken)
+                ?? await AskForEachSliverAsync(subject, member, cancellationToken);
+        }
+        catch (StorageNodeException failure)
+        {
+            if (failure is NodeUnreachableException)
+                _unreachable[member.NodeId] = true;
+            return null;
+        }
+    }
+
+    private async Task<SliverInventory> AskForEachSliverAsync(Subject subject, CommitteeMember member, CancellationToken cancellationToken)
+    {
+        SliverInventory inventory = new(subject.Committee.Parameters.Shards);
+        foreach (SliverPairIndex pair in subject.Committee.PairsOf(member, subject.Blob))
+        {
+            foreach (Axis axis in subject.Axes)
+            {
+                if (await nodes.For(member).GetSliverStatusAsync(subject.Blob, pair, axis, cancellationToken) == StoredStatus.Stored)
+                    inventory.Add(pair, axis);
+            }
+        }
+
+        return inventory;
+    }
+
+    private sealed record Subject(BlobId Blob, CommitteeSnapshot Committee, bool IsCompact)
+    {
+        /// <summary>The columns of a compact blob are its primary slivers, and it has no others.</summary>
+        public Axis[] Axes { get; } = IsCompact ? [Axis.Primary] : [Axis.Primary, Axis.Secondary];
+
+        /// <summary>The nodes outside the committee that a read also asks.</summary>
+        public IEnumerable<CommitteeMember> FormerHolders =>
+            (Committee.Fallback?.Members ?? []).Concat(IsCompact ? Committee.FormerMembers : [])
+            .DistinctBy(static node => node.NodeId).Where(node => Committee.Find(node.NodeId) is null);
+
+        /// <summary>Returns whether the slivers of one axis would be enough for a read if the unknown pairs turned out to exist.</summary>
+        public bool MayBeReadable(SliverInventory?[] answers, List<SliverPairIndex> unknown)
+        {
+            RedStuffParameters parameters = Committee.Parameters;
+            return Axes.Any(axis =>
+                Enumerable.Range(0, parameters.Shards).Select(static pair => new SliverPairIndex((ushort)pair))
+                    .Where(pair => answers.Any(answer => answer?.Contains(pair, axis) == true)).Union(unknown).Count()
+                >= (axis == Axis.Primary && !IsCompact ? parameters.PrimarySymbols : parameters.SecondarySymbols));
+        }
+    }
+}
