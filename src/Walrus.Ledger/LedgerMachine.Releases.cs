@@ -25,9 +25,12 @@ public sealed partial class LedgerMachine
     internal bool HasAdopted(Feature feature) =>
         IsActive(feature) || ScheduledChanges.Any(adopted => adopted.Change == new GovernedChange.Activate(feature));
 
-    /// <summary>Returns the features that this network would have if it were new, and that it has not adopted.</summary>
+    /// <summary>
+    /// Returns the features that this network would have if it were new, and that it has not adopted. The ledger recognizes a production
+    /// network by <see cref="Feature.OpenNetwork"/>.
+    /// </summary>
     internal IReadOnlyList<Feature> MissingRules() =>
-        [.. Features.NewRulesFor(_state.OrdersByCommittee).Where(feature => !HasAdopted(feature))];
+        [.. Features.NewRulesFor(_state.OrdersByCommittee, HasAdopted(Feature.OpenNetwork)).Where(feature => !HasAdopted(feature))];
 
     /// <summary>Returns the open proposal for a feature that has the most nodes in favor, or null if there is none.</summary>
     internal Proposal? FindProposal(Feature feature) => Proposals()

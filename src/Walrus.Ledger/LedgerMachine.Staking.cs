@@ -24,6 +24,11 @@ public sealed partial class LedgerMachine
         where ExpectedBalance(node, ActiveSetRules.Horizon(_state)) > 0
         select FindNode(node)!;
 
+    /// <summary>Returns the absent or failing members that keep their shards, ordered by id (control plane 4.11).</summary>
+    internal IReadOnlyList<KeptNode> KeptNodes() => KeepingRules.FindKept(_state, ActiveSetRules.Candidates(_state));
+
+    internal bool IsKept(ObjectId node) => ActiveSetRules.IsBarred(_state, node) && KeptNodes().Any(kept => kept.Node == node);
+
     /// <summary>The time in milliseconds at which an overdue sync may be forced to end, or null if this epoch's sync has ended.</summary>
     public ulong? SyncTimeoutMs => _state.Epochs.Value.Phase.Kind == EpochPhaseKind.ChangeSync
         ? EpochChange.SyncTimeoutMs(_state)

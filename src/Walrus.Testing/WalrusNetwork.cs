@@ -79,7 +79,8 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
                 Gateways = options.Operators,
                 OrdersByCommittee = options is { Operators: > 1, StartsWithOneOrderer: false },
                 Development = true,
-                OpenNetwork = options.OpenNetwork,
+                OpenNetwork = options.OpenNetwork || options.KeepsShards,
+                KeepsShards = options.KeepsShards,
                 WithoutNewRules = options.WithoutNewRules,
             },
             _keys);

@@ -44,6 +44,9 @@ public sealed record WalrusNetworkOptions
     /// </summary>
     public bool OpenNetwork { get; init; }
 
+    /// <summary>Whether the network has all rules of a production network, which are <c>OpenNetwork</c> and <c>KeptShards</c>.</summary>
+    internal bool KeepsShards { get; init; }
+
     /// <summary>
     /// Whether to omit the rules of release 1.2, to simulate a network that an earlier release created. Only tests set this.
     /// </summary>

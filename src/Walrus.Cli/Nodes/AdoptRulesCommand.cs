@@ -29,25 +29,41 @@ internal static class AdoptRulesCommand
             NodeOperator owner = await NodeOperator.OpenAsync(gateway, parsed.GetValue(keys), console, cancellationToken);
             ShardMarket market = await owner.ReadMarketAsync(cancellationToken);
             List<Tally> tallies = [];
-
-            // The vote for gradual expiry can end an overdue epoch, which closes all proposals.
-            foreach (Feature feature in Features.NewRules.OrderBy(static feature => feature == Feature.GradualExpiry))
-            {
-                // The rules of an earlier release can be adopted before all members run this one.
-                GovernedChange change = new GovernedChange.Activate(feature);
-                if (tallies.Count > 0 && SetParameterCommand.ExplainLagging(market.Body, change) is { } reason)
-                {
-                    console.Error.WriteLine($"Adopting the remaining rules {reason}");
-                    break;
-                }
-
-                SetParameterCommand.RequireAgreement(market.Body, change);
-                if (market.Body.FindMissing(feature.ToString()) is { } missing)
-                    tallies.Add(await VoteAsync(owner, market, missing, cancellationToken));
-            }
-
+            foreach (MissingRuleBody missing in ListAdoptable(market.Body, console))
+                tallies.Add(await VoteAsync(owner, market, missing, cancellationToken));
             return (IReport)new Report(output => WriteText(output, tallies), json => WriteJson(json, tallies));
         });
+    }
+
+    /// <summary>
+    /// Lists the missing rules that all members support. The rules of an earlier release can be adopted before all members run this one.
+    /// </summary>
+    /// <exception cref="CommandFailedException">The only missing rules wait for a member's upgrade.</exception>
+    private static MissingRuleBody[] ListAdoptable(StakingBody network, CommandConsole console)
+    {
+        GovernedChange.Activate[] changes =
+        [
+            .. from feature in Features.NewRules
+               where feature != Feature.KeptShards || network.IsOpenNetwork == true || network.FindMissing(feature.ToString()) is not null
+               select new GovernedChange.Activate(feature),
+        ];
+
+        // The vote for gradual expiry comes last, because it can end an overdue epoch, which closes all proposals.
+        MissingRuleBody[] adoptable =
+        [
+            .. changes.Where(change => !IsWaiting(change))
+                .OrderBy(static change => change.Feature == Feature.GradualExpiry)
+                .Select(change => network.FindMissing(change.Feature.ToString()))
+                .OfType<MissingRuleBody>(),
+        ];
+        if (changes.FirstOrDefault(IsWaiting) is not { } waiting)
+            return adoptable;
+        if (adoptable is [])
+            SetParameterCommand.RequireAgreement(network, waiting);
+        console.Error.WriteLine($"Adopting the remaining rules {SetParameterCommand.ExplainLagging(network, waiting)}");
+        return adoptable;
+
+        bool IsWaiting(GovernedChange.Activate change) => SetParameterCommand.ExplainLagging(network, change) is not null;
     }
 
     private static async Task<Tally> VoteAsync(

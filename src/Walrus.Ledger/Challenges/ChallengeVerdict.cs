@@ -43,7 +43,8 @@ internal sealed record ChallengeVerdict(bool Applies, ImmutableArray<MemberVerdi
     public static int CountPaid(LedgerState state, ChallengeVerdict? verdict, int position)
     {
         CommitteeMember member = state.Epochs.Value.Current.Members[position];
-        if (RepairRules.IsDeclared(state, member.Node, state.Now))
+        bool isFailing = verdict is not null && verdict.IsFailing(verdict.Members[position]);
+        if (RepairRules.IsDeclared(state, member.Node, state.Now) || KeepingRules.IsUnpaid(state, member.Node, isFailing))
             return 0;
         return verdict is { Applies: true } ? verdict.Members[position].Proven : member.Weight;
     }

@@ -41,7 +41,7 @@ internal static class ActiveSetRules
         return outsiders.Take(ActiveSet.MaxSize).Aggregate(state.ActiveSet.Value, static (set, entry) => set.With(entry.Node, entry.Stake));
     }
 
-    // Checks whether a node is excluded from selection. Two failed storage challenges in a row exclude it from one selection.
-    private static bool IsBarred(LedgerState state, ObjectId node) =>
+    /// <summary>Whether a node is excluded from selection. Two failed storage challenges in a row exclude it from one selection.</summary>
+    public static bool IsBarred(LedgerState state, ObjectId node) =>
         state.Challenge.Value.Suspended.Contains(node) || state.Attendance.Value.Absent.Contains(node);
 }

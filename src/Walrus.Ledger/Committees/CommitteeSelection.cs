@@ -16,10 +16,11 @@ internal static class CommitteeSelection
     {
         ActiveSet candidates = ActiveSetRules.Candidates(state);
         ulong[] stakes = [.. candidates.Entries.Select(static entry => entry.Stake)];
+        List<ShardTarget> targets =
+            [.. KeepingRules.FindKept(state, candidates).Select(static kept => new ShardTarget(kept.Node, kept.Shards))];
         int[] counts = state.IsActive(Feature.OpenNetwork)
-            ? Apportionment.ApportionWithoutCap(stakes, state.Rules.Shards)
+            ? Apportionment.ApportionWithoutCap(stakes, state.Rules.Shards - targets.Sum(static kept => kept.Count))
             : Apportionment.Apportion(stakes, state.Rules.Shards);
-        List<ShardTarget> targets = [];
         for (int i = 0; i < counts.Length; i++)
         {
             if (counts[i] > 0)

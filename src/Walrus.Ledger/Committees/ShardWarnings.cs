@@ -1,5 +1,6 @@
 using Walrus.Core.Parameters;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Releases;
 
 namespace Walrus.Ledger.Committees;
 
@@ -23,16 +24,30 @@ internal static class ShardWarnings
         if (!machine.IsActive(Feature.OpenNetwork))
             return [];
         Committee planned = machine.ForecastCommittee();
-        string[] absent = [.. from node in machine.AbsentNodes() where !node.IsRetired select node.Name];
+        string[] absent = [.. from node in machine.AbsentNodes() where !node.IsRetired && !machine.IsKept(node.Id) select node.Name];
         bool couldTolerate = planned.Members.Count + absent.Length >= LeastTolerantCommittee;
         string?[] warnings =
         [
             absent.Length == 0 ? null : $"Absent, and left out of the next committees until they run again: {List(absent)}.",
+            .. machine.KeptNodes().Select(kept => Describe(machine, kept)),
             couldTolerate ? FindThird(machine, planned) : null,
             FindRounding(machine.Genesis.Shards, planned.Members.Count),
+            RecommendKeeping(machine),
         ];
         return [.. warnings.OfType<string>()];
     }
+
+    private static string Describe(LedgerMachine machine, KeptNode kept)
+    {
+        string obstacle = kept.Reason == KeepReason.NoRoom ? "lacks room for more" : "would get a third of all shards";
+        return $"{machine.FindNode(kept.Node)!.Name} is absent or failing, but keeps its shards, unpaid, because "
+            + $"{machine.FindNode(kept.Receiver)!.Name} {obstacle}. Repair it, or add a node.";
+    }
+
+    private static string? RecommendKeeping(LedgerMachine machine) =>
+        machine.MissingRules().Contains(Feature.KeptShards) && machine.LaggingMembers(Release.Introducing(Feature.KeptShards)) is []
+            ? "The shards of a dead node would move even if they fill the other nodes. Run `walrus node adopt-rules --keys DIR`."
+            : null;
 
     private static string? FindRounding(int shards, int nodes) => shards < LeastShardsPerNode * nodes
         ? $"{nodes} nodes share {shards} shards, fewer than {LeastShardsPerNode} each. "

@@ -65,7 +65,11 @@ public static class NetworkFounder
         if (plan.OpenNetwork || !plan.Development)
             genesis = genesis.With(Feature.OpenNetwork);
         if (!plan.WithoutNewRules)
-            genesis = genesis.WithNewRules().WithNodesPerDisk(plan.Epoch < MinEpochOnHardDisks ? 1 : plan.NodesPerDisk);
+        {
+            genesis = genesis.WithNewRules(isProduction: plan.KeepsShards || !plan.Development)
+                .WithNodesPerDisk(plan.Epoch < MinEpochOnHardDisks ? 1 : plan.NodesPerDisk);
+        }
+
         return genesis with
         {
             ChallengeChainEnd = plan.OrdersByCommittee ? default : ChallengeChain.Of(opener, plan.Name).End,

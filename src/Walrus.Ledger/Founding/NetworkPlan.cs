@@ -39,6 +39,9 @@ public sealed record NetworkPlan
     /// <summary>Whether a development network starts with <c>Feature.OpenNetwork</c>. Other networks always do.</summary>
     internal bool OpenNetwork { get; init; }
 
+    /// <summary>Whether a development network starts with <c>Feature.KeptShards</c>, as a production network does.</summary>
+    internal bool KeepsShards { get; init; }
+
     /// <summary>
     /// Whether to omit the rules of release 1.2, to simulate a network that an earlier release created. Only tests set this.
     /// </summary>

@@ -53,6 +53,12 @@ public enum Feature : ushort
 
     /// <summary>Applies a rise in capacity as soon as a quorum has voted for it. A fall still waits for the next committee.</summary>
     ImmediateCapacity = 10,
+
+    /// <summary>
+    /// Lets an absent or failing member keep its shards, unpaid, while the others lack room for them or one would get a third of all
+    /// shards. It has no effect without <see cref="OpenNetwork"/>, or if the committee orders the ledger.
+    /// </summary>
+    KeptShards = 11,
 }
 
 /// <summary>The list of all known features.</summary>
@@ -64,6 +70,7 @@ public static class Features
         Feature.DeniedBlobsEnd, Feature.ShortChallenges, Feature.OpenNetwork,
         Feature.AssuredRenewals, Feature.SizedChallenges, Feature.DeclaredRepairs,
         Feature.CompactBlobs, Feature.GradualExpiry, Feature.BoundedAttributes, Feature.ImmediateCapacity,
+        Feature.KeptShards,
     ];
 
     /// <summary>The features since release 1.2. New networks start with them, and an older network adopts them together.</summary>
@@ -74,8 +81,12 @@ public static class Features
 
     /// <summary>
     /// Returns the new rules that suit a network. Independent operators vote for compact blobs separately, because one absent member
-    /// prevents every compact store.
+    /// prevents every compact store. Absent members must not keep their seats in a committee that orders, nor in a development network.
     /// </summary>
-    internal static IEnumerable<Feature> NewRulesFor(bool ordersByCommittee) =>
-        NewRules.Where(feature => !ordersByCommittee || feature != Feature.CompactBlobs);
+    internal static IEnumerable<Feature> NewRulesFor(bool ordersByCommittee, bool isProduction) => NewRules.Where(feature => feature switch
+    {
+        Feature.CompactBlobs => !ordersByCommittee,
+        Feature.KeptShards => isProduction && !ordersByCommittee,
+        _ => true,
+    });
 }

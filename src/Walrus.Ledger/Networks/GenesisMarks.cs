@@ -32,11 +32,11 @@ internal static class GenesisMarks
         return genesis.WithMark([.. FeaturePrefix, .. number]);
     }
 
-    /// <summary>Returns a copy of the genesis with the features of a new network, which depend on who orders its ledger.</summary>
-    public static Genesis WithNewRules(this Genesis genesis)
+    /// <summary>Returns a copy of the genesis with the features of a new network, which depend on its purpose and its orderer.</summary>
+    public static Genesis WithNewRules(this Genesis genesis, bool isProduction = false)
     {
         bool ordersByCommittee = genesis.Parameters.Contains(new GenesisParameter(GovernedParameter.CommitteeOrdering, 1));
-        return Features.NewRulesFor(ordersByCommittee).Aggregate(genesis, With);
+        return Features.NewRulesFor(ordersByCommittee, isProduction).Aggregate(genesis, With);
     }
 
     /// <summary>

@@ -34,7 +34,8 @@ internal readonly record struct Release(ushort Major, ushort Minor) : IComparabl
         <= Feature.ShortChallenges => First,
         Feature.OpenNetwork => OfOpenNetwork,
         <= Feature.DeclaredRepairs => new Release(1, 2),
-        _ => new Release(1, 3),
+        <= Feature.ImmediateCapacity => new Release(1, 3),
+        _ => new Release(1, 4),
     };
 
     public static Release StatedIn(NodeProfile profile) => Parse(profile.Metadata.Extra.Find(ProfileKey));

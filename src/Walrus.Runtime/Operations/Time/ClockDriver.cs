@@ -167,7 +167,8 @@ public sealed class ClockDriver(
             await Task.WhenAny(moved, patience);
 
         static bool AwaitsMember(LedgerMachine machine) => machine.State.IsActive(Feature.OpenNetwork)
-            && machine.CurrentCommittee.Members.Any(member => machine.FindNode(member.Node)!.LastSyncDone < machine.Epoch);
+            && machine.CurrentCommittee.Members.Any(
+                member => machine.FindNode(member.Node)!.LastSyncDone < machine.Epoch && !machine.IsKept(member.Node));
     }
 
     private async Task WaitForVoteAsync(ulong instantMs, CancellationToken cancellationToken)

@@ -61,6 +61,13 @@ public sealed class OpenNetworkTests
         await StateAsync(network, "1.3", 0, 1, 2, 3);
         Assert.Contains("CompactBlobs: 40 of 40 shards", (await AdoptAsync(all)).Out, StringComparison.Ordinal);
         await network.Clock.AdvanceEpochsAsync(2, Cancel);
+        Assert.True(network.Ledger.Read(static machine => machine.IsActive(Feature.GradualExpiry)));
+        (await AdoptAsync(all)).AssertFails(1, "needs release 1.4 on every member");
+
+        await StateAsync(network, "1.4", 0, 1, 2, 3);
+        Assert.Contains("Run `walrus node adopt-rules", (await live.RunAsync("status")).Out, StringComparison.Ordinal);
+        Assert.Contains("KeptShards: 40 of 40 shards", (await AdoptAsync(all)).Out, StringComparison.Ordinal);
+        await network.Clock.AdvanceEpochsAsync(2, Cancel);
         Assert.True(network.Ledger.Read(static machine => Features.NewRules.All(machine.IsActive)));
         Assert.Contains("already", (await AdoptAsync(all)).Out, StringComparison.Ordinal);
 

@@ -42,10 +42,11 @@ public sealed class NodeStatementTests
     [Fact]
     public async Task An_older_development_network_adopts_the_new_rules_automatically()
     {
-        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { StatesReleases = true });
-        await Until("all nodes have stated", () => network.Ledger.Read(static machine => machine.LaggingMembers().Count == 0));
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { StatesReleases = true, OpenNetwork = true });
+        await Until("all nodes have stated", () => network.Ledger.Read(static machine => machine.LaggingMembers(Release.Current) is []));
         await network.Clock.AdvanceEpochsAsync(2, Cancel);
-        Assert.True(network.Ledger.Read(static machine => Features.NewRules.All(machine.IsActive)));
+        Feature[] active = network.Ledger.Read(static machine => Features.NewRules.Where(machine.IsActive).ToArray());
+        Assert.Equal([Feature.KeptShards], Features.NewRules.Except(active));
     }
 
     [Fact]

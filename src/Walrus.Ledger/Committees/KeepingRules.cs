@@ -1,0 +1,114 @@
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Ledger.Accounting;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.State;
+
+namespace Walrus.Ledger.Committees;
+
+/// <summary>The reason why the shards of an excluded member do not move.</summary>
+internal enum KeepReason
+{
+    /// <summary>A node lacks room for the shards that it would get.</summary>
+    NoRoom,
+
+    /// <summary>A node would hold a third of all shards.</summary>
+    Third,
+}
+
+/// <summary>A member that is excluded from selection, but keeps its seat.</summary>
+/// <param name="Shards">The number of shards that it keeps.</param>
+/// <param name="Receiver">The node to which <paramref name="Reason"/> applies.</param>
+internal sealed record KeptNode(ObjectId Node, int Shards, KeepReason Reason, ObjectId Receiver);
+
+/// <summary>Lets an absent or failing member keep its shards, unpaid, while moving them would do harm (control plane 4.11).</summary>
+internal static class KeepingRules
+{
+    public static bool Apply(LedgerState state) =>
+        state.IsActive(Feature.KeptShards) && state.IsActive(Feature.OpenNetwork) && !state.OrdersByCommittee;
+
+    /// <summary>
+    /// Returns the members that a selection would keep now. They are judged one after another, so that two moves never count on the same
+    /// room.
+    /// </summary>
+    public static IReadOnlyList<KeptNode> FindKept(LedgerState state, ActiveSet candidates)
+    {
+        if (!Apply(state) || candidates.Entries.IsEmpty)
+            return [];
+        Committee seated = state.Epochs.Value.Next ?? state.Epochs.Value.Current;
+        ShardTarget[] excluded = ListExcluded(state, seated, candidates);
+        int heldBack = excluded.Sum(static member => member.Count);
+        List<KeptNode> kept = [];
+        foreach (ShardTarget member in excluded)
+        {
+            int[] before = Divide(candidates.Entries, state.Rules.Shards - heldBack);
+            int[] after = Divide(candidates.Entries, state.Rules.Shards - heldBack + member.Count);
+            IEnumerable<ShardTarget> receivers = candidates.Entries
+                .Select((entry, i) => new ShardTarget(entry.Node, after[i]))
+                .Where((target, i) => target.Count > Math.Max(before[i], seated.Find(target.Node)?.Weight ?? 0));
+            if (FindObstacle(state, member, receivers) is { } obstacle)
+                kept.Add(obstacle);
+            else
+                heldBack -= member.Count;
+        }
+
+        return kept;
+    }
+
+    /// <summary>Whether a member forfeits the reward of the ending epoch, because it is absent or has failed twice in a row.</summary>
+    public static bool IsUnpaid(LedgerState state, ObjectId node, bool isFailing) =>
+        Apply(state) && (state.Attendance.Value.Absent.Contains(node) || (isFailing && state.Challenge.Value.Failing.Contains(node)));
+
+    /// <summary>
+    /// Lists the excluded members, ordered by id, with the shards that each may keep. Its stake must still earn them. One more is allowed,
+    /// because the others' rewards would otherwise win a tie and move a single shard.
+    /// </summary>
+    private static ShardTarget[] ListExcluded(LedgerState state, Committee seated, ActiveSet candidates)
+    {
+        Epoch horizon = ActiveSetRules.Horizon(state);
+        ActiveSetEntry[] excluded =
+        [
+            .. from member in seated.Members
+               where ActiveSetRules.IsBarred(state, member.Node)
+               select new ActiveSetEntry(member.Node, state.Pools.Find(member.Node)!.BalanceAt(horizon)),
+        ];
+        if (excluded is [])
+            return [];
+        return
+        [
+            .. excluded.Zip(Divide([.. excluded, .. candidates.Entries], state.Rules.Shards))
+                .Select(static pair => new ShardTarget(pair.First.Node, pair.Second))
+                .Where(static earned => earned.Count > 0)
+                .Select(earned => earned with { Count = Math.Min(seated.Find(earned.Node)!.Weight, earned.Count + 1) }),
+        ];
+    }
+
+    private static KeptNode? FindObstacle(LedgerState state, ShardTarget member, IEnumerable<ShardTarget> receivers)
+    {
+        int shards = state.Rules.Shards;
+        ulong needed = CapacityNeeded(state);
+        foreach ((ObjectId receiver, int count) in receivers)
+        {
+            if (!ShardWeights.IsQuorum(shards - count, shards))
+                return new KeptNode(member.Node, member.Count, KeepReason.Third, receiver);
+            if (WeightedVotes.WholeSystem(state.Nodes.Find(receiver)!.Votes.NodeCapacity, count, shards) < needed)
+                return new KeptNode(member.Node, member.Count, KeepReason.NoRoom, receiver);
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Returns the sold space plus a margin for uploads during the move. The margin is at most half of the unsold space, so that a new node
+    /// of the same size can replace a dead one in a nearly full network.
+    /// </summary>
+    private static ulong CapacityNeeded(LedgerState state)
+    {
+        ulong sold = state.System.Value.UsedCapacity;
+        ulong unsold = Math.Max(SpaceMarket.Capacity(state), sold) - sold;
+        return sold + Math.Min(sold / 8, unsold / 2);
+    }
+
+    private static int[] Divide(IEnumerable<ActiveSetEntry> entries, int shards) =>
+        Apportionment.ApportionWithoutCap([.. entries.Select(static entry => entry.Stake)], shards);
+}
