@@ -318,24 +318,29 @@ internal sealed class StoreWriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Appends payload-free records. If the disk is too full for a blob's deletion record, it erases the blob first to make room.
+    /// Appends payload-free records. If the disk is too full for a deletion record, it first erases data that the record deletes.
     /// </summary>
     private async ValueTask<int> AppendNotesAsync(List<LogEntry> notes)
     {
         int erased = 0;
-        try
+        while (true)
         {
-            return await AppendForCallerAsync(notes);
+            try
+            {
+                return erased + await AppendForCallerAsync(notes);
+            }
+            catch (StoreUnwritableException full) when (full.InnerException is { } cause && DiskFull.Is(cause))
+            {
+                int before = erased;
+                foreach (LogEntry note in notes.Where(static note => note.Kind == LogRecordKind.DeleteBlob))
+                    await Index.ReclaimAsync(async reclaim => erased += await reclaim.EraseBlobAsync(note.Key.Blob));
+                foreach (LogEntry note in notes.Where(static note => note.Kind == LogRecordKind.DeleteShard))
+                    await Index.ReclaimAsync(async reclaim => erased += await reclaim.EraseFromShardAsync(note.Key));
+                if (erased == before)
+                    throw;
+            }
+            await RemoveStaleHiddenAsync(notes);
         }
-        catch (StoreUnwritableException full) when (full.InnerException is { } cause && DiskFull.Is(cause))
-        {
-            foreach (LogEntry note in notes.Where(static note => note.Kind == LogRecordKind.DeleteBlob))
-                await Index.ReclaimAsync(async reclaim => erased += await reclaim.EraseBlobAsync(note.Key.Blob));
-            if (erased == 0)
-                throw;
-        }
-        await RemoveStaleHiddenAsync(notes);
-        return erased + await AppendForCallerAsync(notes);
     }
 
     /// <summary>Performs one commit for all waiting flushes. It syncs the log, frees deleted data and advances the durable point.</summary>

@@ -180,6 +180,38 @@ public sealed class EmbeddedStoreRewriteTests
         Assert.Equal(Bytes.Of("lives on").ToArray(), await Bytes.TakeAsync(store.ReadSliverAsync(Bytes.Key(2), Cancel)));
     }
 
+    [Fact]
+    public async Task Deleting_a_shard_frees_space_on_a_full_disk()
+    {
+        var disk = new MemoryDevice();
+        long size = long.MaxValue;
+        FaultyDevice device = new(disk, operation =>
+            operation.Kind == DeviceOperationKind.Write && size < long.MaxValue && AllocatedOf(disk) >= size
+                ? new(DeviceFaultKind.NoSpace)
+                : default);
+        SliverKey[] keys = [.. from blob in Enumerable.Range(1, 12) from shard in Enumerable.Range(0, 3) select ColumnOf(blob, shard)];
+        await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, null, cancellationToken: Cancel))
+        {
+            foreach (SliverKey[] bundle in keys.Chunk(3))
+                await store.PutTogetherAsync(bundle, static key => Bytes.Random(key.Shard.Value, 20_000));
+            await store.FlushAsync(Cancel);
+            size = AllocatedOf(disk);
+
+            Assert.Equal(12, await store.DeleteShardAsync(new ShardIndex(1), Cancel));
+            await store.FlushAsync(Cancel);
+            Assert.InRange(size - AllocatedOf(disk), 12 * 3 * 4096, 12 * 20_000);
+        }
+
+        await using EmbeddedSliverStore reopened = await EmbeddedSliverStore.OpenAsync(device, null, cancellationToken: Cancel);
+        foreach (SliverKey key in keys)
+        {
+            byte[]? expected = key.Shard.Value == 1 ? null : Bytes.Random(key.Shard.Value, 20_000);
+            Assert.Equal(expected, await Bytes.TakeAsync(reopened.ReadSliverAsync(key, Cancel)));
+        }
+
+        static SliverKey ColumnOf(int blob, int shard) => new(Bytes.Blob((byte)blob), new ShardIndex(shard), Axis.Primary);
+    }
+
     private static long AllocatedOf(MemoryDevice disk)
     {
         using IStorageFile segment = disk.Open(LogFormat.SegmentName(1), FileAccess.Read);

@@ -9,7 +9,7 @@ namespace Walrus.Storage.Slivers.Log;
 /// </summary>
 internal sealed class LogReclaim(SliverLog log, IndexContents contents)
 {
-    private const int PageSize = 16384;
+    private const int PageSize = 16384, SliversAtATime = 8;
 
     private static readonly ILookup<uint, Confirmation> NoGarbage = Array.Empty<Confirmation>().ToLookup(SegmentOf);
 
@@ -51,10 +51,30 @@ internal sealed class LogReclaim(SliverLog log, IndexContents contents)
 
     /// <summary>Erases the entries of a blob that is being deleted, when the disk has no room for the deletion record.</summary>
     /// <returns>The number of entries.</returns>
-    public async ValueTask<int> EraseBlobAsync(BlobId blob)
+    public ValueTask<int> EraseBlobAsync(BlobId blob) =>
+        EraseRowsAsync(blob, contents.Catalog.EntriesOf(blob), LogRecordKind.DeleteBlob, new EntryKey(blob, 0));
+
+    /// <summary>Erases some slivers of a shard that is being deleted, when the disk has no room for the deletion record.</summary>
+    /// <returns>The number of slivers, which is zero if none is left.</returns>
+    public async ValueTask<int> EraseFromShardAsync(EntryKey deletion)
     {
-        List<IndexRow> rows = contents.Catalog.EntriesOf(blob);
-        LogRecordHeader deletion = new(LogRecordKind.DeleteBlob, new EntryKey(blob, 0), 0, 0, log.End, default);
+        ShardIndex shard = new((ushort)deletion.Slot);
+        int erased = 0;
+        foreach (Axis axis in (Axis[])[Axis.Primary, Axis.Secondary])
+        {
+            foreach (SliverKey sliver in contents.Catalog.ListSlivers(shard, axis, after: null, SliversAtATime))
+            {
+                List<IndexRow> rows = contents.Catalog.EntriesOf(sliver.Blob).FindAll(row => row.Slot == EntryKey.SlotOf(shard, axis));
+                erased += await EraseRowsAsync(sliver.Blob, rows, LogRecordKind.DeleteShard, deletion);
+            }
+        }
+
+        return erased;
+    }
+
+    private async ValueTask<int> EraseRowsAsync(BlobId blob, List<IndexRow> rows, LogRecordKind kind, EntryKey key)
+    {
+        LogRecordHeader deletion = new(kind, key, 0, 0, log.End, default);
         List<LogRange> dead = [];
         foreach (Garbage garbage in IndexRow.ToGarbage(blob, rows, log.End))
             dead.AddRange((await _dead.ConfirmAsync(garbage, deletion)).Dead);
