@@ -3,6 +3,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Errors;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Queries;
 using Walrus.Ledger.Staking;
@@ -23,6 +24,14 @@ public sealed partial class LedgerMachine
         from node in _state.Attendance.Value.Absent
         where ExpectedBalance(node, ActiveSetRules.Horizon(_state)) > 0
         select FindNode(node)!;
+
+    /// <summary>Whether a node has stake, is not considered for selection, and would be as soon as its account asked.</summary>
+    internal bool CouldRejoin(ObjectId node) =>
+        !IsActive(Feature.OpenNetwork)
+        && _state.ActiveSet.Value is { Entries.Length: < Committees.ActiveSet.MaxSize } candidates
+        && !candidates.Contains(node)
+        && !ActiveSetRules.IsBarred(_state, node)
+        && ExpectedBalance(node, ActiveSetRules.Horizon(_state)) > 0;
 
     /// <summary>Returns the absent or failing members that keep their shards, ordered by id (control plane 4.11).</summary>
     internal IReadOnlyList<KeptNode> KeptNodes() => KeepingRules.FindKept(_state, ActiveSetRules.Candidates(_state));

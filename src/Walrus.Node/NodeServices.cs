@@ -30,7 +30,7 @@ internal static class NodeServices
         services.AddSingleton(CreateBudget).AddSingleton<CompactRecovery>().AddSingleton<ColumnRebuild>();
         services.AddSingleton(CreateRebuilder);
         services.AddSingleton<NodeHealers>();
-        services.AddSingleton<FormerOwners>();
+        services.AddSingleton<FormerOwners>().AddSingleton<NewOwners>().AddSingleton<ShardRelease>();
         services.AddSingleton<BundleTransfer>();
 
         services.AddSingleton(CreateChallengeMembers);

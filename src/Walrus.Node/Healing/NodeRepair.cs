@@ -58,6 +58,15 @@ internal sealed partial class NodeRepair(
     /// <summary>Whether the node holds everything that an attestation covers. Individual missed uploads are ignored.</summary>
     public bool IsComplete => _isKnown && _cursor.OwedUntil == 0;
 
+    /// <summary>
+    /// Whether the node has gained shards that its disk does not accept. The node must still have its earlier data, and most of its shards
+    /// must be earlier ones.
+    /// </summary>
+    public bool CannotTakeGainedShards => _cursor is { Incoming.IsEmpty: false } cursor
+        && 2 * cursor.Incoming.Count(cursor.Shards.Contains) < cursor.Shards.Count
+        && node.DiskFailure is not null
+        && HoldsHalfOfBlobs();
+
     /// <summary>The estimated remaining time at the repair's speed so far, or null if it is unknown.</summary>
     public TimeSpan? TimeLeft
     {
@@ -120,6 +129,9 @@ internal sealed partial class NodeRepair(
             Update(Assign);
             if (missedEpochs)
                 CoverAbsence(owes: true);
+            // A waiting repair may be able to finish without the shards that were lost.
+            if (!owned.SetEquals(before.Shards))
+                Volatile.Read(ref _newWork).TrySetResult();
         }
 
         Plan = epoch.Plan;
@@ -174,8 +186,9 @@ internal sealed partial class NodeRepair(
     /// Returns whether the store holds fewer than half of the certified blobs. Returns false after a ledger restore, because that ledger
     /// may list blobs that all nodes have erased, and waiting for them would block epoch changes.
     /// </summary>
-    private bool LacksMostBlobs() =>
-        !node.LedgerWasRestored && 2 * node.Store.GetStatistics().Blobs < replica.Read(static machine => machine.CertifiedCount);
+    private bool LacksMostBlobs() => !node.LedgerWasRestored && !HoldsHalfOfBlobs();
+
+    private bool HoldsHalfOfBlobs() => 2 * node.Store.GetStatistics().Blobs >= replica.Read(static machine => machine.CertifiedCount);
 
     private Epoch LastAttested(LedgerMachine machine) =>
         machine.Nodes().FirstOrDefault(known => known.Name == node.Name)?.LastSyncDone ?? default;

@@ -1,10 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
-using Walrus.Grains.Slivers;
+using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
@@ -21,7 +20,7 @@ namespace Walrus.Node.Lifecycle;
 /// shards that were lost, and attests the epoch when its shards are complete (control plane 5.2 to 5.5).
 /// </summary>
 internal sealed partial class NodeFollower(
-    LocalNode node, IPersistentState<NodeMemory> memory, LedgerReplica replica, CommitteeDirectory committees, IGrainFactory grains,
+    LocalNode node, IPersistentState<NodeMemory> memory, LedgerReplica replica, CommitteeDirectory committees, ShardRelease release,
     NodeHealer healer, NodeMaintenance maintenance, AccountSubmitters submitters, FollowedLedger ledger, NetworkClock clock, ILogger logger)
 {
     private readonly NodeCursors _cursors = new(node, memory, healer.Repair, maintenance, replica, clock);
@@ -75,6 +74,8 @@ internal sealed partial class NodeFollower(
         await _repair.FollowAsync();
         if (IsHere())
             await AnnounceCompletionAsync();
+        else if (MayAttestWithoutGainedShards())
+            await _attester.AttestAsync(_epoch.Epoch, memory.State.StoreId);
         if (_cursors.IsSaveDue)
             await _cursors.SaveAsync();
         await ledger.KeepAsync();
@@ -92,12 +93,19 @@ internal sealed partial class NodeFollower(
             await _attester.AttestAsync(_epoch.Epoch, memory.State.StoreId);
     }
 
+    /// <summary>
+    /// Only a later epoch can take shards away from a full node, so the epoch must not wait for it. Where the committee orders, the
+    /// attestation remains a promise to the other operators.
+    /// </summary>
+    private bool MayAttestWithoutGainedShards() => _repair.CannotTakeGainedShards && !HasOtherStore() && !replica.OrdersByCommittee;
+
     private async Task EnterAsync()
     {
         ShardIndex[] held = await Task.Run(ListHeldShards);
         _isEntering = true;
         _epoch = replica.Read(machine => NodeEpoch.Of(machine, node.Name, held));
-        healer.Handover.Track(_epoch.Plan, replica.Read(static machine => machine.NextEventPosition));
+        IEnumerable<ShardIndex> urgent = node.DiskFailure is null ? [] : _epoch.Plan.Lost.Intersect(held);
+        healer.Handover.Track(_epoch.Plan, replica.Read(static machine => machine.NextEventPosition), urgent);
         if (_cursors.Stores.HasChanged)
             await maintenance.RecheckAsync();
         StoreContinuity continuity = RecognizeStore(out Guid store);
@@ -161,20 +169,18 @@ internal sealed partial class NodeFollower(
         _signedHeight = signed;
     }
 
-    /// <summary>Releases the shards that the node still holds but does not own in the current or the previous committee.</summary>
+    /// <summary>
+    /// Releases the shards that the node owns in neither the current nor the previous committee. A full node also releases those that it
+    /// has just lost.
+    /// </summary>
     private async Task ReleaseOldShardsAsync()
     {
         // Keep the shards after a restore, because the node may own them in a newer copy of the ledger. The next epoch tries again.
         if (replica.Read(static machine => machine.Head.Header.TimestampMs) < memory.State.GraceEndMs)
             return;
-        bool hasDeleted = false;
-        foreach (ShardIndex shard in _epoch.Plan.Old)
-            hasDeleted |= await Shard(shard).ReleaseAsync(memory.State.Restored);
-        if (hasDeleted)
-            await node.Store.FlushAsync();
+        IEnumerable<ShardIndex> former = _epoch.Plan.Old.Union(_epoch.Plan.Lost.Where(healer.Handover.IsConfirmed));
+        await release.ReleaseAsync(node, former, memory.State.Restored);
     }
-
-    private IOwnShard Shard(ShardIndex shard) => grains.GetGrain<IOwnShard>(SliverGrainKey.Of(node.Name, shard));
 
     /// <summary>Returns whether the node holds all data of its newly assigned shards, and all data that it was missing before.</summary>
     private bool IsHere() => _repair.IsComplete && !HasOtherStore();

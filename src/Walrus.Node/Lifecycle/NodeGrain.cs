@@ -10,6 +10,7 @@ using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Blobs;
@@ -46,7 +47,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
     public NodeGrain(
         [PersistentState("node")] IPersistentState<NodeMemory> memory,
         LocalNodes nodes, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, NodeHealers healers,
-        NodeMaintenanceRegistry maintainers, CheckpointSigner checkpoints, ChallengeMembers challenges,
+        NodeMaintenanceRegistry maintainers, CheckpointSigner checkpoints, ChallengeMembers challenges, ShardRelease release,
         LedgerArchive archive, NetworkClock clock, ILogger<NodeFollower> logger)
     {
         _node = nodes.Get(this.GetPrimaryKeyString());
@@ -56,7 +57,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
         _challenge = challenges.For(_node);
         _ledger = new FollowedLedger(_node, replica, archive, clock.Underlying, logger);
         _follower = new NodeFollower(
-            _node, memory, replica, committees, GrainFactory, _healer, maintainers.For(_node), submitters, _ledger, clock, logger);
+            _node, memory, replica, committees, release, _healer, maintainers.For(_node), submitters, _ledger, clock, logger);
     }
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)

@@ -10,8 +10,10 @@ using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Releases;
 using Walrus.Ledger.Transactions;
+using Walrus.Storage.Disks;
 
 namespace Walrus.Node.Lifecycle;
 
@@ -115,7 +117,7 @@ internal sealed partial class NodeStatements(
         StorageNode node = machine.FindNode(id)!;
         bool isMember = machine.CurrentCommittee.Find(id) is not null;
         // A committee member ends its absence by attesting, which shows that it has its shards.
-        if (!isMember && machine.IsAbsent(id))
+        if (!isMember && (machine.IsAbsent(id) || WasExpelledFromDisks(machine, local, id)))
             return local is { DiskFailure: null, FollowingFailure: null } && !node.IsRetired ? new TryJoinActiveSet(id) : null;
 
         // Let the node's attestation go first, because the epoch is waiting for it and it needs the same nonce.
@@ -124,6 +126,13 @@ internal sealed partial class NodeStatements(
             return null;
         return new ChangeNodeProfile(id, Release.Current.StateIn(node.Profile));
     }
+
+    /// <summary>
+    /// Whether failed challenges have removed a node with <c>--disks</c> from the candidates. Without <see cref="Feature.OpenNetwork"/>, it
+    /// is not marked as absent, but must still return when its disk is replaced. Other nodes of such a network stay out, as tests expect.
+    /// </summary>
+    private static bool WasExpelledFromDisks(LedgerMachine machine, LocalNode local, ObjectId id) =>
+        local.Store is MultiDiskStore && machine.CouldRejoin(id);
 
     private static partial class Log
     {

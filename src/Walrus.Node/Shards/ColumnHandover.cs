@@ -15,6 +15,9 @@ internal sealed class ColumnHandover
 
     public FormerShard[] Unconfirmed => [.. _shards.Values.Where(static shard => !shard.IsConfirmed)];
 
+    /// <summary>Whether the node entered this epoch with a full disk, and with lost shards whose deletion would make room.</summary>
+    public bool IsUrgent { get; private set; }
+
     /// <summary>A sentence that says what the handover is waiting for, or null.</summary>
     public string? Obstacle { get; set; }
 
@@ -22,7 +25,8 @@ internal sealed class ColumnHandover
     /// Sets the former shards for a new epoch. A confirmation lasts until the shard returns to the node, because a store may free the bytes
     /// long after the deletion.
     /// </summary>
-    public void Track(ShardPlan plan, ulong nextEventPosition)
+    /// <param name="urgent">The lost shards that are handed over in this epoch instead of the next.</param>
+    public void Track(ShardPlan plan, ulong nextEventPosition, params IEnumerable<ShardIndex> urgent)
     {
         foreach (ShardIndex shard in _shards.Keys.Except(plan.Old))
         {
@@ -30,8 +34,9 @@ internal sealed class ColumnHandover
                 _shards.TryRemove(shard, out _);
         }
 
-        foreach (ShardIndex shard in plan.Old)
+        foreach (ShardIndex shard in plan.Old.Union(urgent))
             _shards.TryAdd(shard, new FormerShard(shard, nextEventPosition));
+        IsUrgent = plan.Lost.Any(_shards.ContainsKey);
     }
 
     public bool IsConfirmed(ShardIndex shard) => _shards.GetValueOrDefault(shard) is { IsConfirmed: true };

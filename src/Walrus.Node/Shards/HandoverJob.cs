@@ -9,6 +9,7 @@ using Walrus.Grains.Challenges;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Queries;
 
@@ -20,11 +21,16 @@ namespace Walrus.Grains.Nodes.Shards;
 /// </summary>
 internal sealed class HandoverJob(
     LocalNodes nodes, NodeHealers healers, LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients,
-    BoundedWork work, ReadPause pause, IGrainFactory grains, ILogger<HandoverJob> logger) : IJob
+    BoundedWork work, ReadPause pause, IGrainFactory grains, NetworkClock clock, ILogger<HandoverJob> logger) : IJob
 {
     private const int PageSize = 64;
 
-    public JobOptions Options { get; } = new("node_handover");
+    private static readonly TimeSpan ClockPatience = TimeSpan.FromSeconds(30), ClockPause = TimeSpan.FromMilliseconds(200);
+
+    // The epoch in which the development clock last waited for an urgent handover.
+    private Epoch _awaitedIn;
+
+    public JobOptions Options { get; } = new("node_handover") { RunsAfterClockStep = true };
 
     public TimeSpan Period => TimeSpan.FromSeconds(1);
 
@@ -36,11 +42,29 @@ internal sealed class HandoverJob(
         foreach (LocalNode node in nodes.All.Where(static node => !node.Stopped))
         {
             ColumnHandover handover = healers.For(node).Handover;
-            bool hasWork = hasCompactBlobs && handover.Unconfirmed.Length > 0;
+            bool hasWork = (hasCompactBlobs || handover.IsUrgent) && handover.Unconfirmed.Length > 0;
             handover.Obstacle = hasWork ? await AdvanceAsync(node, handover, cancellationToken) : null;
         }
 
         return StepResult.Done;
+    }
+
+    /// <summary>Holds the development clock until the full nodes have made room, as they would have in the time that it skips.</summary>
+    public async Task<StepResult> SettleAsync(CancellationToken cancellationToken)
+    {
+        Epoch epoch = replica.Read(static machine => machine.Epoch);
+        long started = clock.Underlying.GetTimestamp();
+        bool mayWait = epoch != _awaitedIn;
+        while (mayWait && !pause.IsOn && nodes.All.Any(AwaitsRoom) && clock.Underlying.GetElapsedTime(started) < ClockPatience)
+        {
+            _awaitedIn = epoch;
+            await StepAsync(cancellationToken);
+            await Task.Delay(ClockPause, clock.Underlying, cancellationToken);
+        }
+
+        return StepResult.Done;
+
+        bool AwaitsRoom(LocalNode node) => !node.Stopped && healers.For(node).Handover.IsUrgent && node.DiskFailure is not null;
     }
 
     /// <summary>Returns the statement that confirms a blob, or null if the blob has ended.</summary>
@@ -59,7 +83,7 @@ internal sealed class HandoverJob(
         CommitteeMember? late = replica.Read(machine =>
             committee.Members.FirstOrDefault(member => machine.FindNode(member.NodeId)?.LastSyncDone != committee.Epoch));
         if (late is not null)
-            return $"Compact blobs are kept until every node has its shards, and {late.Name} does not.";
+            return $"They are kept until every node has its shards, and {late.Name} does not.";
 
         string? obstacle = null;
         foreach (var owned in handover.Unconfirmed.GroupBy(shard => committee.HolderOf(shard.Index)))

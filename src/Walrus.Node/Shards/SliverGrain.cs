@@ -125,18 +125,21 @@ internal sealed class SliverGrain(
 
     /// <summary>
     /// Returns whether the node may delete this shard. A shard that was reassigned is kept until a later owner has attested, however long
-    /// that takes (control plane 5.3). Its compact blobs must also be confirmed.
+    /// that takes (control plane 5.3). Its compact blobs must also be confirmed, as must a shard that was lost in this epoch.
     /// </summary>
     private bool MayDelete(Epoch restored)
     {
         CommitteeSnapshot current = committees.Current;
-        if (current.HolderOf(_shard).Name == _node.Name || current.Previous?.HolderOf(_shard).Name == _node.Name)
+        if (current.HolderOf(_shard).Name == _node.Name)
             return false;
         uint keptEpochs = (uint)replica.Read(static machine => machine.Parameter(GovernedParameter.OldShardEpochs));
         // Keep the shard for a while after a restore. Its new owner may have passed it on in an epoch that the restore lost.
         if (restored.Value > 0 && current.Epoch < restored.Plus(keptEpochs))
             return false;
-        if (replica.Read(StoredEncodings.HasCompactBlobs) && !healers.For(_node).Handover.IsConfirmed(_shard))
+        bool isConfirmed = healers.For(_node).Handover.IsConfirmed(_shard);
+        if (current.Previous?.HolderOf(_shard).Name == _node.Name)
+            return isConfirmed && HasAttested(current);
+        if (replica.Read(StoredEncodings.HasCompactBlobs) && !isConfirmed)
             return false;
         return HasAttested(current) || (current.Previous is { } previous && HasAttested(previous));
     }

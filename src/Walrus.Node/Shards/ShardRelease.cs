@@ -1,0 +1,35 @@
+using Microsoft.Extensions.Logging;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Contracts.Slivers;
+using Walrus.Grains.Slivers;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Grains.Nodes.Shards;
+
+/// <summary>Deletes the former shards of a node that have arrived at their new owners (control plane 5.3).</summary>
+internal sealed partial class ShardRelease(NewOwners owners, IGrainFactory grains, ILogger<ShardRelease> logger)
+{
+    /// <param name="restored">The epoch in which the ledger was last restored from a backup, or zero.</param>
+    public async Task ReleaseAsync(LocalNode node, IEnumerable<ShardIndex> shards, Epoch restored)
+    {
+        bool hasDeleted = false;
+        foreach (ShardIndex shard in await owners.ListArrivedAsync(shards))
+        {
+            try
+            {
+                hasDeleted |= await grains.GetGrain<IOwnShard>(SliverGrainKey.Of(node.Name, shard)).ReleaseAsync(restored);
+            }
+            catch (StoreUnwritableException refusal)
+            {
+                // A disk that refuses a deletion must not keep the node from attesting.
+                LogRefused(logger, node.Name, shard, refusal.Message);
+            }
+        }
+
+        if (hasDeleted)
+            await node.Store.FlushAsync();
+    }
+
+    [LoggerMessage(1, LogLevel.Warning, "Node {Node} cannot delete its former shard {Shard}, and tries again in the next epoch: {Why}")]
+    private static partial void LogRefused(ILogger logger, string node, ShardIndex shard, string why);
+}

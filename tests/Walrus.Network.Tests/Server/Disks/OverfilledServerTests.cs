@@ -1,0 +1,52 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Json;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Node.Tests;
+
+namespace Walrus.Server.Tests.Disks;
+
+/// <summary>Tests a server that expels the node of a dead disk although the other disks lack room for its shards.</summary>
+[LinuxOnly]
+public sealed class OverfilledServerTests
+{
+    private const long DiskSize = 2 << 20;
+
+    private static readonly string[] Options = ["--capacity", "1GiB"];
+
+    [Fact]
+    public async Task The_server_recovers_when_the_dead_disk_is_replaced()
+    {
+        await using SimulatedServer server = new();
+        SimulatedDisk[] disks = [.. "abcd".Select(name => server.Hardware.Add($"{name}", DiskSize))];
+        await server.RestartAsync(disks, Options);
+        List<CompactBlob> blobs = [];
+        for (int i = 0; i < 8; i++)
+            blobs.Add(await CompactBlob.StoreAsync(server.Gateway, 280_000 + i));
+        NetworkStatusBody before = await server.WaitUntilHealthyAsync();
+        string node = before.Nodes.MinBy(static member => member.Shards)!.Name;
+        int dead = Array.FindIndex(disks, disk => before.Disk(disk.Folder).Nodes.Contains(node));
+
+        // One shard takes 320 KB.
+        Array.ForEach(disks, static disk => disk.Fill(leaving: 250_000));
+        disks[dead].Unplug();
+        await server.Gateway.WaitForAsync("the disk has failed", static status => status.Has("disk_failed"));
+        await AdvanceAsync(server, epochs: 3);
+        Assert.Equal(3, server.Services.GetRequiredService<LedgerReplica>().Read(static machine => machine.CurrentCommittee.Members.Count));
+
+        await server.StopAsync();
+        disks[dead] = server.Hardware.Add($"{"abcd"[dead]}", DiskSize);
+        await server.RestartAsync(disks, Options);
+        await AdvanceAsync(server, epochs: 2);
+
+        await server.Gateway.WaitForAsync("the margin is back", static status => status.IsSettled() && status.DiskTolerance?.Reads == 1);
+        blobs.Add(await CompactBlob.StoreAsync(server.Gateway, 50_000));
+        disks[(dead + 1) % disks.Length].Unplug();
+        await server.Gateway.WaitForAsync("another disk has failed", static status => status.Has("disk_failed"));
+        foreach (CompactBlob blob in blobs)
+            await blob.AssertReadsAsync(server.Gateway);
+    }
+
+    private static Task AdvanceAsync(SimulatedServer server, uint epochs) =>
+        server.Services.GetRequiredService<ClockDriver>().AdvanceEpochsAsync(epochs, TestContext.Current.CancellationToken);
+}
