@@ -59,10 +59,17 @@ internal static class DiskServices
                    select new NodeDeviceBody(tenant.Node, DeviceOf(mounts.GetValue(tenant.Part, _ => disk.Mount!)), Host),
             ],
             () => [.. disks.All.Select(disk => Describe(disk) with { Rebuild = rebuilds.Find(disk) })],
-            () => disks.All.Where(TakesBlobs).DistinctBy(static disk => disk.Mount!.FileSystem).Sum(static disk => disk.Space.Free));
-
-        static bool TakesBlobs(Disk disk) => disk.Tenants.Any(static tenant => tenant.IsInService && !tenant.Part.IsLeaving);
+            () => MeasureFreeSpace(disks));
     }
+
+    private static FreeSpace[] MeasureFreeSpace(ProcessDisks disks) =>
+    [
+        .. from disk in disks.All
+           from tenant in disk.Tenants
+           where tenant is { IsInService: true, Part: { IsLeaving: false, IsReadOnly: false } }
+           group (disk.Space, tenant.Node) by disk.Mount!.FileSystem into sharing
+           select new FreeSpace(Math.Max(0, sharing.First().Space.Room), [.. sharing.Select(static use => use.Node).Distinct()]),
+    ];
 
     private static DiskReport ReportOnDataFolder(ServerOptions options, ProcessParts parts)
     {
@@ -72,12 +79,14 @@ internal static class DiskServices
                select (hosted.Node, options.Hardware.FindMount(StorageFactory.SliverFolder(options, hosted.Node.Name))),
         ];
         NodeDeviceBody[] devices = [.. placed.Select(static entry => new NodeDeviceBody(entry.Node.Name, DeviceOf(entry.Mount), Host))];
-        DriveInfo?[] drives = [.. placed.DistinctBy(static entry => entry.Mount.FileSystem).Select(static entry => entry.Node.Disk)];
-        return new DiskReport(() => devices, static () => null, MeasureFreeBytes);
+        ILookup<string, LocalNode> sharing = placed.ToLookup(static entry => entry.Mount.FileSystem, static entry => entry.Node);
+        return new DiskReport(() => devices, static () => null, Measure);
 
-        long? MeasureFreeBytes() => Array.TrueForAll(drives, static drive => drive is { IsReady: true })
-            ? drives.Sum(static drive => drive!.AvailableFreeSpace)
+        FreeSpace[]? Measure() => sharing.All(static nodes => nodes.First().Disk is { IsReady: true })
+            ? [.. from nodes in sharing select new FreeSpace(nodes.First().Disk!.AvailableFreeSpace, [.. nodes.Select(NameOf)])]
             : null;
+
+        static string NameOf(LocalNode node) => node.Name;
     }
 
     private static DiskBody Describe(Disk disk)

@@ -14,7 +14,10 @@ namespace Walrus.Grains.Health;
 internal sealed record ProcessIdentity(string Name, string[] Roles, IReadOnlyDictionary<string, Address> Accounts);
 
 /// <summary>Describes the disks of this process's nodes, without waiting for any of them.</summary>
-internal sealed record DiskReport(Func<NodeDeviceBody[]> ListDevices, Func<DiskBody[]?> ListDisks, Func<long?> MeasureFreeBytes);
+internal sealed record DiskReport(Func<NodeDeviceBody[]> ListDevices, Func<DiskBody[]?> ListDisks, Func<FreeSpace[]?> MeasureFreeSpace);
+
+/// <summary>The space for new blobs on one file system, and the nodes that write to it.</summary>
+internal sealed record FreeSpace(long Bytes, string[] Nodes);
 
 /// <summary>Lists examples of the blobs that this process's nodes cannot recover.</summary>
 internal sealed record LossReport(Func<BlobId[]> ListBlobs);

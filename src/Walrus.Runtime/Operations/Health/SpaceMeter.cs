@@ -18,15 +18,16 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
 
     /// <summary>
     /// Returns the encoded bytes that fit on the disks. A full blob needs a quorum of the shards, and a compact blob needs all of them.
-    /// Shards that none of these processes holds set no limit.
+    /// So the fullest nodes set the limit. Shards that none of these processes holds set none.
     /// </summary>
     public static double FindDiskLimit(IEnumerable<ProcessSpaceBody> processes, int shards, EncodingType type)
     {
         var limits = from process in processes
-                     where process is { Shards: > 0, FreeBytes: not null }
-                     let bytes = (double)process.FreeBytes!.Value * shards / process.Shards
+                     from node in process.Nodes ?? (process.FreeBytes is { } free ? [new NodeSpaceBody(process.Shards, free)] : [])
+                     where node.Shards > 0
+                     let bytes = (double)node.FreeBytes.Value * shards / node.Shards
                      orderby bytes
-                     select (process.Shards, Bytes: bytes);
+                     select (node.Shards, Bytes: bytes);
         int fullShards = 0;
         foreach ((int held, double bytes) in limits)
         {
@@ -58,12 +59,23 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
         if (local is [])
             return null;
         long stored = local.Sum(static node => node.Store.GetStatistics().StoredBytes);
-        int shards = replica.Read(machine => machine.CurrentCommittee.Members
+        Dictionary<string, int> shards = replica.Read(machine => machine.CurrentCommittee.Members
             .Where(member => IsLocal(machine.FindNode(member.Node)!))
-            .Sum(static member => member.Weight));
-        ProcessSpaceBody space = new(new OnDiskBody((ulong)stored, local.Count), shards);
-        return disks?.MeasureFreeBytes() is { } free ? space with { FreeBytes = (ulong)free } : space;
+            .ToDictionary(member => machine.FindNode(member.Node)!.Name, static member => member.Weight));
+        ProcessSpaceBody space = new(new OnDiskBody((ulong)stored, local.Count), shards.Values.Sum());
+        return disks?.MeasureFreeSpace() is { } free
+            ? space with { FreeBytes = (ulong)free.Sum(static part => part.Bytes), Nodes = Divide(free, shards) }
+            : space;
 
         bool IsLocal(StorageNode member) => local.Any(node => node.Name == member.Name && node.Account.Address == member.Account);
     }
+
+    /// <summary>Divides each file system's space among its nodes in proportion to their shards. A node without a disk gets none.</summary>
+    internal static NodeSpaceBody[] Divide(FreeSpace[] free, Dictionary<string, int> shards) =>
+    [
+        .. from node in shards
+           let bytes = free.Where(part => part.Nodes.Contains(node.Key))
+               .Sum(part => (double)part.Bytes * node.Value / part.Nodes.Sum(shards.GetValueOrDefault))
+           select new NodeSpaceBody(node.Value, (ulong)bytes),
+    ];
 }

@@ -58,6 +58,29 @@ public sealed class SpaceStatusTests
         Assert.InRange(s3.Room!.FullBytes, 1, most);
     }
 
+    [Fact, LinuxOnly]
+    public async Task The_fullest_node_sets_the_room_for_compact_blobs()
+    {
+        const long small = 60 << 20;
+        await using SimulatedServer server = new();
+        SimulatedDisk[] disks = [.. server.AddDisks("a", "b", "c"), server.Hardware.Add("small", small)];
+        await server.RestartAsync(disks, "--capacity", "1TiB");
+        NetworkStatusBody status = await server.WaitUntilHealthyAsync();
+
+        // Seven of the ten shards hold a compact blob's own bytes, and a twentieth of a disk is reserved.
+        int shards = status.Nodes.Single(node => status.Disk(disks[3].Folder).Nodes.Contains(node.Name)).Shards;
+        Assert.Equal(1, (ulong)status.Room!.CompactBytes!.Value / (0.95 * small * 7 / shards), tolerance: 0.01);
+
+        disks[0].Unplug();
+        status = await server.Gateway.WaitForAsync("no compact blob fits", static status => (ulong)status.Room!.CompactBytes!.Value == 0);
+        Assert.InRange((ulong)status.Room!.FullBytes, 1UL, (ulong)(small * 10 / shards / Expansion));
+    }
+
+    [Fact]
+    public void Nodes_share_a_file_system_in_proportion_to_their_shards() => Assert.Equal(
+        [new NodeSpaceBody(1, 100UL), new NodeSpaceBody(3, 350UL), new NodeSpaceBody(2, 0UL)],
+        SpaceMeter.Divide([new(400, ["a", "b", "idle"]), new(50, ["b"])], new() { ["a"] = 1, ["b"] = 3, ["diskless"] = 2 }));
+
     [Theory]
     [InlineData(EncodingType.RS2, 1, double.PositiveInfinity)]
     [InlineData(EncodingType.RS2, 4, 2000)]
