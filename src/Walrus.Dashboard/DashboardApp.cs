@@ -124,8 +124,7 @@ public static class DashboardApp
         // Routing must come after the middleware that rewrites paths.
         app.UseRouting();
         app.Services.GetService<SignInGate>()?.Use(app);
-        if (options.IsDevelopment)
-            app.UseDevelopers();
+        app.UseOwners();
         app.UseAntiforgery();
         app.MapEmbeddedFiles();
         ZipDownloads.Map(app);

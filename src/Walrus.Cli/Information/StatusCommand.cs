@@ -171,7 +171,7 @@ internal static class StatusCommand
 
     private static void WriteProblems(TextWriter output, NetworkStatusBody status)
     {
-        IReadOnlyList<(string Where, string What)> problems = [.. status.ListProblems().Where(problem => !IsInOutlook(problem.What))];
+        IReadOnlyList<(string Where, string What)> problems = status.ListProblems(status.Outlook is null ? null : "running_out");
         string[] warnings = status.Warnings ?? [];
         if (problems.Count + warnings.Length > 0)
             output.WriteLine();
@@ -183,8 +183,6 @@ internal static class StatusCommand
             output.WriteLine($"Blob {blob} cannot be read.".Visible());
         if (status.Processes.Any(static process => process.Problems.Any(static problem => problem.Reason is null)))
             output.WriteLine("Each process logs the reasons. They also show here if you ask a gateway on loopback, as its user.");
-
-        bool IsInOutlook(string problem) => status.Outlook is not null && problem.StartsWith("running_out", StringComparison.Ordinal);
     }
 
     private static string RoundWal(ulong frost) => HumanText.Wal(frost > 100_000_000_000 ? frost - frost % 1_000_000_000 : frost);

@@ -14,7 +14,8 @@ internal sealed record DiskBody(
     Amount TotalBytes,
     [Description("Found since the start, by reads and the scrub.")] long DamagedRecords,
     [OmitNull, Description("Only for the server's own user, on loopback.")] string? Folder,
-    [OmitNull, Description("Present while it is in service, but does not hold its share yet.")] RebuildBody? Rebuild = null)
+    [OmitNull, Description("Present while it is in service, but does not hold its share yet.")] RebuildBody? Rebuild = null,
+    [OmitNull, Description("What to do about a disk that does not work.")] string? Advice = null)
 {
     public const string Ok = "ok", Full = "full", ReadOnly = "read-only", Failed = "failed", Missing = "missing";
     public const string Hung = "hung", Emptying = "emptying", Empty = "empty";
@@ -36,6 +37,18 @@ internal sealed record DiskBody(
             _ => Rebuild is null ? null : $"is being rebuilt: {Rebuild.Describe()}",
         };
         return trouble is null ? null : $"{Name}{(Folder is null ? "" : $" at {Folder}")} {trouble}";
+    }
+
+    /// <summary>Says what to do about the trouble.</summary>
+    public string DescribeRemedy() => Advice ?? (IsOut() || State == ReadOnly
+        ? "The server's log says what to do."
+        : "Keep the other disks and nodes in service until the rebuild ends.");
+
+    /// <summary>Returns a copy without the folder. Advice that names any other path is dropped.</summary>
+    public DiskBody WithoutPaths()
+    {
+        string? advice = Folder is null ? Advice : Advice?.Replace(Folder, "its folder", StringComparison.Ordinal);
+        return this with { Folder = null, Advice = advice.AsSpan().ContainsAny('/', '\\') ? null : advice };
     }
 
     public string DescribeState(Func<ulong, string> size) => (State == Ok && Rebuild is not null ? "rebuilding" : State)

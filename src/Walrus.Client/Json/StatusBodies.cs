@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
+using Walrus.Client.StorageNodes;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
@@ -33,11 +34,13 @@ internal sealed record NetworkStatusBody(
         process.Answers ? Processes.Max(static other => other.Height) - process.Height : null;
 
     /// <summary>Lists the problems of all processes. Identical problems of several processes are listed once.</summary>
-    public IReadOnlyList<(string Where, string What)> ListProblems() =>
+    /// <param name="omitted">The name of a problem that the caller shows in another way.</param>
+    public IReadOnlyList<(string Where, string What)> ListProblems(string? omitted = null) =>
     [
         .. from process in Processes
            from problem in process.Problems
-           group process.Name by problem.Describe() into same
+           where problem.Name != omitted
+           group process.Name by process.Describe(problem) into same
            select (string.Join(", ", same), same.Key),
     ];
 
@@ -79,7 +82,7 @@ internal sealed record NetworkStatusBody(
         {
             Problems = [.. process.Problems.Select(static problem => problem.WithoutSecrets())],
             Jobs = process.Jobs?.Select(static job => job with { Failure = null }).ToArray(),
-            Disks = process.Disks?.Select(static disk => disk with { Folder = null }).ToArray(),
+            Disks = process.Disks?.Select(static disk => disk.WithoutPaths()).ToArray(),
         })],
     };
 }
@@ -167,7 +170,12 @@ internal sealed record NodeStatusBody(
         _ => Condition,
     };
 
-    private string Condition => Problems is { Length: > 0 } ? $"{State} ({string.Join(", ", Problems)})" : State;
+    private string Condition => Problems switch
+    {
+        null or [] => State,
+        _ when Problems.Contains(NodeHandicaps.DiskFailed) => NodeHandicaps.Describe(Problems),
+        _ => $"{State} ({NodeHandicaps.Describe(Problems)})",
+    };
 }
 
 internal sealed record ProcessStatusBody(
@@ -186,6 +194,15 @@ internal sealed record ProcessStatusBody(
     [OmitNull, Description("Sent only between processes, for the network's disk usage and room.")] ProcessSpaceBody? Space = null)
 {
     public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
+
+    /// <summary>Describes a problem of this process. If its reason is hidden, the affected disks still say what to do.</summary>
+    public string Describe(ActiveProblemBody problem)
+    {
+        DiskBody[] affected = Array.FindAll(Disks ?? [], disk => disk.State == ProblemWords.FindDiskState(problem.Name));
+        return problem.Reason is null && affected.Length > 0
+            ? string.Join(' ', affected.Select(static disk => $"{disk.DescribeTrouble()}. {disk.DescribeRemedy()}"))
+            : problem.Describe();
+    }
 }
 
 internal sealed record FundsBody([Description("gateway or s3.")] string Account, Address Address, Amount Balance);
@@ -194,7 +211,12 @@ internal sealed record ActiveProblemBody(
     string Name, string? Node,
     [OmitNull, Description("Only for the server's own user, on loopback, except for rules_outdated.")] string? Reason)
 {
-    public string Describe() => Reason is not null ? $"{Name}: {Reason}" : Node is null ? Name : $"{Name} ({Node})";
+    public string Describe()
+    {
+        if (ProblemWords.Find(Name, Node) is { } words)
+            return Reason ?? words;
+        return Reason is not null ? $"{Name}: {Reason}" : Node is null ? Name : $"{Name} ({Node})";
+    }
 
     /// <summary>
     /// Returns a copy without the problem's reason. The reason for outdated rules is kept, because it contains the command to run and

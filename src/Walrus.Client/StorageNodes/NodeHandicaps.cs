@@ -12,6 +12,16 @@ internal static class NodeHandicaps
 
     public static bool StopsReads(string name) => name is DiskHung or DiskFailed or ForeignData;
 
+    /// <summary>Describes a node's problems in a few words. A failed disk explains all the others.</summary>
+    public static string Describe(string[] names) => names.Contains(DiskFailed)
+        ? "disk failed"
+        : string.Join(", ", names.Select(static name => name switch
+        {
+            Disk => "takes no uploads",
+            ForeignData => "has another ledger's data",
+            _ => name.Replace('_', ' '),
+        }));
+
     /// <summary>
     /// Removes names that this release does not recognize, because they come from other operators and are written to logs.
     /// </summary>

@@ -84,7 +84,7 @@ public sealed record NetworkHealth(
             Impaired = Math.Max(CountShards(moment, NodeHandicaps.StopsVotes), CountShards(moment, NodeHandicaps.StopsUploads)),
         };
         string nodes = away.Length == 0
-            ? $"All {members.Count} nodes are up."
+            ? $"All {members.Count} nodes {(health.Impaired == 0 ? "are up" : "respond")}."
             : $"{away.Length} of {members.Count} nodes {(away.Length == 1 ? "is" : "are")} down.";
         string sentence = $"{nodes} {DescribeIncomplete(moment)}{DescribeImpaired(moment)}{Describe(health)}";
         (Level level, string headline) = Judge(health, margin, moment);
@@ -128,7 +128,7 @@ public sealed record NetworkHealth(
         from member in moment.Ledger.Current.Members
         let problems = moment.SignOf(member.Node)?.Problems ?? []
         where problems.Length > 0
-        select $"{moment.Ledger.NameOf(member.Node)} counts as failed ({string.Join(", ", problems)}). ");
+        select $"{moment.Ledger.NameOf(member.Node)} counts as failed ({NodeHandicaps.Describe(problems)}). ");
 
     private static string Describe(NetworkHealth health) => (health.ReadsAreSafe, health.WritesAreSafe) switch
     {

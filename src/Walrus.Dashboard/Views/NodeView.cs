@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Watching;
 using Walrus.Ledger.Committees;
@@ -95,6 +96,7 @@ public sealed record NodeView
             {
                 null => (Level.Unknown, "checking"),
                 { Answers: false } => (Level.Warning, "down"),
+                { IsUp: false } => (Level.Warning, NodeHandicaps.Describe(sign.Problems)),
                 { Report.Backlog: > 0 } or { IncompleteShards: > 0 } => (Level.Notice, "repairing"),
                 _ => (Level.Good, "up"),
             };

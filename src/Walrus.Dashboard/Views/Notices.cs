@@ -1,4 +1,5 @@
 using Walrus.Client.Json;
+using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Watching;
 using Walrus.Ledger.Committees;
@@ -47,7 +48,9 @@ public static class Notices
         NodeSign? sign = moment.SignOf(member.Node);
         if (sign is { Answers: false })
             yield return Warn($"is down, with {Words.Count(member.Weight, "shard")}.");
-        if (sign?.Report is { Backlog: > 0 } report)
+        if (sign is { Answers: true, IsUp: false })
+            yield return Warn($"cannot serve its {Words.Count(member.Weight, "shard")}: {NodeHandicaps.Describe(sign.Problems)}.");
+        else if (sign?.Report is { Backlog: > 0 } report)
             yield return new(Level.Notice, $"{name} is repairing {Words.Count(report.Backlog, "blob")}.", link);
         else if (sign is { IncompleteShards: > 0 })
             yield return new(Level.Notice, $"{name} lacks data in {Words.Count(sign.IncompleteShards, "shard")}.", link);
@@ -63,6 +66,16 @@ public static class Notices
 
         static string Entries(long count) => Words.Count(count, "damaged entry", "damaged entries");
     }
+
+    internal static Level LevelOf(DiskBody disk) => disk switch
+    {
+        _ when disk.IsOut() => Level.Alarm,
+        { State: DiskBody.Emptying or DiskBody.Empty } or { State: DiskBody.Ok, Rebuild: not null } => Level.Notice,
+        { State: DiskBody.Ok, DamagedRecords: 0 } => Level.Good,
+        _ => Level.Warning,
+    };
+
+    private static string Describe(string problem) => ProblemWords.Find(problem) ?? $"The status reports the problem {problem}.";
 
     private static bool LacksAnswers(LedgerFacts ledger, CommitteeMember member) =>
         ledger.Round is null && ledger.Challenge.Rounds.Any(static round => round.Opening is not null)
@@ -85,8 +98,10 @@ public static class Notices
             yield return new(Level.Alarm, trouble, "epochs");
         foreach (string threat in OutlookView.ListThreats(moment))
             yield return Warn($"{threat} See the server log for the cause.", "status");
-        foreach (string problem in OutlookView.ListOtherProblems(moment))
-            yield return Warn($"The status reports the problem {problem}. See the server log for the cause.", "status");
+        foreach ((string condition, DiskBody disk) in moment.TroubledDisks)
+            yield return new(LevelOf(disk), $"{condition}.", "status");
+        foreach (string problem in OutlookView.ListOtherProblems(moment).Where(problem => !IsShownByDisks(problem)))
+            yield return Warn($"{Describe(problem)} See the server log for the cause.", "status");
         if (ledger.SyncTimeoutMs is { } timeout && moment.Now > Words.At(timeout))
             yield return new(Level.Alarm, TransferTimedOut, "epochs");
         if (ledger.Status.EndMs is { } end && moment.Now > Words.At(end) + Late)
@@ -98,9 +113,12 @@ public static class Notices
             yield return Warn($"{Words.Count(errors, "request")} failed with a server error in the last 5 minutes.", "status");
         if (ledger.NoChallenges is { } reason)
             yield return new(Level.Notice, reason, "challenges");
-
-        static Notice Warn(string text, string link = "epochs") => new(Level.Warning, text, link);
         if (ledger.Next is null)
             yield return new(Level.Warning, "No committee can be chosen for the next epoch: no node has stake.", "epochs");
+
+        bool IsShownByDisks(string problem) => moment.TroubledDisks.Any(static entry => entry.Disk.Rebuild is null)
+            && (problem == NodeHandicaps.Disk || ProblemWords.FindDiskState(problem) is not null);
+
+        static Notice Warn(string text, string link = "epochs") => new(Level.Warning, text, link);
     }
 }

@@ -61,6 +61,12 @@ public sealed record NetworkMoment
     /// <summary>The disks of the cluster's nodes.</summary>
     internal DiskLayout Layout { get; init; } = DiskLayout.Unknown;
 
+    /// <summary>The disks that have failed or are being rebuilt, without their folders.</summary>
+    internal (string Trouble, DiskBody Disk)[] TroubledDisks { get; init; } = [];
+
+    /// <summary>The same disks with their folders, which only the server's owner may see.</summary>
+    internal (string Trouble, DiskBody Disk)[] TroubledDisksForOwner { get; init; } = [];
+
     /// <summary>Every sample of the last hour, oldest first.</summary>
     internal ImmutableArray<TrendPoint> Recent { get; init; } = [];
 

@@ -186,6 +186,8 @@ public sealed partial class NetworkWatch(
             Room = status?.Room,
             DiskTolerance = status?.DiskTolerance,
             Layout = survey?.Margin.Layout ?? DiskLayout.Unknown,
+            TroubledDisks = [.. status?.ListTroubledDisks() ?? []],
+            TroubledDisksForOwner = [.. survey?.Status.ListTroubledDisks() ?? []],
             History = _history,
             Trouble = replica.Trouble,
             Outdated = Board?.FindReason("catching_up") ?? Board?.FindReason("ledger_unconfirmed"),

@@ -14,7 +14,7 @@ namespace Walrus.Dashboard.Watching;
 internal sealed record NodePoint(int Probes, int Answers, RequestTotal Latency, long? Disk, int? Backlog)
 {
     public static NodePoint Of(NodeSign sign) => new(
-        Probes: 1, sign.Answers ? 1 : 0, sign.Times?.Last is [.., var time] ? new RequestTotal(1, time.TotalSeconds) : default,
+        Probes: 1, sign.IsUp ? 1 : 0, sign.Times?.Last is [.., var time] ? new RequestTotal(1, time.TotalSeconds) : default,
         sign.Report?.StoredBytes, sign.Report?.Backlog);
 
     public NodePoint With(NodePoint next) => new(

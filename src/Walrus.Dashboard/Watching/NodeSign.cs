@@ -1,3 +1,4 @@
+using Walrus.Client.StorageNodes;
 using Walrus.Grains.Contracts.Nodes;
 
 namespace Walrus.Dashboard.Watching;
@@ -13,6 +14,9 @@ public sealed record NodeSign(bool Answers, NodeReport? Report = null, ScrubStat
 
     /// <summary>The problems that prevent the node from voting or accepting uploads, named as in <c>/health</c>.</summary>
     internal string[] Problems { get; init; } = [];
+
+    /// <summary>Whether the node responds and can read its slivers.</summary>
+    internal bool IsUp => Answers && !Problems.Any(NodeHandicaps.StopsReads);
 
     /// <summary>The number of the node's shards that are missing data.</summary>
     internal int IncompleteShards { get; init; }

@@ -101,7 +101,8 @@ internal static class DiskServices
             serving is [] ? 0 : (ulong)disk.Space.Free,
             (ulong)disk.Known.Size,
             disk.Tenants.Sum(static tenant => tenant.IsInService ? tenant.Part.Store.GetStatistics().DamagedRecords : 0),
-            disk.Folder);
+            disk.Folder,
+            Advice: disk.Advice);
     }
 
     private static string DeviceOf(Mount mount) => Anonymize($"{Machine} {mount.Disk}");

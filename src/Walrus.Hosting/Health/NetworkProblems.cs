@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
+using Walrus.Client.StorageNodes;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Epochs;
@@ -110,7 +111,7 @@ internal sealed class NetworkProblems(
             .. from result in results
                let problems = result.ListProblems(machine, height)
                where problems.Length > 0
-               select $"{result.Node.Name} ({string.Join(", ", problems)})",
+               select $"{result.Node.Name} ({NodeHandicaps.Describe(problems)})",
         ]);
         bool isReported = impaired.Length > 0 && (identity.Roles is not ["node"] || replica.OrdersByCommittee);
         string names = string.Join(", ", impaired);

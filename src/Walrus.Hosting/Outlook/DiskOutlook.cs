@@ -21,20 +21,25 @@ internal sealed record DiskUser(string Name, string Folder, bool IsNode = false)
 /// <summary>
 /// Reports the free space on each file system that this process writes to. Each disk is named after the first component that uses it.
 /// </summary>
-internal sealed class DiskOutlook(DiskUser[] users, LedgerReplica replica, NetworkClock clock) : IOutlookSource, ISliverDisks
+/// <param name="users">The components whose folders are not listed in <c>--disks</c>.</param>
+internal sealed class DiskOutlook(DiskUser[] users, ProcessDisks? listed, LedgerReplica replica, NetworkClock clock)
+    : IOutlookSource, ISliverDisks
 {
+    private DiskUser[] _working = [];
     private DiskUser[][]? _disks;
 
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken)
     {
-        _disks ??= GroupByDisk(users);
+        DiskUser[] working = ListWorkingDisks();
+        if (_disks is null || !working.SequenceEqual(_working))
+            (_working, _disks) = (working, GroupByDisk([.. working, .. users]));
         LedgerGrowth growth = replica.Read(machine => LedgerGrowth.Of(machine, clock.GetUtcNow()));
         return new(Array.ConvertAll(_disks, disk => growth.AddTo(Describe(disk), disk.Sum(static user => user.BytesPerRenewal))));
     }
 
     public bool ShareSpaceWith(string folder)
     {
-        DiskUser[] all = [.. users.Where(HasSlivers), new("other", folder)];
+        DiskUser[] all = [.. ListWorkingDisks(), .. users.Where(HasSlivers), new("other", folder)];
         return GroupByDisk(all).Any(static disk => disk.Any(HasSlivers) && !disk.All(HasSlivers));
     }
 
@@ -42,10 +47,18 @@ internal sealed class DiskOutlook(DiskUser[] users, LedgerReplica replica, Netwo
     internal static DiskUser[][] GroupByDisk(DiskUser[] users) =>
     [
         .. from user in users
-           let folder = FindExisting(Mount.ResolveLinks(user.Folder))
+           let folder = user.Listed is null ? FindExisting(Mount.ResolveLinks(user.Folder)) : user.Folder
            where !folder.StartsWith(@"\\", StringComparison.Ordinal)
            group user with { Folder = folder } by (user.Listed?.Mount ?? Mount.Of(folder)).FileSystem into disk
            select disk.ToArray(),
+    ];
+
+    /// <summary>Omits the disks that have failed or are missing. They have no space to forecast, and a problem of their own.</summary>
+    private DiskUser[] ListWorkingDisks() =>
+    [
+        .. from disk in listed?.All ?? []
+           where disk is { IsListed: true, Absence: null, Failure: null }
+           select new DiskUser(disk.Name, disk.Folder) { Listed = disk },
     ];
 
     private static bool HasSlivers(DiskUser user) => user.IsNode || user.Listed is not null;
@@ -64,13 +77,11 @@ internal sealed class DiskOutlook(DiskUser[] users, LedgerReplica replica, Netwo
             int nodes => $"The disk of {first.Name} and {RoundText.Count(nodes - 1, "other node")}",
         };
         OutlookEntry entry = new(OutlookKind.Disk, first.Name, title, "Its free space cannot be read.");
-        bool isReady = first.Listed is not null || new DriveInfo(first.Folder).IsReady;
-        if (!isReady || sharing.All(static user => user.Listed?.Failure is not null))
+        if (first.Listed is null && !new DriveInfo(first.Folder).IsReady)
             return entry with { IsAtRisk = true, Remedy = "Check that it is mounted." };
 
         // A listed disk is measured by its own check, so that the outlook does not wait for it if it hangs.
-        Disk? measured = sharing.Select(static user => user.Listed).FirstOrDefault(static disk => disk is { Failure: null });
-        DiskSpace space = measured?.Space ?? DiskSpace.Of(sharing.First(static user => user.Listed is null).Folder);
+        DiskSpace space = first.Listed?.Space ?? DiskSpace.Of(first.Folder);
         string state = $"{RoundText.Size(space.Free)} of {RoundText.Size(space.Total)} free.";
         if (sharing.All(static user => user.Listed is { IsRelieved: true }))
             return entry with { State = $"{state} New blobs go to other disks." };

@@ -43,9 +43,6 @@ internal static class OutlookServices
             .. from hosted in parts.Nodes
                where hosted.Node.Disk is not null
                select new DiskUser(hosted.Node.Name, StorageFactory.SliverFolder(options, hosted.Node.Name), IsNode: true),
-            .. from disk in parts.Disks?.All ?? []
-               where disk is { IsListed: true, Absence: null }
-               select new DiskUser(disk.Name, disk.Folder) { Listed = disk },
             new("data", data) { BytesPerRenewal = options.EventLogSize is null ? LedgerGrowth.EventBytesPerRenewal : 0 },
             new("ledger", StorageFactory.JournalFolder(options))
             {
@@ -53,10 +50,12 @@ internal static class OutlookServices
             },
             new("spool", parts.Gateway?.SpoolFolder ?? data),
         ];
-        services.AddSingleton(
-            provider => new DiskOutlook(users, provider.GetRequiredService<LedgerReplica>(), provider.GetRequiredService<NetworkClock>()));
+        services.AddSingleton(provider =>
+            new DiskOutlook(users, parts.Disks, provider.GetRequiredService<LedgerReplica>(), provider.GetRequiredService<NetworkClock>()));
         services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<DiskOutlook>());
         services.AddSingleton<ISliverDisks>(static provider => provider.GetRequiredService<DiskOutlook>());
+        services.AddSingleton(provider => new DataDiskCheck(DiskOutlook.GroupByDisk(users), provider.GetRequiredService<HealthRegistry>()));
+        services.AddJob<DataDiskCheck>();
         services.TryAddHistory(Path.Combine(data, OutlookHistory.FileName));
         services.AddEmergencySpace([new("data", data), new("ledger", StorageFactory.JournalFolder(options))]);
     }

@@ -7,6 +7,7 @@ using Walrus.Ledger;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Nodes;
+using Walrus.Storage.Disks;
 
 namespace Walrus.Node.Healing;
 
@@ -42,7 +43,9 @@ internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, Ledge
     {
         NodeRepair repair = healers.For(node).Repair;
         (RepairCursor cursor, TimeSpan? timeLeft) = (repair.Cursor, repair.TimeLeft);
-        if (!cursor.CanProgress)
+
+        // A node without a disk is not repairing anything. Its failed disk is reported instead.
+        if (!cursor.CanProgress || node.Store is MultiDiskStore { Disks.InService: [] })
             return null;
         long percent = 100 * cursor.Done / (cursor.Done + cursor.Left);
         string time = timeLeft is { } left ? $"about {RoundText.Duration((long)left.TotalSeconds + 1)} left" : "the time left is unknown";

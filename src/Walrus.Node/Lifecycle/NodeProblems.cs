@@ -8,6 +8,7 @@ using Walrus.Grains.Nodes;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
+using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Lifecycle;
@@ -48,9 +49,7 @@ internal sealed partial class NodeProblems(
     {
         int unproven = 0;
         Watch(new("node_stopped"), () => node.Stopped ? "is drained or stopped. Resume or start it." : null);
-        Watch(new("node_disk"), () => node.DiskFailure is { } cause
-            ? $"refuses uploads: {cause.TrimEnd('.')}. Free some space, or repair the disk."
-            : null);
+        Watch(new("node_disk"), () => FindUploadProblem(node));
         Watch(new("node_index") { Grace = TimeSpan.FromMinutes(1) }, () => FindIndexProblem(node) is { } problem
             ? $"has a problem with an index. {problem}"
             : null);
@@ -85,6 +84,14 @@ internal sealed partial class NodeProblems(
         void Watch(Problem problem, Func<string?> check) =>
             registry.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name} {text}" : null);
     }
+
+    // A failed disk has a problem of its own, which gives the cause and the remedy.
+    private static string? FindUploadProblem(LocalNode node) => node switch
+    {
+        { Store: MultiDiskStore { Disks.InService: [] } } => "refuses uploads until it has a working disk.",
+        { DiskFailure: { } cause } => $"refuses uploads: {cause.TrimEnd('.')}. Free some space, or repair the disk.",
+        _ => null,
+    };
 
     private static string? FindIndexProblem(LocalNode node) =>
         node.Store.ListParts().OfType<ILocalStore>().Select(static part => part.IndexProblem).OfType<string>().FirstOrDefault();

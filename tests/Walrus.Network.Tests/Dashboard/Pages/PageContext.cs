@@ -2,6 +2,7 @@ using Bunit;
 using Bunit.TestDoubles;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Dashboard.Http;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
 
@@ -19,7 +20,7 @@ public abstract class PageContext : BunitContext
         Services.AddParts(live.Network.Services(0), new DashboardOptions(GatewayPort: 31415) { IsDevelopment = isDevelopment });
         BunitAuthorizationContext viewer = this.AddAuthorization();
         if (isDevelopment)
-            viewer.SetAuthorized("developer").SetRoles("developer");
+            viewer.SetAuthorized("developer").SetRoles(Owners.Role);
     }
 
     protected LiveNetwork Live { get; }

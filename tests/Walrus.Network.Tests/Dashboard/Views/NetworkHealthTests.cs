@@ -41,7 +41,7 @@ public sealed class NetworkHealthTests
         ObjectId wiped = moment.Nodes!.First(static node => node.Value.Answers).Key;
         NodeSign sign = new(Answers: true) { Problems = ["not_voting"] };
         NetworkHealth health = NetworkHealth.Of(moment with { Nodes = moment.Nodes!.SetItem(wiped, sign) });
-        Assert.EndsWith("counts as failed (not_voting). Only reads work.", health.Sentence, StringComparison.Ordinal);
+        Assert.EndsWith("counts as failed (not voting). Only reads work.", health.Sentence, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -35,6 +35,20 @@ public sealed class NoticesTests
     }
 
     [Fact]
+    public void A_node_whose_disk_has_failed_is_neither_repairing_nor_up()
+    {
+        NodeSign sign = new(Answers: true, new NodeReport("RecoverMetadata", new Epoch(1), [], 7, 0, []))
+        {
+            Problems = ["node_disk", "disk_failed"],
+        };
+        NetworkMoment moment = _ledger.Take();
+        moment = moment with { Nodes = moment.Nodes!.SetItem(_ledger.IdOf(0), sign) };
+
+        Assert.Equal("node-0 cannot serve its 10 shards: disk failed.", Assert.Single(Notices.Of(moment)).Text);
+        Assert.Equal(("disk failed", 0), (NodeView.All(moment)[0].State, NodePoint.Of(sign).Answers));
+    }
+
+    [Fact]
     public void An_overdue_epoch_raises_a_notice()
     {
         NetworkMoment moment = _ledger.Take();

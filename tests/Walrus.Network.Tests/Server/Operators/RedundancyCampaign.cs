@@ -35,7 +35,7 @@ public sealed class RedundancyCampaign(ITestOutputHelper output) : IAsyncLifetim
 
         Victim.IsJournalFull = true;
         await StoreAsync();
-        await CheckAsync("ledger_stalled", writes: 1);
+        await CheckAsync("ledger stalled", writes: 1);
         await Until("every other operator names it", async () => (await Task.WhenAll(_network.All[..^1].Select(
             static each => each.GetAsync("/health")))).All(health => health.Body.Contains($"failed: {Victim.Name} (")));
         Victim.IsJournalFull = false;
@@ -44,13 +44,13 @@ public sealed class RedundancyCampaign(ITestOutputHelper output) : IAsyncLifetim
         await CheckAsync("down", writes: 1);
         Victim.GetsNoBlocks = true;
         await Victim.StartAsync();
-        await CheckAsync("catching_up", writes: 1);
+        await CheckAsync("catching up", writes: 1);
 
         // The operator votes again a minute after it starts, so one more failure may not stop the ledger.
         Victim.GetsNoBlocks = false;
         await Victim.WipeAsync();
         await Victim.StartAsync();
-        await CheckAsync("up (not_voting)", writes: 1, isLasting: false);
+        await CheckAsync("up (not voting)", writes: 1, isLasting: false);
         await CheckAsync("up", writes: 2);
     }
 

@@ -1,0 +1,37 @@
+namespace Walrus.Client.Json;
+
+/// <summary>Sentences for the problems that follow from a failed or full disk. They name no hosts or folders.</summary>
+internal static class ProblemWords
+{
+    /// <summary>Returns a problem in words, or null if it is known only by its name in <c>/health</c>.</summary>
+    public static string? Find(string name, string? node = null) => name switch
+    {
+        "disk_failed" => "A disk has failed.",
+        "disk_missing" => "A disk is missing.",
+        "disk_hung" => "A disk does not respond.",
+        "disk_read_only" => "A disk takes no writes.",
+        "disk_full" => "A disk is full.",
+        "data_disk_full" => "The disk of the data folder is full.",
+        "node_disk" => $"{node ?? "A node"} takes no uploads.",
+        "node_rebuilding" => $"{node ?? "A node"} has lost data, and has not rebuilt it yet.",
+        "node_read_errors" => $"{node ?? "A node"} has a disk with many read errors. Replace that disk.",
+        "node_repairs" => $"{node ?? "A node"} has lacked parts of blobs for an hour.",
+        "node_unproven" => $"{node ?? "A node"} has not proven all its shards in this epoch.",
+        "node_idle" => $"{node ?? "A node"} is absent, or has no shards.",
+        "nodes_impaired" => "Some nodes respond, but count as failed.",
+        "compact_at_risk" => "Compact blobs may not survive another failure.",
+        "s3_compact_fallback" => "Compact buckets get full blobs for now.",
+        "running_out" => "The outlook has a warning.",
+        _ => null,
+    };
+
+    /// <summary>Returns the state of the disks that a problem is about, or null if it is not about a disk that does not work.</summary>
+    public static string? FindDiskState(string name) => name switch
+    {
+        "disk_failed" => DiskBody.Failed,
+        "disk_missing" => DiskBody.Missing,
+        "disk_hung" => DiskBody.Hung,
+        "disk_read_only" => DiskBody.ReadOnly,
+        _ => null,
+    };
+}
