@@ -19,14 +19,20 @@ internal sealed record DiskSpace(long Total, long Free)
     private const long MaxReserve = 256L << 20;
 
     /// <summary>The space available for new blobs. The rest is reserved for uploads in progress and for deletion records.</summary>
-    public long Room => Free - Math.Min(MaxReserve, Total / 20);
+    public long Room => LacksInodes ? 0 : Free - Math.Min(MaxReserve, Total / 20);
+
+    /// <summary>Whether the file system has room, but cannot create another file.</summary>
+    public bool LacksInodes { get; init; }
 
     public bool IsNearlyFull => Room < Total / 100;
 
     public static DiskSpace Of(string folder)
     {
         DriveInfo drive = new(folder);
-        return new DiskSpace(drive.TotalSize, drive.AvailableFreeSpace);
+        DiskSpace space = new(drive.TotalSize, drive.AvailableFreeSpace);
+
+        // Some file systems make inodes from free space, and report none when they are full.
+        return space with { LacksInodes = space.Room > 0 && Inodes.AreExhausted(folder) };
     }
 }
 

@@ -2,6 +2,7 @@ using Walrus.Client.Json;
 using Walrus.Client.Text;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
+using Walrus.Hosting.Health;
 
 namespace Walrus.Hosting.Disks;
 
@@ -46,13 +47,24 @@ internal sealed class DiskHealthMonitor : IJob
     /// </summary>
     private string? ExplainFullDisks()
     {
-        Disk[] full = [.. _disks.All.Where(static disk => disk is { State: DiskBody.Full, IsRelieved: false })];
+        (Disk Disk, Shortage Lack)[] full =
+        [
+            .. from disk in _disks.All
+               let quota = FindQuotaError(disk)
+               where disk is { State: DiskBody.Full, IsRelieved: false } || quota is not null
+               select (disk, Shortage.Of(disk.Space, quota)),
+        ];
         if (full is [])
             return null;
-        string cause = string.Join(' ', full.Select(static disk => $"{disk.Name} at {disk.Folder} is full."));
+        string cause = string.Join(' ', full.Select(static entry => $"{entry.Disk.Name} at {entry.Disk.Folder} {entry.Lack.Predicate}."));
+        string remedy = string.Join(". ", full.Select(static entry => entry.Lack.Remedy).Distinct());
         if (_disks.All.Any(static disk => disk.Known.Nodes.Length > 1))
-            return $"{cause} Free some space, or replace each full disk with a larger one.";
-        int nodes = full.SelectMany(static disk => disk.Known.Nodes).Distinct().Count();
-        return $"{cause} Free some space, or add {RoundText.Count(nodes, "disk")} to --disks: a new disk serves only one node.";
+            return $"{cause} {remedy}, or replace each full disk with a larger one.";
+        int nodes = full.SelectMany(static entry => entry.Disk.Known.Nodes).Distinct().Count();
+        return $"{cause} {remedy}, or add {RoundText.Count(nodes, "disk")} to --disks: a new disk serves only one node.";
     }
+
+    /// <summary>The free space does not show a quota, so a disk counts as full from such an error until its next write succeeds.</summary>
+    private static string? FindQuotaError(Disk disk) => disk.Tenants.Where(static tenant => tenant.IsInService)
+        .Select(static tenant => tenant.Part.Store.GetStatistics().Unwritable).FirstOrDefault(Shortage.IsQuota);
 }

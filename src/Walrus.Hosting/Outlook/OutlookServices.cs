@@ -1,11 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
+using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Disks;
+using Walrus.Hosting.Health;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.S3.Maintenance;

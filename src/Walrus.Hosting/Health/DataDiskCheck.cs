@@ -1,0 +1,69 @@
+using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
+using Walrus.Hosting.Disks;
+using Walrus.Hosting.Outlook;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Health;
+
+/// <summary>
+/// Reports what has run out on the disks of the data folder, the journal and the spool. It writes a small file to each, because the free
+/// space does not show a quota. Other failures of these disks are reported by the components that use them.
+/// </summary>
+/// <param name="disks">The components on each file system.</param>
+internal sealed class DataDiskCheck(DiskUser[][] disks, HealthRegistry registry) : IJob
+{
+    // A file system may keep a smaller file in its inode.
+    private const int TestBytes = 4096;
+
+    private static readonly Problem Full = new("data_disk_full");
+
+    public JobOptions Options { get; } = new("data_disk_check") { NeedsLedger = false, StartsAtOnce = true, MaxBackoffPeriods = 1 };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(5);
+
+    public Func<string, DiskSpace> Measure { get; init; } = DiskSpace.Of;
+
+    public Action<string> Write { get; init; } = WriteTestFile;
+
+    public Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        string[] reasons = [.. disks.Select(Explain).OfType<string>()];
+        registry.Report(Full, reasons is [] ? null : string.Join(' ', reasons));
+        return Task.FromResult(StepResult.Done);
+    }
+
+    private static void WriteTestFile(string folder)
+    {
+        string path = Path.Combine(folder, "write-check");
+        using FileStream file = new(
+            path, FileMode.Create, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0, FileOptions.DeleteOnClose);
+        file.Write(new byte[TestBytes]);
+    }
+
+    private string? Explain(DiskUser[] sharing)
+    {
+        // A disk with only slivers may have spun down, and its nodes report their own failed writes.
+        DiskUser? writer = Array.Find(sharing, static user => !user.IsNode);
+        string folder = (writer ?? sharing[0]).Folder;
+        return FindShortage(folder, tryWrite: writer is not null) is { } shortage
+            ? $"The disk of {folder} {shortage.Predicate}, so writes fail. {shortage.Remedy}."
+            : null;
+    }
+
+    private Shortage? FindShortage(string folder, bool tryWrite)
+    {
+        DiskSpace space = new(0, 0);
+        try
+        {
+            space = Measure(folder);
+            if (tryWrite)
+                Write(folder);
+            return space.LacksInodes ? Shortage.Inodes : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return DiskFull.Is(error) ? Shortage.Of(space, error.Message) : null;
+        }
+    }
+}

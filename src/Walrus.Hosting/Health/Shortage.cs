@@ -1,0 +1,22 @@
+using System.Runtime.InteropServices;
+using Walrus.Hosting.Disks;
+
+namespace Walrus.Hosting.Health;
+
+/// <summary>What a disk has run out of. The system gives the same error for a lack of inodes as for a lack of space.</summary>
+/// <param name="Predicate">The rest of a sentence about the disk.</param>
+/// <param name="Remedy">A sentence without its full stop.</param>
+internal sealed record Shortage(string Predicate, string Remedy)
+{
+    public static readonly Shortage Space = new("is full", "Free some space");
+    public static readonly Shortage Inodes = new("has run out of inodes", "Delete files that other programs keep there");
+    public static readonly Shortage Quota = new("has reached its quota", "Raise the quota");
+
+    // errno EDQUOT.
+    private static readonly string QuotaMessage = Marshal.GetPInvokeErrorMessage(OperatingSystem.IsLinux() ? 122 : 69);
+
+    /// <param name="error">The message of the last write, if it failed.</param>
+    public static Shortage Of(DiskSpace space, string? error) => space.LacksInodes ? Inodes : IsQuota(error) ? Quota : Space;
+
+    public static bool IsQuota(string? error) => error?.Contains(QuotaMessage, StringComparison.Ordinal) == true;
+}
