@@ -57,8 +57,11 @@ public static class Notices
         if (sign?.Scrub is { Damaged: > 0 } scrub)
             yield return Warn($"found {Entries(scrub.Damaged)} and is repairing them. Check its disk.");
         long last = ledger.Status.Epoch.Value - 1L;
-        if (ledger.Challenge.Failing.Contains(member.Node))
-            yield return Warn($"failed the storage challenge of epoch {last}. If it fails again, it is left out of the next committee.");
+        string threat = ledger.KeepsShards ? "its shards move if the others can take them safely" : "it is left out of the next committee";
+        if (ledger.Kept.Contains(member.Node))
+            yield return Warn("keeps its shards, but is not paid until it works and holds their data.");
+        else if (ledger.Challenge.Failing.Contains(member.Node))
+            yield return Warn($"failed the storage challenge of epoch {last}. If it fails again, {threat}.");
         if (LacksAnswers(ledger, member))
             yield return Warn("has not answered this epoch's storage challenge. It loses its rewards unless it answers in the next round.");
 

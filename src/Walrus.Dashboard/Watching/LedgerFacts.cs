@@ -70,6 +70,12 @@ public sealed record LedgerFacts
 
     internal bool HasCompactBlobs { get; init; }
 
+    /// <summary>Whether a failing member keeps its shards while moving them would do harm.</summary>
+    internal bool KeepsShards { get; init; }
+
+    /// <summary>The absent or failing members that keep their shards.</summary>
+    internal ObjectId[] Kept { get; init; } = [];
+
     /// <summary>The number of encoded bytes that may be sold for each epoch.</summary>
     public ulong Capacity { get; init; }
 
@@ -129,6 +135,8 @@ public sealed record LedgerFacts
             Eligible = machine.Challenge.SelectionPosition is null ? (ulong)machine.CertifiedCount : machine.EligibleBlobs,
             Blobs = machine.CertifiedCount,
             HasCompactBlobs = machine.HasCompactBlobs(),
+            KeepsShards = KeepingRules.Apply(machine.State),
+            Kept = [.. machine.KeptNodes().Select(static kept => kept.Node)],
             Capacity = machine.TotalCapacity,
             Buckets = machine.FutureAccounting.Entries,
             Supply = machine.Supply,

@@ -71,6 +71,8 @@ internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, Ledge
 
     private static OutlookEntry AddDeadline(OutlookEntry entry, LedgerMachine machine, StorageNode node, DateTimeOffset? end)
     {
+        if (machine.IsKept(node.Id))
+            return entry with { State = $"{entry.State} The node keeps its shards, and is unpaid until then." };
         string? obstacle = machine.RefuseRepair(node.Id) switch
         {
             Reason.EUnknownCommand => "the network has not adopted the rules of release 1.2",

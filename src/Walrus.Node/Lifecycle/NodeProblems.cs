@@ -99,12 +99,14 @@ internal sealed partial class NodeProblems(
     private static string? FindReadProblem(LocalNode node) =>
         node.Store.ListParts().OfType<ILocalStore>().Select(static part => part.ReadProblem).OfType<string>().FirstOrDefault();
 
-    private static string? FindIdleness(LedgerMachine machine, LocalNode local)
+    internal static string? FindIdleness(LedgerMachine machine, LocalNode local)
     {
         if (machine.Nodes().FirstOrDefault(known => known.Name == local.Name) is not { } node)
             return "is not registered on the ledger. `walrus node add` adds it to the network.";
         if (node.Account != local.Account.Address)
             return "has different keys from the registered node of this name. Start it with that node's keys, or under another name.";
+        if (machine.IsKept(node.Id))
+            return "is absent or failing. It keeps its shards, and is paid again once it works and holds their data.";
         if (machine.IsAbsent(node.Id) && !node.IsRetired)
             return "counts as absent, so it gets no shards in the next committee. It returns by itself once it has no other problem.";
         bool hasShards = (machine.CurrentCommittee.Find(node.Id) ?? machine.ForecastCommittee().Find(node.Id)) is not null;
