@@ -37,7 +37,7 @@ public sealed class RebuildStatusTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_replaced_disk_whose_node_has_lost_its_shards_is_not_reported_as_good()
+    public async Task A_replaced_disk_whose_node_has_lost_its_shards_is_reported_until_they_are_back()
     {
         SimulatedDisk[] disks = await StartAsync();
         string node = Assert.Single((await _server.WaitUntilHealthyAsync()).Disk(disks[3].Folder).Nodes);
@@ -53,6 +53,9 @@ public sealed class RebuildStatusTests : IAsyncDisposable
         NetworkStatusBody empty = await _server.Gateway.WaitForAsync("it responds", static _ => true);
         Assert.Equal((NetworkStatusBody.Degraded, OutlookBody.Warning), (empty.Status, RedundancyOf(empty).Level));
         Assert.True(empty.Disk(disks[3].Folder).Rebuild?.WaitsForShards);
+
+        await AdvanceUntilAsync("the node has shards again", status => ShardsOf(status) > 0);
+        await WaitUntilRebuiltAsync(disks[3]);
 
         int ShardsOf(NetworkStatusBody status) => status.Nodes.Where(other => other.Name == node).Sum(static other => other.Shards);
     }
