@@ -73,13 +73,14 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         return blank;
     }
 
-    /// <summary>Returns false for a missing folder and for a failing disk, on which every file may seem to be absent.</summary>
+    /// <summary>Returns false for a missing folder and for a failing disk. Its folders may still be listed from the cache.</summary>
     /// <exception cref="UnauthorizedAccessException">The folder exists, but this process may not read it.</exception>
     private static bool IsReadable(string folder)
     {
         try
         {
-            _ = DiskFolders.IsBlank(folder);
+            if (!DiskFolders.IsBlank(folder))
+                _ = ReadLabel(folder);
             return true;
         }
         catch (IOException)
@@ -87,6 +88,9 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
             return false;
         }
     }
+
+    private static Guid? ReadLabel(string folder) =>
+        File.Exists(DiskFolders.Label(folder)) && Guid.TryParse(File.ReadAllText(DiskFolders.Label(folder)), out Guid id) ? id : null;
 
     private bool IsKnown(Sighting sighting) => known.Any(disk => disk.Id == sighting.Label);
 
@@ -150,7 +154,7 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
             return new Sighting(folder, $"{folder} does not exist. Mount the disk. If it is new, create this folder on it.");
         try
         {
-            string slivers = DiskFolders.Slivers(folder), label = DiskFolders.Label(folder);
+            string slivers = DiskFolders.Slivers(folder);
             Mount mount = options.Hardware.FindMount(slivers);
             if (!Directory.Exists(slivers) && LooksUnmounted(folder, mount))
             {
@@ -158,8 +162,7 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
                 return new Sighting(folder, $"{folder} is on the disk of the system or of --data. {remedy}");
             }
 
-            Guid? id = File.Exists(label) && Guid.TryParse(File.ReadAllText(label), out Guid parsed) ? parsed : null;
-            return new Sighting(folder, Obstacle: null, id, mount, options.Hardware.Measure(folder));
+            return new Sighting(folder, Obstacle: null, ReadLabel(folder), mount, options.Hardware.Measure(folder));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {

@@ -23,6 +23,9 @@ internal sealed class Ext4Server : IAsyncDisposable
 
     public Ext4Disk[] Disks { get; } = new Ext4Disk[4];
 
+    /// <summary>The response to the last put that was refused.</summary>
+    public string? LastRefusal { get; private set; }
+
     public HttpClient Gateway => _process!.Gateway;
 
     /// <summary>The server's options, apart from those for its folders and ports.</summary>
@@ -89,7 +92,10 @@ internal sealed class Ext4Server : IAsyncDisposable
         try
         {
             using HttpResponseMessage response = await _s3.SendAsync(request);
-            return response.StatusCode == HttpStatusCode.OK && _lengths.TryAdd(key, length);
+            if (response.StatusCode == HttpStatusCode.OK)
+                return _lengths.TryAdd(key, length);
+            LastRefusal = await response.Content.ReadAsStringAsync();
+            return false;
         }
         catch (HttpRequestException)
         {
@@ -109,10 +115,16 @@ internal sealed class Ext4Server : IAsyncDisposable
         }
     }
 
+    /// <summary>Kills a disk, and waits until the server has looked for a replacement at its path.</summary>
     public async Task KillDiskAsync(int disk)
     {
         Disks[disk].Kill();
-        await Gateway.WaitForAsync("the disk has failed", status => status.Disk(FolderOf(disk)).State == DiskBody.Failed);
+        NetworkStatusBody failed =
+            await Gateway.WaitForAsync("the disk has failed", status => status.Disk(FolderOf(disk)).State == DiskBody.Failed);
+        await Gateway.WaitForAsync("the server has inspected the path", status => CountSearches(status) >= CountSearches(failed) + 3);
+
+        static long CountSearches(NetworkStatusBody status) =>
+            status.ListJobs().Single(static entry => entry.Job.Name == "disk_swaps").Job.Steps;
     }
 
     /// <summary>Does what the status advises. The unmount succeeds only once the server has closed its files.</summary>
