@@ -10,8 +10,7 @@ namespace Walrus.Node.Tests.Healing;
 [LinuxOnly]
 public sealed class HungDiskRepairTests : IAsyncDisposable
 {
-    // More than the budget admits at first, so the hung node could occupy all of it.
-    private const int Blobs = RepairBudget.BlobsBesideUsers + 8;
+    private const int Blobs = 3;
 
     private readonly SimulatedServer _server = new();
 
@@ -39,10 +38,13 @@ public sealed class HungDiskRepairTests : IAsyncDisposable
         disks[0].Hang(DiskCalls.Writes);
         Task delayed = Task.WhenAll(blobs.Select(blob => Task.Run(() => rebuilder.RebuildAsync(hung, blob))));
         await Until("the repairs wait for the disk", () => rebuilder.Budget.Stalls.Affect(hung));
+
+        // This step needs the whole budget, and all later ones queue behind it.
+        Task large = rebuilder.Budget.RunAsync(RepairBudget.MaxBytes, static _ => Task.CompletedTask);
         Task healing = Task.WhenAll(blobs.Select(blob => Task.Run(() => rebuilder.RebuildAsync(other, blob))));
 
         await Until("the other node has healed", () => healing.IsCompleted);
-        await healing;
+        await Task.WhenAll(large, healing);
         Assert.All(lostByOther, key => Assert.True(other.Store.ContainsSliver(key)));
         Assert.False(delayed.IsCompletedSuccessfully);
 

@@ -77,17 +77,12 @@ public sealed class LargeBlobHealingTests : IAsyncLifetime
         Assert.Equal(CompactVerdict.Inconsistent, await Recovery.CheckAsync(writer.Blob, Test));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_full_blob_that_cannot_be_streamed_is_decoded_in_temporary_files(bool lacksPrimarySlivers)
+    [Fact]
+    public async Task A_full_blob_that_cannot_be_streamed_is_decoded_in_temporary_files()
     {
         BlobId blob = Assert.Single(await NodeMonitor.StoreAsync(_network, BlobBytes)).BlobId;
         Dictionary<SliverKey, byte[]?> lost = await LoseAsync(blob, node: 0);
-        if (lacksPrimarySlivers)
-            await Task.WhenAll(Enumerable.Range(1, 3).Select(node => LoseAsync(blob, node, Axis.Primary)));
-        else
-            await LoseAsync(blob, node: 1);
+        await LoseAsync(blob, node: 1);
         VerifiedBlobMetadata metadata = await Get<BlobReader>().ReadMetadataAsync(blob, NodeMonitor.Committee(_network), Test);
 
         // This reader has too little memory to decode the whole blob.
@@ -99,6 +94,24 @@ public sealed class LargeBlobHealingTests : IAsyncLifetime
         await rebuild.RebuildAsync(NodeAt(0), metadata, NodeMonitor.Member(_network, 0).Shards, Test);
 
         await AssertRestoredAsync(lost, node: 0);
+    }
+
+    [Fact]
+    public async Task A_decode_in_temporary_files_uses_secondary_slivers_if_too_few_primary_ones_are_left()
+    {
+        byte[] content = Bytes.Random(1, BlobBytes), decoded = new byte[BlobBytes];
+        BlobId blob = (await _network.Client.StoreAsync(content, epochs: 3)).BlobId;
+        await LoseAsync(blob, node: 0);
+        await Task.WhenAll(Enumerable.Range(1, 3).Select(node => LoseAsync(blob, node, Axis.Primary)));
+        VerifiedBlobMetadata metadata = await Get<BlobReader>().ReadMetadataAsync(blob, NodeMonitor.Committee(_network), Test);
+        SliverFetcher fetcher = Get<BlobReader>().CreateFetcher(metadata, NodeMonitor.Committee(_network), null, Get<BoundedWork>());
+        await using SpooledDecode decode = new(metadata, fetcher, Get<ActorParts>().SpoolFolder, RepairBytes);
+
+        await decode.RunAsync(Get<BoundedWork>(), Test);
+
+        decode.Read(0, decoded.AsSpan(..777));
+        decode.Read(777, decoded.AsSpan(777..));
+        Assert.Equal(content, decoded);
     }
 
     private T Get<T>() where T : notnull => _network.Services(0).GetRequiredService<T>();
