@@ -195,8 +195,10 @@ internal sealed class NetworkSurvey(
         ProbeResult[] withDuties = await probe.QueryAsync(NodesWithDuties, CancellationToken.None);
         ProbeResult[] former = await asking;
 
-        // A member attests without the compact blobs that it cannot recover, and any former member may have their columns.
-        if (replica.Read(machine => machine.HasCompactBlobs() && withDuties.Any(result => IsIncompleteMember(machine, result))))
+        // A member attests without the compact blobs that it cannot recover, and without the shards that do not fit on its disk. Any former
+        // member may have them.
+        if (replica.Read(machine => withDuties.Any(
+            result => IsIncompleteMember(machine, result) && (result.IsReachable || machine.HasCompactBlobs()))))
             former = [.. former, .. await probe.QueryAsync(RecentFormerMembers, CancellationToken.None)];
         IEnumerable<ProbeResult> sources = former.Where(static result => result.Health?.ShardSummary.ReadOnly > 0);
         return [.. withDuties.UnionBy(sources, static result => result.Node.Id)];

@@ -1,6 +1,10 @@
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Tests.Networks;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.Transactions;
+using Walrus.Server.Tests.Disks;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
@@ -21,27 +25,30 @@ public sealed class FullOwnerTests
         Queue<ISliverStore> stores = new([await EmbeddedSliverStore.OpenAsync(disk, null, cancellationToken: Test)]);
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new()
         {
-            Nodes = 4,
-            Shards = 12,
+            Nodes = 5,
+            Shards = 20,
             CreateStore = () => stores.TryDequeue(out ISliverStore? first) ? first : new MemorySliverStore(),
         });
         BlobId blob = (await network.Client.StoreAsync(Content.Of(1, 50_000), epochs: 20)).BlobId;
         await NodeMonitor.EventuallyAllHoldAsync(network, blob);
-        WalrusTestNode full = network.Nodes[0];
+        (WalrusTestNode full, WalrusTestNode former) = (network.Nodes[0], network.Nodes[4]);
         _isFull = true;
-        await network.Holder.StakeAsync(full, 190_000_000_000_000_000);
+        ulong firstStake = (ulong)(network.Nodes.Count + former.Index);
+        await former.SubmitAsync(new RequestWithdrawal(ObjectIds.Derive(NetworkId.Of(network.Genesis).Bytes, firstStake)));
         await PassEpochAsync();
         ShardIndex gained = NodeMonitor.HealerOf(full).Repair.Plan.Gained.Single();
-        WalrusTestNode former = network.Nodes.Single(node => node.Store.HoldsPair(blob, gained));
 
         await PassEpochAsync();
         await PassEpochAsync();
+        await Until("the former owner has deleted its other shards", () => former.Store.ListSlivers(blob).Count <= 2);
         Assert.True(former.Store.HoldsPair(blob, gained));
+        await network.Gateway.WaitForAsync("the status lists it", status => status.Nodes.Any(node => node.Name == former.Name));
 
         _isFull = false;
         await Until("the node is complete", () => NodeMonitor.HealerOf(full).Backlog == 0);
+        Assert.True(full.Store.HoldsPair(blob, gained));
         await PassEpochAsync();
-        Assert.Equal((true, false), (full.Store.HoldsPair(blob, gained), former.Store.HoldsPair(blob, gained)));
+        await Until("the former owner has deleted the shard", () => !former.Store.HoldsPair(blob, gained));
 
         async Task PassEpochAsync()
         {
