@@ -43,7 +43,7 @@ public sealed class HungDiskRepairTests : IAsyncDisposable
         Task large = rebuilder.Budget.RunAsync(RepairBudget.MaxBytes, static _ => Task.CompletedTask);
         Task healing = Task.WhenAll(blobs.Select(blob => Task.Run(() => rebuilder.RebuildAsync(other, blob))));
 
-        await Until("the other node has healed", () => healing.IsCompleted);
+        await Until("the other node has healed", () => large.IsCompleted && healing.IsCompleted);
         await Task.WhenAll(large, healing);
         Assert.All(lostByOther, key => Assert.True(other.Store.ContainsSliver(key)));
         Assert.False(delayed.IsCompletedSuccessfully);
