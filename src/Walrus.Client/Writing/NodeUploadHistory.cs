@@ -55,8 +55,9 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
         {
             if (_outage is null || (_relapsedAt is { } relapse && time.GetElapsedTime(relapse) < RetryDelay))
                 return _outage;
+            bool hasRelapsed = _relapsedAt is not null;
             if (_probe is null || (_probe.IsCompleted && !HasPassedProbe))
-                (_probe, _probedAt) = (Task.Run(RespondsAsync, CancellationToken.None), time.GetTimestamp());
+                (_probe, _probedAt) = (Task.Run(() => ProbeAsync(hasRelapsed), CancellationToken.None), time.GetTimestamp());
             (outage, probe, wait) = (_outage, _probe, ProbeWait - time.GetElapsedTime(_probedAt));
         }
 
@@ -66,12 +67,16 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
         return probe.IsCompleted && await probe.ConfigureAwait(false) ? null : outage;
     }
 
-    private async Task<bool> RespondsAsync()
+    /// <summary>A node that has passed a probe and failed again is also asked about its disk, which may stay dead for days.</summary>
+    private async Task<bool> ProbeAsync(bool hasRelapsed)
     {
         try
         {
             await node.GetMetadataStatusAsync(blob: default, CancellationToken.None).ConfigureAwait(false);
-            return true;
+            if (!hasRelapsed)
+                return true;
+            NodeHealth health = await node.GetHealthAsync(detailed: false, CancellationToken.None).ConfigureAwait(false);
+            return !health.Problems.Contains(NodeHandicaps.DiskFailed);
         }
         catch (StorageNodeException)
         {

@@ -204,8 +204,14 @@ internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key
     public ValueTask<ShardAnswer> SyncShardAsync(SignedMessage request, BlsPublicKey sender, CancellationToken cancellation) =>
         throw new StorageNodeRefusalException(StorageNodeReason.RequestUnauthorized, "shards stay where they are");
 
+    /// <summary>The problems that the node reports in its health.</summary>
+    public string[] Problems { get; set; } = [];
+
     public ValueTask<NodeHealth> HealthAsync(bool detailed, CancellationToken cancellation) => ValueTask.FromResult(new NodeHealth(
-        TimeSpan.Zero, Committee().Epoch, key.PublicKey.Bytes, "Active", new(0, 0, null), new(0, 0, 0, 0, 0, 0), null, null));
+        TimeSpan.Zero, Committee().Epoch, key.PublicKey.Bytes, "Active", new(0, 0, null), new(0, 0, 0, 0, 0, 0), null, null)
+    {
+        Problems = Problems,
+    });
 
     private void RequireAssigned(BlobId blob, SliverPairIndex pair)
     {

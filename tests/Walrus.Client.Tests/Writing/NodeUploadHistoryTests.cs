@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Walrus.Client.StorageNodes;
 using Walrus.Client.Tests.Network;
 using Walrus.Client.Writing;
 
@@ -24,6 +25,24 @@ public sealed class NodeUploadHistoryTests
 
         history.RecordOutage("disk full");
         history.RecordConfirmation();
+        Assert.Null(await history.FindOutageAsync(Test));
+    }
+
+    [Fact]
+    public async Task A_node_whose_disk_has_failed_is_avoided_until_the_disk_is_replaced()
+    {
+        await using MemoryNetwork network = await MemoryNetwork.StartAsync(nodes: 4, shards: 10);
+        FakeTimeProvider time = new();
+        NodeUploadHistory history = new(network.Clients.For(network.Committee.Members[0]), time);
+        network.Nodes[0].Problems = [NodeHandicaps.DiskFailed];
+        history.RecordOutage("no writes");
+        await history.FindOutageAsync(Test);
+        history.RecordOutage("no writes");
+
+        time.Advance(TimeSpan.FromDays(1));
+        Assert.Equal("no writes", await history.FindOutageAsync(Test));
+
+        network.Nodes[0].Problems = [];
         Assert.Null(await history.FindOutageAsync(Test));
     }
 }
