@@ -22,7 +22,7 @@ public enum Suite
     /// <summary>Tests that kill processes and corrupt files.</summary>
     Crashes,
 
-    /// <summary>Runs a server for 20 minutes with new seeds, on disks that fail, fill up and are swapped.</summary>
+    /// <summary>Runs a server for 20 minutes with new seeds, on disks that fail, fill up, stay dead for weeks and are swapped.</summary>
     Disks,
 
     /// <summary>Tests with millions of ledger blocks and S3 names.</summary>

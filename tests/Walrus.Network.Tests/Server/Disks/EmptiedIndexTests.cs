@@ -12,7 +12,7 @@ namespace Walrus.Server.Tests.Disks;
 [LinuxOnly]
 public sealed class EmptiedIndexTests : IAsyncDisposable
 {
-    private readonly SimulatedSite _site = new(disks: 4);
+    private readonly SimulatedSite _site = new(new Layout(Nodes: 4, Disks: 4));
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
@@ -37,11 +37,10 @@ public sealed class EmptiedIndexTests : IAsyncDisposable
         }
 
         Assert.Empty(await users.FindUnreadableAsync());
-        Assert.Equal(2, await DiskInspection.FindToleranceAsync(_site.Listed, _site.ListCertifiedBlobs()));
+        Assert.Equal(2, (await DiskInspection.RunAsync(_site.Listed, _site.ListCertifiedBlobs())).FindTolerance());
     }
 
-    private static string FindFirstSegment(SimulatedDisk disk) =>
-        Directory.GetFiles(disk.Folder, "*.slivers", SearchOption.AllDirectories).Min(StringComparer.Ordinal)!;
+    private static string FindFirstSegment(SimulatedDisk disk) => disk.ListSegments().Min(StringComparer.Ordinal)!;
 
     private IEnumerable<ISliverStore> ListStores() => _site.Services.GetRequiredService<LocalNodes>().All.Select(static node => node.Store);
 

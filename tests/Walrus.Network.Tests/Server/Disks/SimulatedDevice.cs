@@ -48,7 +48,7 @@ internal sealed class SimulatedDevice : IStorageDevice
             DeviceOperationKind.Open or DeviceOperationKind.Lock => DiskCalls.Opens,
             _ => DiskCalls.Writes,
         };
-        if (!Allows(call))
+        if (!Allows(call) || _disk.Sectors.Fail(Location, operation))
             return new DeviceFault(DeviceFaultKind.Error);
         if (_disk.IsReadOnly && (call == DiskCalls.Writes || operation.Kind == DeviceOperationKind.Lock))
             return new DeviceFault(DeviceFaultKind.ReadOnly);

@@ -54,6 +54,8 @@ internal sealed class SimulatedDisk
 
     public bool IsReadOnly { get; set; }
 
+    public SimulatedSectors Sectors { get; } = new();
+
     /// <summary>
     /// Whether the probe succeeds from the cache, as a real probe does until the file system detects the errors and shuts down.
     /// </summary>
@@ -119,11 +121,16 @@ internal sealed class SimulatedDisk
         }
     }
 
-    public long MeasureFree()
-    {
-        long used = Directory.GetFiles(Contents, "*.slivers", SearchOption.AllDirectories).Sum(MeasureFile);
-        return Math.Max(0, Size - used - Interlocked.Read(ref _foreignBytes));
-    }
+    public string[] ListSegments() => Directory.GetFiles(Contents, "*.slivers", SearchOption.AllDirectories);
+
+    /// <summary>Lists the disk's files that this process has open. A real disk could not be unmounted until they are closed.</summary>
+    public string[] ListOpenFiles() =>
+    [
+        .. Directory.GetFileSystemEntries("/proc/self/fd").Select(static descriptor => new FileInfo(descriptor).LinkTarget).OfType<string>()
+            .Where(file => file.StartsWith($"{Contents}/", StringComparison.Ordinal)),
+    ];
+
+    public long MeasureFree() => Math.Max(0, Size - ListSegments().Sum(MeasureFile) - Interlocked.Read(ref _foreignBytes));
 
     /// <summary>Blocks while this kind of call is set to hang, and then returns whether the call should succeed.</summary>
     public bool Allows(DiskCalls call)

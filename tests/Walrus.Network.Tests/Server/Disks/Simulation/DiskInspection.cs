@@ -1,51 +1,70 @@
 using Walrus.Core.Identifiers;
-using Walrus.Core.Parameters;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Server.Tests.Disks.Simulation;
 
 /// <summary>
-/// Determines how many disks can actually fail without data loss. It reads the segments directly, without the server or its indexes, so it
-/// triggers no repairs.
+/// Determines what the disks really hold. It reads the segments directly, without the server or its indexes, so it triggers no repairs.
 /// </summary>
-internal static class DiskInspection
+internal sealed class DiskInspection
 {
-    private static readonly RedStuffParameters Parameters = new(SimulatedSite.Shards);
+    private readonly ILookup<BlobId, HeldSliver>[] _disks;
+    private readonly (BlobId Id, bool IsCompact)[] _blobs;
+
+    private DiskInspection(ILookup<BlobId, HeldSliver>[] disks, (BlobId Id, bool IsCompact)[] blobs) => (_disks, _blobs) = (disks, blobs);
+
+    public static async Task<DiskInspection> RunAsync(IEnumerable<SimulatedDisk> disks, (BlobId Id, bool IsCompact)[] blobs) =>
+        new(await Task.WhenAll(disks.Select(ReadPrimarySliversAsync)), blobs);
 
     /// <summary>
     /// Returns the largest N for which every blob survives the loss of any N disks, or -1 if a blob is already unreadable.
     /// </summary>
-    public static async Task<int> FindToleranceAsync(IEnumerable<SimulatedDisk> disks, IEnumerable<(BlobId Id, bool IsCompact)> blobs)
+    public int FindTolerance()
     {
-        ILookup<BlobId, ShardIndex>[] contents = await Task.WhenAll(disks.Select(ReadPrimarySliversAsync));
-        int tolerance = contents.Length - 1;
-        for (int lost = 0; lost < 1 << contents.Length; lost++)
+        int tolerance = _disks.Length - 1;
+        for (int lost = 0; lost < 1 << _disks.Length; lost++)
         {
-            ILookup<BlobId, ShardIndex>[] left = [.. contents.Where((_, disk) => (lost >> disk & 1) == 0)];
-            if (blobs.Any(blob => left.SelectMany(disk => disk[blob.Id]).Distinct().Count() < NeededShards(blob.IsCompact)))
+            ILookup<BlobId, HeldSliver>[] left = [.. _disks.Where((_, disk) => (lost >> disk & 1) == 0)];
+            if (_blobs.Any(blob => CountShards(left.SelectMany(disk => disk[blob.Id])) < Layout.CountNeededShards(blob.IsCompact)))
                 tolerance = Math.Min(tolerance, int.PopCount(lost) - 1);
         }
 
         return tolerance;
     }
 
-    private static int NeededShards(bool isCompact) => isCompact ? Parameters.SecondarySymbols : Parameters.PrimarySymbols;
-
-    private static async Task<ILookup<BlobId, ShardIndex>> ReadPrimarySliversAsync(SimulatedDisk disk)
+    /// <summary>Counts the blobs that lack a shard, or of which a node holds less than its share.</summary>
+    public int CountIncompleteBlobs(Layout layout) => _blobs.Count(blob =>
     {
-        List<SliverKey> intact = [];
-        string[] segments = Directory.GetFiles(disk.Contents, "*.slivers", SearchOption.AllDirectories);
-        foreach (string folder in segments.Select(static segment => Path.GetDirectoryName(segment)!).Distinct())
-        {
-            FaultyDevice readOnly = new(new LocalDevice(folder), new DeviceFaultRates(seed: 0) { ReadOnly = true }.Next);
-            await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(readOnly, indexFolder: null);
-            IEnumerable<SliverKey> held = store.ListBlobs(null, int.MaxValue).Where(store.ContainsMetadata).SelectMany(store.ListSlivers);
-            SliverKey[] keys = [.. held.Where(static key => key.Axis == Axis.Primary)];
-            using StoredSlivers slivers = await store.ReadSliversAsync(keys);
-            intact.AddRange(keys.Where((_, index) => slivers.TryGet(index, out ReadOnlyMemory<byte> _)));
-        }
+        HeldSliver[] held = [.. _disks.SelectMany(disk => disk[blob.Id])];
+        int wholeNodes = held.GroupBy(static sliver => sliver.Node).Count(node => CountShards(node) >= layout.Share);
+        return CountShards(held) < Layout.Shards || wholeNodes < layout.Nodes;
+    });
 
-        return intact.ToLookup(static key => key.Blob, static key => key.Shard);
+    private static int CountShards(IEnumerable<HeldSliver> slivers) => slivers.DistinctBy(static sliver => sliver.Key.Shard).Count();
+
+    private static async Task<ILookup<BlobId, HeldSliver>> ReadPrimarySliversAsync(SimulatedDisk disk)
+    {
+        List<HeldSliver> intact = [];
+        foreach (string folder in disk.ListSegments().Select(static segment => Path.GetDirectoryName(segment)!).Distinct())
+            intact.AddRange((await ReadStoreAsync(folder, disk.Sectors)).Select(key => new HeldSliver(Path.GetFileName(folder), key)));
+        return intact.ToLookup(static sliver => sliver.Key.Blob);
     }
+
+    /// <summary>Lists the intact primary slivers of a store. Bad sectors count only once the server has met one of them.</summary>
+    private static async Task<SliverKey[]> ReadStoreAsync(string folder, SimulatedSectors sectors)
+    {
+        DeviceFaultRates readOnly = new(seed: 0) { ReadOnly = true };
+        bool hasBadSectors = false;
+        FaultyDevice device = new(new LocalDevice(folder), operation =>
+            hasBadSectors && sectors.Fail(folder, operation) ? new DeviceFault(DeviceFaultKind.Error) : readOnly.Next(operation));
+        await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, indexFolder: null);
+        IEnumerable<SliverKey> held = store.ListBlobs(null, int.MaxValue).Where(store.ContainsMetadata).SelectMany(store.ListSlivers);
+        SliverKey[] keys = [.. held.Where(static key => key.Axis == Axis.Primary)];
+        hasBadSectors = sectors.WereMet;
+        using StoredSlivers slivers = await store.ReadSliversAsync(keys);
+        return [.. keys.Where((_, index) => slivers.TryGet(index, out ReadOnlyMemory<byte> _))];
+    }
+
+    private sealed record HeldSliver(string Node, SliverKey Key);
 }

@@ -1,65 +1,50 @@
-using System.Diagnostics;
 using System.Net.Http.Json;
 using Walrus.Client.Json;
 
 namespace Walrus.Server.Tests.Disks.Simulation;
 
-/// <summary>The failure scenarios that the simulation applies to a server.</summary>
-public enum Accident
-{
-    Outage, Errors, Hang, Full, ReadOnly, Unplug, ToleratedLoss, Swap, Clone, Replace,
-    Blank, OlderCopy, AllBlank, AllOlder, Kill, Backup, Time,
-
-    /// <summary>A full and a compact bucket swap their encodings. A simulation with this scenario stores both from the start.</summary>
-    Convert,
-
-    /// <summary>All disks are lost, which ends the simulation.</summary>
-    TotalLoss,
-}
-
 /// <summary>
-/// Applies a series of failures to a real server under load, and follows the manual's recovery procedure after each one. It checks that
-/// every acknowledged object is readable once the disks are back, and that a stable status never overstates how many disks can fail. The
-/// seed determines the layout, the affected disks and the requests, but not thread timing.
+/// Applies a series of failures to a real server under load, and follows the manual's recovery procedure after each one. The
+/// <see cref="Auditor"/> checks the outcome. The seed determines the affected disks and the requests, but not thread timing.
 /// </summary>
 internal sealed class DiskSimulation : IAsyncDisposable
 {
     private const string ReplacedFlag = "--disks-were-replaced";
 
-    // The status may take a minute to reflect a fault. It counts as stable once it has been accurate for a while.
-    private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(90), SettlingTime = TimeSpan.FromSeconds(2);
+    // The disks of a server that gets crowded have this size in all. Others are large enough never to fill up.
+    private const long CrowdedBytes = 256 << 20, SpaciousBytes = 4L << 30;
 
-    private readonly List<string> _story = [];
-    private readonly Random _random;
+    // While a disk is dead, users upload only if the status promises this much room. The rest is left for the uploads after the recovery.
+    private const ulong MinRoom = 2 << 20;
+
+    private readonly Story _story;
     private readonly SimulatedSite _site;
     private readonly Workload _users;
-
-    // The number of disks that can fail, according to the last stable status.
-    private int _tolerance;
+    private readonly Auditor _auditor;
     private bool _hasBackup;
 
-    private DiskSimulation(int seed, bool usesBothEncodings)
+    private DiskSimulation(int seed, Layout layout, Accident[] accidents)
     {
-        _random = new Random(seed);
-
-        // S3 does not store compact blobs on two disks, because they would not survive the loss of either.
-        _site = new SimulatedSite(disks: usesBothEncodings ? Pick(4, 4, 6) : Pick(4, 4, 2, 6));
-        _users = new Workload(_site, seed, usesBothEncodings);
-        _story.Add($"Seed {seed}, with {_site.Listed.Count} disks");
+        _story = new Story(seed);
+        _story.Tell($"{layout}");
+        _site = new SimulatedSite(layout, (accidents.Contains(Accident.Crowding) ? CrowdedBytes : SpaciousBytes) / layout.Disks);
+        _users = new Workload(_site, seed, usesBothEncodings: accidents.Contains(Accident.Convert));
+        _auditor = new Auditor(_site, _users, _story);
     }
 
-    /// <summary>Runs the scenarios in order. A failure message lists all steps up to that point.</summary>
-    public static async Task RunAsync(int seed, Accident[] accidents)
+    /// <summary>Runs the scenarios in order, and returns a list of the steps. A failure message lists the steps up to that point.</summary>
+    public static async Task<string> RunAsync(int seed, Layout layout, Accident[] accidents)
     {
-        await using DiskSimulation simulation = new(seed, usesBothEncodings: accidents.Contains(Accident.Convert));
+        await using DiskSimulation simulation = new(seed, layout, accidents);
         try
         {
             await simulation.RunAsync(accidents);
+            return $"{simulation._story}";
         }
         catch (Exception failure)
         {
-            string story = string.Join("\n  ", simulation._story), log = string.Join('\n', simulation._site.Log.TakeLast(20));
-            throw new InvalidOperationException($"{story}\n{failure.Message}\nThe server's last warnings:\n{log}", failure);
+            string log = string.Join('\n', simulation._site.Log.TakeLast(20));
+            throw new InvalidOperationException($"{simulation._story}\n{failure.Message}\nThe server's last warnings:\n{log}", failure);
         }
     }
 
@@ -74,43 +59,47 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await _site.RestartAsync();
         await _users.CreateBucketAsync();
         await _users.RunAsync();
-        await CheckRecoveryAsync();
+        await _auditor.CheckRecoveryAsync();
         foreach (Accident accident in accidents)
         {
-            _story.Add($"{accident}");
+            _story.Begin(accident);
             await SufferAsync(accident);
             if (accident == Accident.TotalLoss)
                 return;
-            await CheckRecoveryAsync();
+            await _auditor.CheckRecoveryAsync();
         }
     }
 
     private Task SufferAsync(Accident accident) => accident switch
     {
         Accident.Outage => FailAsync(_site.Listed, DiskCalls.Reads | DiskCalls.Writes),
-        Accident.Errors => FailAsync(PickDisks(), Pick(DiskCalls.Reads, DiskCalls.Writes, DiskCalls.Opens, DiskCalls.All)),
-        Accident.Hang => HangAsync(PickDisks(), Pick(DiskCalls.Writes, DiskCalls.All)),
+        Accident.Errors => FailAsync(PickDisks(), _story.Pick(DiskCalls.Reads, DiskCalls.Writes, DiskCalls.Opens, DiskCalls.All)),
+        Accident.Hang => HangAsync(PickDisks(), _story.Pick(DiskCalls.Writes, DiskCalls.All)),
         Accident.Full => DisturbAsync(PickDisks(), static disk => disk.Fill(), static disk => disk.Unfill()),
         Accident.ReadOnly => DisturbAsync(PickDisks(), static disk => disk.IsReadOnly = true, static disk => disk.IsReadOnly = false),
         Accident.Unplug => DisturbAsync(PickDisks(), static disk => disk.Unplug(), static disk => disk.PlugIn()),
-        Accident.ToleratedLoss => StartWithoutAsync(PickDisks(_tolerance)),
+        Accident.ToleratedLoss => StartWithoutAsync(PickDisks(_auditor.Tolerance)),
         Accident.Swap => SwapAsync(PickDisks(2)),
         Accident.Clone => CloneAsync(PickDisks()),
         Accident.Replace => ReplaceWorkingDiskAsync(PickDisks(1)[0]),
-        Accident.Blank => LoseAsync(PickDisks(_random.Next(1, _tolerance + 1)), hasOlderCopies: false),
-        Accident.OlderCopy => LoseAsync(PickDisks(_random.Next(1, _tolerance + 1)), hasOlderCopies: true),
+        Accident.Blank => LoseAsync(PickDisks(_story.PickBetween(1, _auditor.Tolerance)), hasOlderCopies: false),
+        Accident.OlderCopy => LoseAsync(PickDisks(_story.PickBetween(1, _auditor.Tolerance)), hasOlderCopies: true),
         Accident.AllBlank => MountWrongDisksAsync(areOlderCopies: false),
         Accident.AllOlder => MountWrongDisksAsync(areOlderCopies: true),
         Accident.Kill => KillAsync(),
         Accident.TotalLoss => LoseEverythingAsync(),
-        Accident.Backup => _hasBackup ? RestoreAsync() : BackUpAsync(),
+        Accident.Backup => _hasBackup ? RestoreAnyBackupAsync() : BackUpAsync(),
+        Accident.BadSectors => SpoilAsync(PickDisks(1)[0]),
+        Accident.DeadForDays => DieAsync(PickDisks(1)[0], epochs: 4),
+        Accident.DeadForWeeks => DieAsync(PickDisks(1)[0], epochs: _story.Pick(10, 20, 40, 60)),
         Accident.Convert => ConvertAsync(),
+        Accident.Crowding => CrowdAsync(percent: _story.Pick(60, 85, 90)),
         _ => PassTimeAsync(),
     };
 
     private Task FailAsync(List<SimulatedDisk> disks, DiskCalls calls)
     {
-        Tell($"{calls} fail");
+        _story.Tell($"{calls} fail");
         return DisturbAsync(disks, disk => disk.Failing = calls, static disk => disk.Failing = DiskCalls.None);
     }
 
@@ -119,19 +108,11 @@ internal sealed class DiskSimulation : IAsyncDisposable
     /// </summary>
     private async Task DisturbAsync(List<SimulatedDisk> disks, Action<SimulatedDisk> begin, Action<SimulatedDisk> end)
     {
-        // Let user requests hit the fault before the server's own checks detect it.
-        disks.ForEach(static disk => disk.IsProbeCached = true);
-        await _users.RunThroughAsync(() =>
-        {
-            disks.ForEach(begin);
-            return _users.FindUnreadableAsync(isPatient: false);
-        });
-        disks.ForEach(static disk => disk.IsProbeCached = false);
-        await CheckTruthAsync();
-        if (Pick(true, false) && await TryRestartAsync())
+        await StrikeAsync(disks, begin);
+        if (_story.Pick(true, false) && await TryRestartAsync())
         {
             await _users.RunThroughAsync(static () => Task.CompletedTask);
-            await CheckTruthAsync();
+            await _auditor.CheckTruthAsync();
         }
 
         await _site.StopAsync();
@@ -139,12 +120,91 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await _site.RestartAsync();
     }
 
+    /// <summary>Injects a fault under load, and waits until the status shows it.</summary>
+    private async Task StrikeAsync(List<SimulatedDisk> disks, Action<SimulatedDisk> fault)
+    {
+        // Let user requests hit the fault before the server's own checks detect it.
+        disks.ForEach(static disk => disk.IsProbeCached = true);
+        await _users.RunThroughAsync(() =>
+        {
+            disks.ForEach(fault);
+            return _users.FindUnreadableAsync(isPatient: false);
+        });
+        disks.ForEach(static disk => disk.IsProbeCached = false);
+        await _auditor.CheckTruthAsync();
+    }
+
+    /// <summary>Spoils some stretches of a disk, and lets users read in ranges. The disk is replaced before or after it dies.</summary>
+    private async Task SpoilAsync(SimulatedDisk disk)
+    {
+        await _users.PutVideoAsync();
+        foreach (string segment in disk.ListSegments())
+        {
+            int size = (int)new FileInfo(segment).Length;
+            for (int stretches = _story.Pick(1, 1, 3); stretches > 0; stretches--)
+                disk.Sectors.Spoil(segment, _story.PickBetween(0, size), length: _story.Pick(4096, size / 20, size / 4));
+        }
+
+        await _users.ReadInRangesAsync();
+        _story.Tell(disk.Sectors.WereMet ? "reads meet the damage" : "reads miss the damage");
+        await _auditor.CheckTruthAsync();
+        await (_story.Pick(true, false) ? ReplaceWorkingDiskAsync(disk) : DieAsync(disk, epochs: 0));
+    }
+
+    /// <summary>Kills a disk for good, and replaces it after some epochs. No epoch passes if the other disks are not a quorum.</summary>
+    private async Task DieAsync(SimulatedDisk disk, int epochs)
+    {
+        await RestoreAnyBackupAsync();
+        bool vanishes = _story.Pick(true, false);
+        _story.Tell(vanishes ? "it vanishes" : "all calls fail");
+        await StrikeAsync([disk], vanishes ? static dying => dying.Unplug() : static dying => dying.Failing = DiskCalls.All);
+        if (epochs > 0 && _site.Layout.WriteMargin > 0)
+            await CarryOnAsync(epochs);
+        await _auditor.CheckReadsAsync();
+        await ReplaceDeadDiskAsync(disk);
+    }
+
+    /// <summary>Lets epochs pass while a disk is dead. The server may be restarted, and must accept the uploads that fit.</summary>
+    private async Task CarryOnAsync(int epochs)
+    {
+        _story.Tell($"for {epochs} epochs");
+        int restartIn = _story.PickBetween(1, 2 * epochs);
+        for (int epoch = 1; epoch <= epochs; epoch++)
+        {
+            if (epoch == restartIn)
+                Assert.True(await TryRestartAsync(), "The server refuses to start with a dead disk.");
+            await _site.AdvanceEpochAsync();
+            if (epoch % 10 != 1 && epoch != epochs)
+                continue;
+            bool hasRoom = (ulong)(await _site.GetStatusAsync()).Room!.FullBytes >= MinRoom;
+            _story.Tell($"{(hasRoom ? "uploads" : "no room")} after {epoch}");
+            if (hasRoom)
+                await _users.RunAsync(isDiskDead: true);
+        }
+
+        await _auditor.CheckTruthAsync();
+    }
+
+    /// <summary>Mounts a blank disk at the path of a dead one, either while the server runs or during a restart.</summary>
+    private async Task ReplaceDeadDiskAsync(SimulatedDisk dead)
+    {
+        await _site.Gateway.WaitForAsync("the status names the dead disk", status => !status.Disk(dead.Folder).IsInUse());
+        bool restarts = _story.Pick(true, false);
+        _story.Tell(restarts ? "replaced during a restart" : "replaced while the server runs");
+        if (restarts)
+            await _site.StopAsync();
+        await Until("the dead disk can be unmounted", () => dead.ListOpenFiles() is [], () => string.Join(' ', dead.ListOpenFiles()));
+        _site.Exchange([dead], [_site.CreateSpare()]);
+        if (restarts)
+            await _site.RestartAsync();
+    }
+
     /// <summary>Makes disks hang temporarily, and resumes them without restarting the server.</summary>
     private async Task HangAsync(List<SimulatedDisk> disks, DiskCalls calls)
     {
-        Tell($"{calls} hang");
+        _story.Tell($"{calls} hang");
         await _users.RunThroughAsync(() => Task.Run(() => disks.ForEach(disk => disk.Hang(calls))));
-        await CheckTruthAsync(unreadable: calls == DiskCalls.All ? disks : []);
+        await _auditor.CheckTruthAsync(unreadable: calls == DiskCalls.All ? disks : []);
         _site.Hardware.ResumeAll();
     }
 
@@ -154,7 +214,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await _site.StopAsync();
         disks.ForEach(static disk => disk.Unplug());
         await _site.RestartAsync();
-        Assert.Empty(await _users.FindUnreadableAsync());
+        await _auditor.CheckReadsAsync();
         await _site.StopAsync();
         disks.ForEach(static disk => disk.PlugIn());
         await _site.RestartAsync();
@@ -173,7 +233,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
     private async Task CloneAsync(List<SimulatedDisk> disks)
     {
         await _site.StopAsync();
-        Exchange(disks, disks.ConvertAll(disk => CreateSpare(disk)));
+        _site.Exchange(disks, disks.ConvertAll(disk => _site.CreateSpare(disk)));
         await _site.RestartAsync();
     }
 
@@ -182,11 +242,17 @@ internal sealed class DiskSimulation : IAsyncDisposable
         _site.Listed[_site.Listed.IndexOf(old)] = _site.AddDisk();
         await _site.RestartAsync();
         await _users.RunAsync();
-        await _site.Gateway.WaitForAsync("the old disk is empty", status => status.Disk(old.Folder).State == DiskBody.Empty);
+        await _site.Gateway.WaitForAsync("the old disk may be unmounted", MayBeUnmounted);
         await _site.RestartAsync();
         await _site.StopAsync();
         old.Unplug();
         await _site.RestartAsync();
+
+        // A disk with bad sectors never counts as empty, because its index cannot be compared with its log.
+        bool MayBeUnmounted(NetworkStatusBody status) => status.Disk(old.Folder).State == DiskBody.Empty
+            || (old.Sectors.WereMet && status.ListProblems().Any(AdvisesUnmounting));
+
+        static bool AdvisesUnmounting((string Where, string What) problem) => problem.What.Contains("unmount it", StringComparison.Ordinal);
     }
 
     /// <summary>
@@ -194,7 +260,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
     /// </summary>
     private async Task LoseAsync(List<SimulatedDisk> disks, bool hasOlderCopies)
     {
-        Exchange(disks, await PrepareSparesAsync(disks, hasOlderCopies));
+        _site.Exchange(disks, await PrepareSparesAsync(disks, hasOlderCopies));
         await _site.RestartAsync();
     }
 
@@ -202,27 +268,27 @@ internal sealed class DiskSimulation : IAsyncDisposable
     private async Task MountWrongDisksAsync(bool areOlderCopies)
     {
         List<SimulatedDisk> right = [.. _site.Listed], wrong = await PrepareSparesAsync(right, areOlderCopies);
-        Exchange(right, wrong);
+        _site.Exchange(right, wrong);
 
         // The server was not told that its disks were replaced, so any write that it acknowledges now must survive the removal of the wrong
         // disks.
         if (await TryRestartAsync())
         {
             await _users.RunThroughAsync(static () => Task.CompletedTask);
-            await CheckTruthAsync();
+            await _auditor.CheckTruthAsync();
         }
 
         await _site.StopAsync();
-        Exchange(wrong, right);
+        _site.Exchange(wrong, right);
         await _site.RestartAsync();
     }
 
     /// <summary>Simulates the loss of all disks. The status must then report that blobs are lost.</summary>
     private async Task LoseEverythingAsync()
     {
-        Exchange([.. _site.Listed], await PrepareSparesAsync(_site.Listed, areOlderCopies: Pick(true, false)));
+        _site.Exchange([.. _site.Listed], await PrepareSparesAsync(_site.Listed, areOlderCopies: _story.Pick(true, false)));
         await _site.RestartAsync(ReplacedFlag);
-        await CheckTruthAsync();
+        await _auditor.CheckTruthAsync();
     }
 
     private async Task KillAsync()
@@ -246,14 +312,23 @@ internal sealed class DiskSimulation : IAsyncDisposable
     /// <summary>Starts conversions, which the next scenarios interrupt. An earlier backup would no longer cover the buckets.</summary>
     private async Task ConvertAsync()
     {
-        if (_hasBackup)
-            await RestoreAsync();
+        await RestoreAnyBackupAsync();
         await _users.SwapEncodingsAsync();
     }
 
-    private async Task RestoreAsync()
+    private async Task CrowdAsync(int percent)
     {
-        Tell("restored");
+        await RestoreAnyBackupAsync();
+        _story.Tell($"to {percent} %");
+        await _users.FillAsync(percent);
+    }
+
+    /// <summary>Restores the backup that is waiting, if any. A backup does not outlast scenarios that delete blobs.</summary>
+    private async Task RestoreAnyBackupAsync()
+    {
+        if (!_hasBackup)
+            return;
+        _story.Tell("restored");
         await _site.StopAsync();
         await _site.RestoreAsync();
         _users.RecordRestore();
@@ -261,61 +336,14 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await _site.RestartAsync();
     }
 
-    /// <summary>
-    /// Advances the clock, so that S3 packs, converts and deletes files and blobs expire. A waiting backup is restored first, because it
-    /// would then refer to deleted blobs.
-    /// </summary>
+    /// <summary>Advances the clock, so that S3 packs, merges, converts and deletes files, and blobs expire.</summary>
     private async Task PassTimeAsync()
     {
-        if (_hasBackup)
-            await RestoreAsync();
+        await RestoreAnyBackupAsync();
         using HttpResponseMessage moved = await _site.Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds = 3600 });
         Assert.True(moved.IsSuccessStatusCode, await moved.Content.ReadAsStringAsync());
-        await DevelopmentControls.AdvanceAsync(_site.Gateway, epochs: 1);
+        await _site.AdvanceEpochAsync();
         await _users.WaitForConversionsAsync();
-    }
-
-    /// <summary>
-    /// Checks that, once all disks work again, the server becomes healthy without intervention and its status is accurate.
-    /// </summary>
-    private async Task CheckRecoveryAsync()
-    {
-        // Check the status first, because reads trigger the repair of missing data.
-        _tolerance = await WaitForVerdictAsync(_site.Listed, isRecovering: true);
-        Assert.InRange(_tolerance, 1, 2);
-        Assert.Empty(await _users.FindUnreadableAsync());
-        await _users.RunAsync();
-    }
-
-    /// <summary>Checks that, during a fault, the status does not report more redundancy than the readable disks provide.</summary>
-    private Task<int> CheckTruthAsync(List<SimulatedDisk>? unreadable = null) => WaitForVerdictAsync(
-        [.. _site.Listed.Except(unreadable ?? []).Where(static disk => disk.IsPluggedIn && !disk.Failing.HasFlag(DiskCalls.Reads))],
-        isRecovering: false);
-
-    /// <summary>
-    /// Compares the status with the disks until it is stable, and returns the reported number of disks that can fail. The status may be
-    /// slow to show a fault, but it must be accurate as soon as it consistently reports recovery.
-    /// </summary>
-    private async Task<int> WaitForVerdictAsync(List<SimulatedDisk> readable, bool isRecovering)
-    {
-        Verdict? verdict = null;
-        long changedAt = 0;
-        await Until("the status has settled and is true", HasSettledAsync, () => $"{verdict}", MaxLag);
-        return verdict!.Claim;
-
-        async Task<bool> HasSettledAsync()
-        {
-            Verdict? before = verdict;
-            NetworkStatusBody status = await _site.Gateway.WaitForAsync("the status responds", static _ => true);
-            bool isHealthy = status.IsSettled() && status.Status == NetworkStatusBody.Healthy;
-            bool counts = isHealthy || !isRecovering;
-            verdict = new Verdict(status, counts ? await DiskInspection.FindToleranceAsync(readable, _site.ListCertifiedBlobs()) : null);
-            if (before is null || before.IsTrue != verdict.IsTrue)
-                changedAt = Stopwatch.GetTimestamp();
-            bool isSteady = Stopwatch.GetElapsedTime(changedAt) >= SettlingTime;
-            Assert.False(isRecovering && isSteady && verdict.IsTrue == false, $"The status is false. {verdict}");
-            return verdict.IsTrue == true && (isSteady || isRecovering);
-        }
     }
 
     /// <summary>
@@ -325,71 +353,22 @@ internal sealed class DiskSimulation : IAsyncDisposable
     private async Task<List<SimulatedDisk>> PrepareSparesAsync(List<SimulatedDisk> disks, bool areOlderCopies)
     {
         await _site.StopAsync();
-        List<SimulatedDisk> spares = disks.ConvertAll(disk => CreateSpare(areOlderCopies ? disk : null));
+        List<SimulatedDisk> spares = disks.ConvertAll(disk => _site.CreateSpare(areOlderCopies ? disk : null));
         if (!areOlderCopies)
             return spares;
         await _site.RestartAsync();
-        await CheckRecoveryAsync();
+        await _auditor.CheckRecoveryAsync();
         await _site.Gateway.WaitForAsync("every node has the new blobs", static status => status.IsSettled());
         await _site.StopAsync();
         return spares;
     }
 
-    private SimulatedDisk CreateSpare(SimulatedDisk? original)
-    {
-        SimulatedDisk spare = _site.AddDisk();
-        spare.Unplug();
-        if (original is not null)
-            spare.CopyFrom(original);
-        return spare;
-    }
-
-    private void Exchange(List<SimulatedDisk> present, List<SimulatedDisk> replacements)
-    {
-        foreach ((SimulatedDisk old, SimulatedDisk replacement) in present.Zip(replacements))
-        {
-            old.Unplug();
-            replacement.PlugIn(old.Folder);
-            _site.Listed[_site.Listed.IndexOf(old)] = replacement;
-        }
-    }
-
     private async Task<bool> TryRestartAsync(params string[] options)
     {
         string? refusal = await _site.TryRestartAsync(options);
-        Tell($"{string.Join(' ', ["restart", .. options])} ({refusal ?? "it runs"})");
+        _story.Tell($"{string.Join(' ', ["restart", .. options])} ({refusal ?? "it runs"})");
         return refusal is null;
     }
 
-    /// <summary>Picks the given number of disks. By default, it picks one, two or all of them.</summary>
-    private List<SimulatedDisk> PickDisks(int? count = null)
-    {
-        SimulatedDisk[] shuffled = [.. _site.Listed];
-        _random.Shuffle(shuffled);
-        List<SimulatedDisk> picked = [.. shuffled.Take(count ?? Pick(1, 2, shuffled.Length))];
-        Tell(string.Join(" and ", picked.Select(static disk => Path.GetFileName(disk.Folder))));
-        return picked;
-    }
-
-    private T Pick<T>(params T[] choices) => choices[_random.Next(choices.Length)];
-
-    private void Tell(string detail) => _story[^1] += $", {detail}";
-
-    /// <summary>
-    /// A status report, and the number of disks that could actually fail at that time, which is null if the disks were not inspected.
-    /// </summary>
-    private sealed record Verdict(NetworkStatusBody Status, int? Truth)
-    {
-        public int Claim => (Status.DiskTolerance ?? Status.Tolerance).Reads;
-
-        public bool? IsTrue => Truth is null ? null : Claim <= Truth && (Truth >= 0 || Status.Status != NetworkStatusBody.Healthy);
-
-        public override string ToString()
-        {
-            string nodes = string.Join(", ", Status.Nodes.Select(static node => $"{node.DescribeState()} with {node.Repairs} repairs"));
-            string problems = string.Join(' ', Status.ListProblems().Select(static problem => problem.What));
-            string really = Truth is null ? "It has not recovered." : $"Reads really survive {Truth}.";
-            return $"It says {Status.Status}, and that reads survive {Claim}. {really} Nodes: {nodes}. {problems}";
-        }
-    }
+    private List<SimulatedDisk> PickDisks(int? count = null) => _story.PickDisks(_site.Listed, count);
 }

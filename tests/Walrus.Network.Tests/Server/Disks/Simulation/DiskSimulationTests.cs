@@ -8,20 +8,34 @@ public sealed class DiskSimulationTests
 {
     [Theory]
     [InlineData(1, Accident.AllBlank, Accident.OlderCopy, Accident.Outage)]
-    [InlineData(2, Accident.Backup, Accident.ReadOnly, Accident.Backup, Accident.Time)]
-    [InlineData(3, Accident.Unplug, Accident.Swap, Accident.Blank)]
-    public Task Failures_lose_no_data_and_the_status_stays_accurate(int seed, params Accident[] accidents) =>
-        DiskSimulation.RunAsync(seed, accidents);
+    [InlineData(6, Accident.Convert, Accident.BadSectors)]
+    [InlineData(13, Accident.Convert, Accident.Crowding, Accident.DeadForDays)]
+    public Task Failures_lose_no_data_and_the_server_recovers(int seed, params Accident[] accidents) =>
+        DiskSimulation.RunAsync(seed, new Layout(Nodes: 4, Disks: 4), accidents);
+
+    [Theory]
+    [Suite(Suite.Disks)]
+    [InlineData(2, 4, 4, Accident.Backup, Accident.ReadOnly, Accident.Backup, Accident.Time)]
+    [InlineData(3, 4, 4, Accident.Unplug, Accident.Swap, Accident.Blank)]
+    [InlineData(8, 5, 5, Accident.Convert, Accident.DeadForDays)]
+    [InlineData(9, 4, 6, Accident.Convert, Accident.Crowding, Accident.DeadForDays)]
+    [InlineData(11, 4, 4, Accident.Convert, Accident.BadSectors)]
+    [InlineData(15, 4, 4, Accident.Convert, Accident.Crowding, Accident.DeadForWeeks, Accident.Time)]
+    [InlineData(31, 10, 5, Accident.Convert, Accident.Crowding, Accident.DeadForWeeks)]
+    public Task Servers_of_several_layouts_recover(int seed, int nodes, int disks, params Accident[] accidents) =>
+        DiskSimulation.RunAsync(seed, new Layout(nodes, disks), accidents);
 
     [Theory]
     [Suite(Suite.Compact)]
-    [InlineData(4, Accident.Kill, Accident.Blank, Accident.Outage, Accident.ToleratedLoss)]
-    [InlineData(5, Accident.Backup, Accident.Unplug, Accident.Full, Accident.Swap)]
-    [InlineData(6, Accident.Hang, Accident.OlderCopy, Accident.AllBlank, Accident.Clone)]
-    [InlineData(7, Accident.Errors, Accident.Replace, Accident.ReadOnly, Accident.AllOlder)]
-    public Task Failures_during_conversions_lose_no_data_in_either_encoding(int seed, params Accident[] accidents) =>
+    [InlineData(4, 6, Accident.Kill, Accident.Blank, Accident.Outage, Accident.ToleratedLoss)]
+    [InlineData(5, 4, Accident.Backup, Accident.Unplug, Accident.Full, Accident.Swap)]
+    [InlineData(6, 4, Accident.Hang, Accident.OlderCopy, Accident.AllBlank, Accident.Clone)]
+    [InlineData(7, 4, Accident.Errors, Accident.Replace, Accident.ReadOnly, Accident.AllOlder)]
+    public Task Failures_during_conversions_lose_no_data_in_either_encoding(int seed, int disks, params Accident[] accidents) =>
         DiskSimulation.RunAsync(
-            seed, [.. accidents.SelectMany(static accident => new[] { Accident.Convert, accident }), Accident.Time, Accident.TotalLoss]);
+            seed,
+            new Layout(Nodes: 4, disks),
+            [.. accidents.SelectMany(static accident => new[] { Accident.Convert, accident }), Accident.Time, Accident.TotalLoss]);
 }
 
 /// <summary>
@@ -30,12 +44,13 @@ public sealed class DiskSimulationTests
 [Suite(Suite.Disks)]
 public sealed class DiskSimulationCampaign
 {
-    private const int AccidentsPerSeed = 8;
-
     // Simulations can run concurrently, because they spend most of their time waiting for timers.
     private const int Concurrency = 3;
 
     private static readonly TimeSpan Duration = TimeSpan.FromMinutes(20);
+
+    // With five nodes or more, the shards of a dead disk move to the others if they have room.
+    private static readonly Layout[] Layouts = [new(4, 4), new(4, 4), new(4, 2), new(4, 6), new(5, 5), new(10, 5)];
 
     [Fact]
     public Task Configured_seed_passes() => RunAsync(TestSeed.Value);
@@ -56,13 +71,26 @@ public sealed class DiskSimulationCampaign
                 failures.Enqueue(failure.Message);
         });
 
-        TestContext.Current.TestOutputHelper!.WriteLine($"{runs} seeds from {first} on, with {AccidentsPerSeed} accidents each");
+        TestContext.Current.TestOutputHelper!.WriteLine($"{runs} seeds from {first} on");
         Assert.True(failures.IsEmpty, string.Join("\n\n", failures));
     }
 
-    private static Task RunAsync(int seed)
+    /// <summary>Runs eight random scenarios. In half of the runs, the last two hit a crowded server, and one is a dead disk.</summary>
+    private static Task<string> RunAsync(int seed)
     {
-        Accident[] survivable = [.. Enum.GetValues<Accident>().Except([Accident.TotalLoss])];
-        return DiskSimulation.RunAsync(seed, [.. new Random(~seed).GetItems(survivable, AccidentsPerSeed), Accident.TotalLoss]);
+        Random random = new(~seed);
+        Layout layout = random.GetItems(Layouts, 1)[0];
+        Accident[] choices = [.. Enum.GetValues<Accident>().Where(static accident => accident < Accident.Convert)];
+        List<Accident> accidents = [.. random.GetItems(choices, 8)];
+        if (random.Next(2) == 0)
+        {
+            accidents[^random.Next(1, 3)] = random.Next(2) == 0 ? Accident.DeadForDays : Accident.DeadForWeeks;
+            accidents.Insert(accidents.Count - 2, Accident.Crowding);
+        }
+
+        // S3 does not store compact blobs on two disks, because they would not survive the loss of either.
+        for (int conversions = layout.WriteMargin > 0 ? random.Next(3) : 0; conversions > 0; conversions--)
+            accidents.Insert(random.Next(accidents.Count), Accident.Convert);
+        return DiskSimulation.RunAsync(seed, layout, [.. accidents, Accident.TotalLoss]);
     }
 }

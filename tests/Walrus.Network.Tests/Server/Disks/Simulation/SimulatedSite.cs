@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Backups;
@@ -7,23 +8,28 @@ using Walrus.Hosting.Process;
 
 namespace Walrus.Server.Tests.Disks.Simulation;
 
-/// <summary>Simulates a machine that runs four nodes, a gateway and S3 on simulated disks, and provides its operator's commands.</summary>
+/// <summary>
+/// Simulates a machine that runs nodes, a gateway and S3 on simulated disks, and provides its operator's commands. Its network has the
+/// rules of production, but the server runs with the development controls, so that the clock can be advanced.
+/// </summary>
 internal sealed class SimulatedSite : IAsyncDisposable
 {
-    public const int Shards = 10;
-
     private readonly DataFolder _root = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly int _s3Port = FreePorts.Take();
+    private readonly long _diskBytes;
     private HostedServer? _server;
     private int _paths;
 
-    public SimulatedSite(int disks)
+    public SimulatedSite(Layout layout, long diskBytes = 1L << 30)
     {
+        (Layout, _diskBytes) = (layout, diskBytes);
         Hardware = new SimulatedDisks(_root.Path) { HangTimeout = TimeSpan.FromSeconds(3) };
-        Listed = [.. Enumerable.Range(0, disks).Select(_ => AddDisk())];
+        Listed = [.. Enumerable.Range(0, layout.Disks).Select(_ => AddDisk())];
         Gateway = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{_ports.Gateway}") };
     }
+
+    public Layout Layout { get; }
 
     public SimulatedDisks Hardware { get; }
 
@@ -31,6 +37,9 @@ internal sealed class SimulatedSite : IAsyncDisposable
     public List<SimulatedDisk> Listed { get; }
 
     public HttpClient Gateway { get; }
+
+    /// <summary>The epoch that <see cref="AdvanceEpochAsync"/> has reached last.</summary>
+    public uint Epoch { get; private set; }
 
     public IServiceProvider Services => _server!.Services;
 
@@ -41,19 +50,37 @@ internal sealed class SimulatedSite : IAsyncDisposable
 
     private string Archive => Path.Combine(_root.Path, "backup.zip");
 
-    private string[] Arguments =>
-    [
-        .. ServerProcessHandle.Arguments(_ports, Data, "--roles", "node,gateway,s3", "--dev", "true", "--s3-port", $"{_s3Port}"),
-        "--nodes", "4", "--shards", $"{Shards}", .. SimulatedDisks.Option(Listed),
-    ];
-
     /// <summary>Plugs in a blank disk at a new path, without adding it to <c>--disks</c>.</summary>
-    public SimulatedDisk AddDisk() => Hardware.Add($"disk-{++_paths}");
+    public SimulatedDisk AddDisk() => Hardware.Add($"disk-{++_paths}", _diskBytes);
+
+    /// <summary>Returns an unplugged disk, which is blank or a copy of the given disk.</summary>
+    public SimulatedDisk CreateSpare(SimulatedDisk? original = null)
+    {
+        SimulatedDisk spare = AddDisk();
+        spare.Unplug();
+        if (original is not null)
+            spare.CopyFrom(original);
+        return spare;
+    }
+
+    /// <summary>Mounts each replacement at the path of a listed disk.</summary>
+    public void Exchange(List<SimulatedDisk> present, List<SimulatedDisk> replacements)
+    {
+        foreach ((SimulatedDisk old, SimulatedDisk replacement) in present.Zip(replacements))
+        {
+            if (old.IsPluggedIn)
+                old.Unplug();
+            replacement.PlugIn(old.Folder);
+            Listed[Listed.IndexOf(old)] = replacement;
+        }
+    }
 
     public async Task RestartAsync(params string[] options)
     {
+        // The first start founds the network, which then keeps the rules of that mode.
+        _server ??= await HostedServer.StartAsync(ListArguments(isDevelopment: false), environment: null, hardware: Hardware);
         await StopAsync();
-        _server = await HostedServer.StartAsync([.. Arguments, .. options], environment: null, hardware: Hardware);
+        _server = await HostedServer.StartAsync([.. ListArguments(), .. options], environment: null, hardware: Hardware);
     }
 
     /// <summary>Restarts the server. Returns its error message if it refuses to start, or null if it starts.</summary>
@@ -73,7 +100,7 @@ internal sealed class SimulatedSite : IAsyncDisposable
     public async Task<ServerProcessHandle> StartProcessAsync()
     {
         await StopAsync();
-        return await ServerProcessHandle.StartAsync(Arguments, environment: null);
+        return await ServerProcessHandle.StartAsync(ListArguments(), environment: null);
     }
 
     public async Task StopAsync()
@@ -91,6 +118,14 @@ internal sealed class SimulatedSite : IAsyncDisposable
 
     public Task RestoreAsync() => RunAsync("restore", "--replace");
 
+    public Task<NetworkStatusBody> GetStatusAsync() => Gateway.WaitForAsync("the status responds", static _ => true);
+
+    public async Task AdvanceEpochAsync()
+    {
+        await DevelopmentControls.AdvanceAsync(Gateway, epochs: 1);
+        Epoch = Services.GetRequiredService<LedgerReplica>().Read(static machine => machine.Epoch.Value);
+    }
+
     public (BlobId Id, bool IsCompact)[] ListCertifiedBlobs() => Services.GetRequiredService<LedgerReplica>().Read(
         static machine => machine.CertifiedBlobs(after: (BlobId?)null, 100_000).Select(blob => (blob, machine.IsCompact(blob))).ToArray());
 
@@ -101,10 +136,17 @@ internal sealed class SimulatedSite : IAsyncDisposable
         _root.Dispose();
     }
 
+    private string[] ListArguments(bool isDevelopment = true) =>
+    [
+        .. ServerProcessHandle.Arguments(_ports, Data, "--roles", "node,gateway,s3", "--s3-port", $"{_s3Port}"),
+        "--dev", isDevelopment ? "true" : "false", "--nodes", $"{Layout.Nodes}", "--shards", $"{Layout.Shards}",
+        .. SimulatedDisks.Option(Listed),
+    ];
+
     private async Task RunAsync(string command, params string[] options)
     {
         using StringWriter output = new(), error = new();
         BackupCommands commands = new(output, error, static () => new ConfigurationBuilder());
-        Assert.True(await commands.InvokeAsync([command, Archive, .. Arguments, .. options]) == 0, $"{error}");
+        Assert.True(await commands.InvokeAsync([command, Archive, .. ListArguments(), .. options]) == 0, $"{error}");
     }
 }

@@ -1,6 +1,8 @@
 using System.Net;
+using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
+using Walrus.Client.Json;
 using Walrus.Client.S3;
 using Walrus.Support.Stores;
 
@@ -12,31 +14,41 @@ namespace Walrus.Server.Tests.Disks.Simulation;
 /// </summary>
 internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodings = false) : IDisposable
 {
-    private const string Blobs = "/v1/blobs", Bucket = "/bucket", SecondBucket = "/bucket-2";
+    private const string Blobs = "/v1/blobs", Bucket = "/bucket", SecondBucket = "/bucket-2", Archive = "/archive";
+
+    // This is the size of a frame of S3's cipher, so that no range needs the bytes of another.
+    private const int RangeBytes = 64 << 10;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2), Hopeless = TimeSpan.FromMinutes(1);
 
     private readonly Random _random = new(seed);
     private readonly HttpClient _http = new();
     private readonly SocketsHttpHandler _connections = new();
+    private readonly Dictionary<string, uint> _endEpochs = [];
     private Dictionary<string, byte[]> _acknowledged = [];
     private Dictionary<string, byte[]>? _backedUp;
 
     private enum Request { StoreBlob, StoreExpiringBlob, PutLargeObject, PutSmallObject, Delete, Read, StoreCompactBlob, PutInSecondBucket }
 
-    public int Count => _acknowledged.Count;
+    public bool UsesBothEncodings => usesBothEncodings;
+
+    public bool HasFilled { get; private set; }
+
+    /// <summary>The acknowledged objects, and the acknowledged blobs that have not expired.</summary>
+    private string[] LivePaths => [.. _acknowledged.Keys.Where(path => site.Epoch < _endEpochs.GetValueOrDefault(path, uint.MaxValue))];
 
     public async Task CreateBucketAsync()
     {
         await Connect().CreateBucketAsync(Bucket[1..], isPublic: false, CancellationToken.None);
+        await Connect().CreateBucketAsync(Archive[1..], isPublic: false, CancellationToken.None, usesBothEncodings ? "compact" : "full");
         if (usesBothEncodings)
             await Connect().CreateBucketAsync(SecondBucket[1..], isPublic: false, CancellationToken.None, "compact");
     }
 
-    /// <summary>Starts a conversion in each direction, and does not wait for them.</summary>
+    /// <summary>Starts a conversion in each direction, and does not wait for them. The archive is too large to be converted.</summary>
     public async Task SwapEncodingsAsync()
     {
-        foreach (S3BucketBody bucket in await ListBucketsAsync())
+        foreach (S3BucketBody bucket in (await ListBucketsAsync()).Where(static bucket => bucket.Name != Archive[1..]))
             await Connect().SetEncodingAsync(bucket.Name, bucket.Encoding == "full" ? "compact" : "full", CancellationToken.None);
     }
 
@@ -52,13 +64,33 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
             bucket is { Encoding: "full", Space.CompactBytes: 0 } or { Encoding: "compact", Space.FullBytes: 0 };
     }
 
-    /// <summary>Sends each kind of request once, in a random order. All must succeed.</summary>
-    public async Task RunAsync()
+    /// <summary>Adds large objects to the archive until this share of the network's capacity is used.</summary>
+    public async Task FillAsync(int percent)
     {
-        foreach (Request request in Draw())
+        HasFilled = true;
+
+        // A full blob takes about four times its size.
+        for (long missing; (missing = await MeasureMissingAsync()) > 1 << 20;)
+            await ArchiveAsync((int)Math.Min(missing / 4, 8 << 20));
+
+        async Task<long> MeasureMissingAsync()
+        {
+            CapacityBody capacity = (await site.GetStatusAsync()).Capacity;
+            return (long)(ulong)capacity.TotalBytes * percent / 100 - (long)(ulong)capacity.UsedBytes;
+        }
+    }
+
+    /// <summary>Stores an object that takes many ranges to read, unless the archive is full of such objects.</summary>
+    public Task PutVideoAsync() => HasFilled ? Task.CompletedTask : ArchiveAsync(length: 48 * RangeBytes);
+
+    /// <summary>Sends each kind of request once, in a random order. All must succeed.</summary>
+    /// <param name="isDiskDead">Whether to omit the store of a compact blob over HTTP, which needs every node.</param>
+    public async Task RunAsync(bool isDiskDead = false)
+    {
+        foreach (Request request in Draw().Where(request => !isDiskDead || request != Request.StoreCompactBlob))
         {
             Response response = await SendAsync(request, Hopeless);
-            Assert.True(response.IsSuccess, $"{request} has failed although nothing is wrong: {response}");
+            Assert.True(response.IsSuccess, $"{request} has failed although enough disks work: {response}");
         }
     }
 
@@ -77,10 +109,23 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     /// <summary>Reads all objects concurrently, and returns a message for each object that could not be read.</summary>
     public async Task<string[]> FindUnreadableAsync(bool isPatient = true)
     {
-        string[] paths = [.. _acknowledged.Keys];
+        string[] paths = LivePaths;
         Response[] responses = await Task.WhenAll(paths.Select(path => ReadAsync(path, isPatient ? Hopeless : Patience)));
         return [.. from read in paths.Zip(responses) where !read.Second.IsSuccess select $"{read.First}: {read.Second}"];
     }
+
+    /// <summary>Reads all objects in ranges, as media players and download managers do. Every read must succeed.</summary>
+    public Task ReadInRangesAsync() => Parallel.ForEachAsync(LivePaths, async (path, _) =>
+    {
+        foreach ((int index, byte[] expected) in _acknowledged[path].Chunk(RangeBytes).Index())
+        {
+            RangeHeaderValue range = new(index * RangeBytes, index * RangeBytes + expected.Length - 1);
+            Response response = await SendAsync(HttpMethod.Get, path, body: null, Hopeless, range);
+            if (!response.IsSuccess)
+                Assert.Fail($"The read of {range} of {path} has failed: {response}");
+            Assert.True(response.Body.SequenceEqual(expected), $"{path} has wrong {range}.");
+        }
+    });
 
     /// <summary>Suspends deletes until the backup is restored, because a backup does not protect objects that are deleted later.</summary>
     public void RecordBackup() => _backedUp = new(_acknowledged);
@@ -115,8 +160,8 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
         string[] objects = [.. _acknowledged.Keys.Where(static path => path.StartsWith(Bucket, StringComparison.Ordinal))];
         switch (request)
         {
-            case Request.Read when Count > 0:
-                return await ReadAsync(_acknowledged.Keys.ElementAt(number % Count), timeout);
+            case Request.Read when LivePaths is [_, ..] paths:
+                return await ReadAsync(paths[number % paths.Length], timeout);
             case Request.Delete when objects.Length > 4 && _backedUp is null:
                 _acknowledged.Remove(objects[number % objects.Length]);
                 return await SendAsync(HttpMethod.Delete, objects[number % objects.Length], body: null, timeout);
@@ -141,9 +186,17 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
         if (!response.IsSuccess)
             return response;
         using JsonDocument json = JsonDocument.Parse(response.Body);
-        string? id = json.RootElement.GetProperty("newlyCreated").GetProperty("blobObject").GetProperty("blobId").GetString();
-        _acknowledged[$"{Blobs}/{id}"] = content;
+        JsonElement blob = json.RootElement.GetProperty("newlyCreated").GetProperty("blobObject");
+        string path = $"{Blobs}/{blob.GetProperty("blobId").GetString()}";
+        (_acknowledged[path], _endEpochs[path]) = (content, blob.GetProperty("storage").GetProperty("endEpoch").GetUInt32());
         return response;
+    }
+
+    private async Task ArchiveAsync(int length)
+    {
+        int number = _random.Next();
+        Response response = await PutObjectAsync($"{Archive}/{number}", Bytes.Random(number, length), Hopeless);
+        Assert.True(response.IsSuccess, $"A put of {length} bytes has failed although nothing is wrong: {response}");
     }
 
     private async Task<Response> PutObjectAsync(string path, byte[] content, TimeSpan timeout)
@@ -157,14 +210,16 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     private async Task<Response> ReadAsync(string path, TimeSpan timeout)
     {
         Response response = await SendAsync(HttpMethod.Get, path, body: null, timeout);
-        Assert.False(response.Status == HttpStatusCode.NotFound, $"{path} was acknowledged, but is said not to exist: {response}");
+        if (response.Status == HttpStatusCode.NotFound)
+            Assert.Fail($"{path} was acknowledged, but is said not to exist: {response}");
         Assert.True(!response.IsSuccess || response.Body.SequenceEqual(_acknowledged[path]), $"{path} has wrong bytes.");
         return response;
     }
 
-    private async Task<Response> SendAsync(HttpMethod method, string path, byte[]? body, TimeSpan timeout)
+    private async Task<Response> SendAsync(HttpMethod method, string path, byte[]? body, TimeSpan timeout, RangeHeaderValue? range = null)
     {
         using HttpRequestMessage request = CreateRequest(method, path, body);
+        request.Headers.Range = range;
         using CancellationTokenSource limit = new(timeout);
         try
         {

@@ -1,0 +1,26 @@
+namespace Walrus.Server.Tests.Disks.Simulation;
+
+/// <summary>The failure scenarios that the simulation applies to a server.</summary>
+public enum Accident
+{
+    Outage, Errors, Hang, Full, ReadOnly, Unplug, ToleratedLoss, Swap, Clone, Replace,
+    Blank, OlderCopy, AllBlank, AllOlder, Kill, Backup, Time,
+
+    /// <summary>Parts of a disk give read errors. The disk is then replaced.</summary>
+    BadSectors,
+
+    /// <summary>A disk dies, and is replaced after four epochs. That is long enough for an absent node to lose its shards.</summary>
+    DeadForDays,
+
+    /// <summary>A disk dies, and is replaced after up to 60 epochs. That outlasts a declared repair and the lifetime of a blob.</summary>
+    DeadForWeeks,
+
+    /// <summary>A full and a compact bucket swap their encodings. A simulation with this scenario stores both from the start.</summary>
+    Convert,
+
+    /// <summary>Users fill up to 90 % of the capacity. The rest lasts for about two more scenarios.</summary>
+    Crowding,
+
+    /// <summary>All disks are lost, which ends the simulation.</summary>
+    TotalLoss,
+}

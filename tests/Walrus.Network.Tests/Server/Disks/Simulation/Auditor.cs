@@ -1,0 +1,126 @@
+using System.Diagnostics;
+using Walrus.Client.Json;
+
+namespace Walrus.Server.Tests.Disks.Simulation;
+
+/// <summary>
+/// Makes the three checks of the simulation. Every acknowledged object is readable. A stable status never claims more than the disks hold.
+/// Once all disks work again, uploads succeed and the full margin returns without the operator's help.
+/// </summary>
+internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
+{
+    // A node that has lost its shards becomes a candidate, is selected, and then fetches them. A suspension can add one more epoch.
+    private const int MaxEpochsToRegainShards = 3;
+
+    // The status may take a minute to reflect a fault. It counts as stable once it has been accurate for a while.
+    private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(90), SettlingTime = TimeSpan.FromSeconds(2);
+
+    /// <summary>The number of disks that can fail, according to the status after the last recovery.</summary>
+    public int Tolerance { get; private set; }
+
+    public async Task CheckReadsAsync() => Assert.Empty(await users.FindUnreadableAsync());
+
+    /// <summary>Checks that, during a fault, the status does not report more redundancy than the readable disks provide.</summary>
+    public Task CheckTruthAsync(List<SimulatedDisk>? unreadable = null) => WaitForVerdictAsync(
+        [.. site.Listed.Except(unreadable ?? []).Where(static disk => disk.IsPluggedIn && !disk.Failing.HasFlag(DiskCalls.Reads))],
+        isRecovering: false);
+
+    /// <summary>Checks that the server becomes healthy with its full margin, and then serves reads and uploads.</summary>
+    public async Task CheckRecoveryAsync()
+    {
+        // Check the status first, because reads trigger the repair of missing data.
+        await WaitForShardsAsync();
+        Verdict verdict = await WaitForVerdictAsync(site.Listed, isRecovering: true);
+        Assert.True(verdict.Claim >= site.Layout.FindMargin(users.UsesBothEncodings), $"The full margin has not returned. {verdict}");
+        Tolerance = verdict.Claim;
+        await CheckReadsAsync();
+        await users.RunAsync();
+    }
+
+    /// <summary>Lets epochs pass if a node has lost its shards. The status must stay accurate meanwhile.</summary>
+    private async Task WaitForShardsAsync()
+    {
+        for (int epochs = 0; !HasEveryNodeItsShare(await site.GetStatusAsync()); epochs++)
+        {
+            NetworkStatusBody status = await site.Gateway.WaitForAsync(
+                "the nodes are up and have ended their repairs",
+                static status => status.Nodes.All(static node => node is { State: NodeStatusBody.Up, Repairs: 0 }));
+            story.Tell($"shards {string.Join('+', status.Nodes.Select(static node => node.Shards))}");
+            Assert.True(epochs < MaxEpochsToRegainShards, $"A node has not regained its shards after {epochs} epochs.");
+            await CheckTruthAsync();
+            await site.AdvanceEpochAsync();
+        }
+
+        bool HasEveryNodeItsShare(NetworkStatusBody status) =>
+            status.Nodes.Count(node => node.Shards >= site.Layout.Share) == site.Layout.Nodes;
+    }
+
+    /// <summary>
+    /// Compares the status with the disks until it is stable. The status may be slow to show a fault, but it must be accurate as soon as
+    /// it consistently reports recovery.
+    /// </summary>
+    private async Task<Verdict> WaitForVerdictAsync(List<SimulatedDisk> readable, bool isRecovering)
+    {
+        Verdict? verdict = null;
+        long changedAt = 0;
+        await Until("the status has settled and is true", HasSettledAsync, () => $"{verdict}", MaxLag);
+        return verdict!;
+
+        async Task<bool> HasSettledAsync()
+        {
+            Verdict? before = verdict;
+            NetworkStatusBody status = await site.GetStatusAsync();
+            bool hasRecovered = status.IsSettled() && IsHealthy(status) && IsRedundancyGood(status);
+            verdict = new Verdict(status, hasRecovered || !isRecovering ? await InspectAsync(readable) : null);
+            if (before is null || before.IsTrue != verdict.IsTrue)
+                changedAt = Stopwatch.GetTimestamp();
+            bool isSteady = Stopwatch.GetElapsedTime(changedAt) >= SettlingTime;
+            Assert.False(isRecovering && isSteady && verdict.IsTrue == false, $"The status is false. {verdict}");
+            return verdict.IsTrue == true && (isSteady || isRecovering);
+        }
+    }
+
+    private async Task<Truth> InspectAsync(List<SimulatedDisk> readable)
+    {
+        DiskInspection disks = await DiskInspection.RunAsync(readable, site.ListCertifiedBlobs());
+        return new Truth(disks.FindTolerance(), site.Listed.Count - readable.Count, disks.CountIncompleteBlobs(site.Layout));
+    }
+
+    /// <summary>Returns whether the server is healthy. A server that users have filled may rightly warn about its space.</summary>
+    private bool IsHealthy(NetworkStatusBody status) => status.Status == NetworkStatusBody.Healthy
+        || (users.HasFilled && status.Processes[0].Problems.All(static problem => problem.Name is "capacity_low" or "running_out"));
+
+    private static bool IsRedundancyGood(NetworkStatusBody status) =>
+        status.Outlook!.Single(static row => row.Kind == OutlookBody.Redundancy).Level == OutlookBody.Ok;
+
+    /// <summary>The real state of the disks.</summary>
+    /// <param name="Tolerance">The number of disks that could fail.</param>
+    /// <param name="LostDisks">The number of listed disks that cannot be read.</param>
+    /// <param name="IncompleteBlobs">The number of blobs of which a node lacks its share.</param>
+    private sealed record Truth(int Tolerance, int LostDisks, int IncompleteBlobs)
+    {
+        public bool IsWhole => LostDisks == 0 && IncompleteBlobs == 0;
+
+        public override string ToString() =>
+            $"Reads really survive {Tolerance}, {LostDisks} disks are lost, and {IncompleteBlobs} blobs are incomplete.";
+    }
+
+    /// <summary>A status report, and the state of the disks at that time, which is null if the disks were not inspected.</summary>
+    private sealed record Verdict(NetworkStatusBody Status, Truth? Truth)
+    {
+        public int Claim => (Status.DiskTolerance ?? Status.Tolerance).Reads;
+
+        public bool? IsTrue => Truth is null ? null : Claim <= Truth.Tolerance && (Truth.IsWhole || !SaysAllIsWell);
+
+        private bool SaysAllIsWell => Status.Status == NetworkStatusBody.Healthy || IsRedundancyGood(Status);
+
+        public override string ToString()
+        {
+            string nodes = string.Join(
+                ", ", Status.Nodes.Select(static node => $"{node.DescribeState()} with {node.Shards} shards and {node.Repairs} repairs"));
+            string problems = string.Join(' ', Status.ListProblems().Select(static problem => problem.What));
+            return $"It says {Status.Status}, that redundancy is {(IsRedundancyGood(Status) ? "good" : "low")}, and that reads survive "
+                + $"{Claim}. {Truth?.ToString() ?? "It has not recovered."} Nodes: {nodes}. {problems}";
+        }
+    }
+}
