@@ -42,10 +42,9 @@ internal sealed class CapacityVoter(
         await replica.WaitUntilCurrentAsync(cancellationToken);
         List<string> overruled = [];
         string? failure = null;
-        foreach (LocalNode local in nodes.All.Where(static node => node is { Stopped: false, HasForeignSlivers: false }))
+        foreach ((LocalNode local, ulong wanted) in ListVoters())
         {
-            ulong wanted = (ulong)(options.Capacity ?? MeasureCapacity(local.Name));
-            if (wanted == 0 || replica.Read(machine => Draft(machine, local, wanted)) is not { } ballot)
+            if (replica.Read(machine => Draft(machine, local, wanted)) is not { } ballot)
                 continue;
             bool isClose = Math.Abs((double)ballot.Current - wanted) <= wanted * Tolerance;
             if (IsNewOption(local.Name, ballot.Current) || (!isClose && IsAutomatic(local.Name, ballot.Current)))
@@ -63,6 +62,29 @@ internal sealed class CapacityVoter(
 
         Progress = overruled is [] ? null : string.Join("; ", overruled);
         return StepResult.FailedIf(failure);
+    }
+
+    /// <summary>
+    /// Lists the nodes that can vote, with the capacity that each wants. Falls come first. A rise applies at once, so together with
+    /// outdated higher votes it would sell more than the disks hold until the next committee.
+    /// </summary>
+    private (LocalNode Node, ulong Wanted)[] ListVoters()
+    {
+        (LocalNode Node, ulong Wanted)[] voters =
+        [
+            .. from local in nodes.All
+               where local is { Stopped: false, HasForeignSlivers: false }
+               select (local, (ulong)(options.Capacity ?? MeasureCapacity(local.Name))),
+        ];
+        return replica.Read<(LocalNode, ulong)[]>(machine =>
+        [
+            .. from voter in voters
+               where voter.Wanted > 0
+               let ballot = Draft(machine, voter.Node, voter.Wanted)
+               where ballot is not null
+               orderby ballot.Wanted > ballot.Current
+               select voter,
+        ]);
     }
 
     /// <summary>Returns 90% of the space that slivers use or could use. Nodes that share a file system get equal parts of it.</summary>
