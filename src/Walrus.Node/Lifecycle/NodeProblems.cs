@@ -105,8 +105,10 @@ internal sealed partial class NodeProblems(
             return "is not registered on the ledger. `walrus node add` adds it to the network.";
         if (node.Account != local.Account.Address)
             return "has different keys from the registered node of this name. Start it with that node's keys, or under another name.";
-        if (machine.IsKept(node.Id))
-            return "is absent or failing. It keeps its shards, and is paid again once it works and holds their data.";
+
+        // A suspension alone is not a problem, because it lasts until the next selection even if the node has been rebuilt.
+        if (machine.IsAbsent(node.Id) && machine.IsKept(node.Id))
+            return "counts as absent. It keeps its shards, and is paid again once it works and holds their data.";
         if (machine.IsAbsent(node.Id) && !node.IsRetired)
             return "counts as absent, so it gets no shards in the next committee. It returns by itself once it has no other problem.";
         bool hasShards = (machine.CurrentCommittee.Find(node.Id) ?? machine.ForecastCommittee().Find(node.Id)) is not null;

@@ -25,5 +25,8 @@ public sealed class KeptNodeStatusTests
         string notices = string.Join(' ', Notices.Of(moment).Select(static notice => notice.Text));
         Assert.Contains("node-3 keeps its shards", notices, StringComparison.Ordinal);
         Assert.DoesNotContain("left out", notices, StringComparison.Ordinal);
+
+        await network.Nodes[3].StartAsync();
+        await Until("the node has no problem", () => network.Ledger.Read(machine => NodeProblems.FindIdleness(machine, node)) is null);
     }
 }
