@@ -120,8 +120,8 @@ internal sealed class DiskSet
     }
 
     /// <summary>
-    /// Flushes a disk. If that fails, later flushes would fail too, so the disk leaves service. The last writable disk stays in service for
-    /// reads.
+    /// Flushes a disk. If that fails, later flushes would fail too, so the disk then serves only reads. The last writable disk keeps
+    /// failing its flushes instead, so that the node confirms nothing more.
     /// </summary>
     public async Task FlushAsync(DiskStore disk, CancellationToken cancellationToken)
     {
@@ -132,8 +132,7 @@ internal sealed class DiskSet
         catch (StoreUnwritableException error)
         {
             disk.RecordRefusal(error);
-            if (_inService.Any(other => other != disk && other is { IsLeaving: false, IsReadOnly: false }))
-                Fail(disk, error.Message);
+            StopWrites(disk, error.Message);
             throw;
         }
     }
@@ -145,6 +144,19 @@ internal sealed class DiskSet
             return null;
         string[] reasons = [.. from disk in All where !disk.IsLeaving select disk.Failure ?? disk.WriteError ?? $"{disk.Folder} is full"];
         return reasons is [] ? "it has no disk for new blobs" : string.Join("; ", reasons.Select(static text => text.TrimEnd('.')));
+    }
+
+    private void StopWrites(DiskStore disk, string reason)
+    {
+        lock (_lock)
+        {
+            if (disk.IsReadOnly || !_inService.Any(other => other != disk && other is { IsLeaving: false, IsReadOnly: false }))
+                return;
+
+            // The unsynced slivers are gone. Change the id first, so that a flush which skips this disk cannot confirm them.
+            RecordLoss();
+            disk.StopWrites(reason);
+        }
     }
 
     private void WatchForFailure(DiskStore disk)

@@ -11,7 +11,7 @@ internal sealed class DiskStore(string folder, ISliverStore store, TimeProvider 
     /// <summary>How long a disk is skipped for new blobs after it has rejected a write.</summary>
     public static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
 
-    private readonly string? _readOnlyReason = store.GetStatistics().Unwritable;
+    private volatile string? _readOnlyReason = store.GetStatistics().Unwritable;
     private volatile Refusal? _refusal;
 
     private sealed record Refusal(string Reason, bool IsForSpace, long Timestamp);
@@ -64,6 +64,9 @@ internal sealed class DiskStore(string folder, ISliverStore store, TimeProvider 
         if (!await Monitor.WaitUntilResponsiveAsync(FileAccess.Write, cancellationToken))
             throw new StoreUnwritableException(folder, "its disk does not respond");
     }
+
+    /// <summary>Makes the disk read-only until the next start.</summary>
+    public void StopWrites(string reason) => _readOnlyReason = reason;
 
     public void RecordRefusal(StoreUnwritableException error) =>
         _refusal = new Refusal(error.Message, error.InnerException is { } cause && DiskFull.Is(cause), time.GetTimestamp());

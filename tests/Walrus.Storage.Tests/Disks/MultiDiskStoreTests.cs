@@ -93,19 +93,21 @@ public sealed class MultiDiskStoreTests
     }
 
     [Fact]
-    public async Task A_failed_sync_fails_the_flush_and_loses_only_the_blobs_on_that_disk()
+    public async Task A_failed_sync_fails_the_flush_and_loses_only_the_unsynced_blobs_on_that_disk()
     {
+        const int Synced = Blobs / 2;
+        await FillAloneAsync(_a, Synced);
         await using MultiDiskStore store = new([await _a.OpenAsync(), await _b.OpenAsync()]);
         Guid before = store.StoreId;
         _a.Refuse(DeviceOperationKind.Sync, DeviceFaultKind.Error);
         await Assert.ThrowsAsync<StoreUnwritableException>(() => FillAsync(store));
 
         Assert.NotEqual(before, store.StoreId);
-        Assert.Equal([_b.Part.Store], store.Parts);
-        Assert.InRange(_b.Blobs, 1, Blobs - 1);
+        Assert.Equal(Synced, _a.Blobs);
+        await AssertHeldAsync(store, Synced);
         await FillAsync(store);
 
-        // The last disk stays in service for reads, but never confirms a write again.
+        // The last disk also stays in service for reads, and never confirms a write again.
         _b.Refuse(DeviceOperationKind.Sync, DeviceFaultKind.Error);
         await store.PutMetadataAsync(Bytes.Blob(200), new byte[1], Cancel);
         for (int i = 0; i < 2; i++)
