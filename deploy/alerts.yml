@@ -158,9 +158,9 @@ groups:
         annotations:
           summary: The next {{ $labels.kind }} expires in {{ humanizeDuration $value }}.
 
-      # A layout that never had a margin, such as a single disk, does not raise this one.
+      # A layout that never had a margin, such as a single disk, does not raise this one. Releases before 1.4 have only the second metric.
       - alert: WalrusRedundancyLow
-        expr: walrus_margin_exhausted == 1
+        expr: walrus_margin_exhausted == 1 or walrus_shards_held_percent < 50
         for: 5m
         labels: {severity: critical}
         annotations:

@@ -92,8 +92,9 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
         DiskBody.Missing or DiskBody.Failed when Refusal is not null => Refusal,
         DiskBody.Missing => $"Mount it and restart, or replace it: {DescribeReplacement(firstStep: "")}",
         DiskBody.Failed when IsOutOfService => $"Repair it and restart, or replace it: {DescribeReplacement("unmount it, ")}",
-        DiskBody.Failed or DiskBody.ReadOnly =>
-            $"Repair it and restart, or replace it: {DescribeReplacement("unmount it with `umount --lazy`, ")}",
+        DiskBody.Failed => $"Repair it and restart, or replace it: {DescribeReplacement("unmount it with `umount --lazy`, ")}",
+        DiskBody.ReadOnly => "Repair it, or make room in the pool or quota below it, and restart. To replace it, leave it mounted, and "
+            + "restart with a new disk instead of it in --disks.",
         _ => null,
     };
 

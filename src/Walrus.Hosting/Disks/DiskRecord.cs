@@ -19,6 +19,9 @@ internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSy
     /// <summary>The lowest number among the disks that shared this disk's file system. Release 1.2 did not record it.</summary>
     public int? FileSystem { get; init; }
 
+    /// <summary>Where its file system was mounted. Null if the process saw only a part of it, and before release 1.4.</summary>
+    public string? MountPoint { get; init; }
+
     /// <summary>The nodes that were still moving blobs off this disk.</summary>
     public string[] Leaving { get; init; } = [];
 

@@ -13,6 +13,8 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
 {
     private const string Flag = "--disks-were-replaced";
 
+    private int Needed => StoredEncodings.ShardsToRead(total, record.HasCompactBlobs);
+
     /// <summary>Lists the nodes that have lost a store since the record was saved.</summary>
     public string[] ListNewLosses() =>
         [.. record.Disks.SelectMany(disk => ListNodesWithoutStore(disk).Except(disk.OutOfService)).Distinct()];
@@ -34,6 +36,18 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
         throw new OptionException(
             $"--disks: these disks are blank, missing, older or different from the last start: {names}. {shortage} Mount the disks of the "
             + $"last start. If they are lost for good, start once with {Flag}.{earlier}");
+    }
+
+    /// <summary>
+    /// Lists the recorded disks whose blank replacements must wait, because the other disks suffice only if those that have returned are
+    /// complete. Only a running node can find that out.
+    /// </summary>
+    public KnownDisk[] ListEarlyReplacements()
+    {
+        if (ListNewLosses() is not [] || FindShortage(newLosses: []) is null)
+            return [];
+        int lost = record.Disks.SelectMany(ListNodesWithoutStore).Distinct().Sum(CountShards);
+        return total - lost < Needed ? [] : Array.FindAll(record.Disks, IsReplacedByBlankDisk);
     }
 
     /// <summary>Returns why the disks that are out of service must not be replaced while the server runs, or null if they may be.</summary>
@@ -63,18 +77,21 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
         bool takesWorkingDisk = newLosses.Any(node => record.Shards.Count > 0 || !record.Healing.Contains(node));
         string[] unhealed = [.. record.Rebuilding.Union(takesWorkingDisk ? record.Healing : [])];
         int left = Math.Max(0, total - unhealed.Union(newLosses).Sum(CountShards));
-        int needed = StoredEncodings.ShardsToRead(total, record.HasCompactBlobs);
-        if (left >= needed)
+        if (left >= Needed)
             return null;
         string healing = unhealed is [] ? "" : $"These nodes have not healed yet: {string.Join(", ", unhealed)}. ";
         string read = record.HasCompactBlobs ? "a compact blob" : "a read";
-        return $"{healing}That leaves {left} of {total} shards, and {read} needs {needed}.";
-
-        int CountShards(string node) => record.Shards.GetValueOrDefault(node, estimates.GetValueOrDefault(node));
+        return $"{healing}That leaves {left} of {total} shards, and {read} needs {Needed}.";
     }
+
+    private int CountShards(string node) => record.Shards.GetValueOrDefault(node, estimates.GetValueOrDefault(node));
 
     /// <summary>Whether the disk is missing but has not been replaced. Such a disk keeps its nodes.</summary>
     private bool IsAwaited(KnownDisk known) => FindSuccessor(known) is { IsListed: true, Absence: not null };
+
+    private bool IsReplacedByBlankDisk(KnownDisk known) => known.OutOfService is not []
+        && FindSuccessor(known) is { IsListed: true, Absence: null, HadLabel: false } now
+        && !known.Nodes.Any(node => DiskFolders.HasStore(now.Folder, node));
 
     private bool IsReplacedByUsedDisk(KnownDisk known) =>
         FindSuccessor(known) is { HadLabel: true } now && record.Rosters.Keys.Any(node => DiskFolders.HasStore(now.Folder, node));

@@ -123,7 +123,10 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
             sighting.Folder,
             _systemDisks.Contains(sighting.Mount!.FileSystem),
             sighting.Space!.Total,
-            isListed ? before?.Nodes ?? [] : []);
+            isListed ? before?.Nodes ?? [] : [])
+        {
+            MountPoint = sighting.Mount.IsSubfolder ? null : sighting.Mount.Point,
+        };
         _found.Add(new Disk(now, isListed, options.Hardware)
         {
             Mount = sighting.Mount,
@@ -156,12 +159,8 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         {
             string slivers = DiskFolders.Slivers(folder);
             Mount mount = options.Hardware.FindMount(slivers);
-            if (!Directory.Exists(slivers) && LooksUnmounted(folder, mount))
-            {
-                string remedy = $"Mount its own disk, or create {slivers} to use it as it is.";
-                return new Sighting(folder, $"{folder} is on the disk of the system or of --data. {remedy}");
-            }
-
+            if (!Directory.Exists(slivers) && ExplainMissingMount(folder, mount) is { } sign)
+                return new Sighting(folder, $"{sign} Mount its own disk, or create {slivers} to use it as it is.");
             return new Sighting(folder, Obstacle: null, ReadLabel(folder), mount, options.Hardware.Measure(folder));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
@@ -171,13 +170,19 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
     }
 
     /// <summary>
-    /// Returns whether a folder looks like an unused mount point, because it is unexpectedly on the system disk. A development server may
-    /// use such a folder.
+    /// Returns why a blank folder looks like an unused mount point, or null. It is then unexpectedly on the system disk, or on the file
+    /// system above its former one. A development server may use a new folder on the system disk.
     /// </summary>
-    private bool LooksUnmounted(string folder, Mount mount)
+    private string? ExplainMissingMount(string folder, Mount mount)
     {
-        bool belongsThere = known.FirstOrDefault(disk => disk.Folder == folder)?.IsOnSystemDisk ?? options.Dev;
-        return _systemDisks.Contains(mount.FileSystem) && !belongsThere && folder != _data;
+        KnownDisk? before = known.FirstOrDefault(disk => disk.Folder == folder);
+        if (folder == _data)
+            return null;
+        if (_systemDisks.Contains(mount.FileSystem) && !(before?.IsOnSystemDisk ?? options.Dev))
+            return $"{folder} is on the disk of the system or of --data.";
+        return before?.MountPoint is { } former && mount.Point.Length < former.Length && mount.Contains(former)
+            ? $"{folder} is empty, and nothing is mounted at {former}."
+            : null;
     }
 
     /// <summary>

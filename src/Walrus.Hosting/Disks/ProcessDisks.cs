@@ -65,6 +65,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         else
         {
             Replacement.RequireCurrentCopies();
+            Array.ForEach(Replacement.ListEarlyReplacements(), PostponeReplacement);
             Replacement.RequireEnoughShards();
         }
 
@@ -257,6 +258,14 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     }
 
     private static string LabelOf(Disk disk) => $"{disk.Known.Id}\n";
+
+    /// <summary>Starts without a blank disk. <see cref="DiskSwaps"/> takes it into service once enough shards are complete.</summary>
+    private void PostponeReplacement(KnownDisk known)
+    {
+        int position = _disks.FindIndex(disk => disk.Known.Number == known.Number);
+        string reason = $"The blank disk at {known.Folder} waits until the other disks have been checked.";
+        _disks[position] = new Disk(known, isListed: true, options.Hardware) { Absence = reason };
+    }
 
     private void RecordLoss(string node)
     {

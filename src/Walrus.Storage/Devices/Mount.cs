@@ -35,6 +35,13 @@ internal sealed partial record Mount(string Point, string FileSystem, string Dis
         return target is null ? path : ResolveLinks(target.FullName);
     }
 
+    /// <summary>Returns whether a path is at or below the mount point.</summary>
+    public bool Contains(string path)
+    {
+        StringComparison comparison = OperatingSystem.IsLinux() ? StringComparison.Ordinal : StringComparison.OrdinalIgnoreCase;
+        return WithSeparator(path).StartsWith(WithSeparator(Point), comparison);
+    }
+
     /// <summary>Finds the innermost mount that contains a path. If several share a mount point, the last one hides the others.</summary>
     internal static Mount? Find(string path, IEnumerable<Mount> mounts) =>
         mounts.Where(mount => mount.Contains(path)).Reverse().MaxBy(static mount => mount.Point.Length);
@@ -60,12 +67,6 @@ internal sealed partial record Mount(string Point, string FileSystem, string Dis
         if (!OperatingSystem.IsLinux() || !File.Exists($"{folder}/partition"))
             return device;
         return Path.GetDirectoryName(ResolveLinks(folder))!;
-    }
-
-    private bool Contains(string path)
-    {
-        StringComparison comparison = OperatingSystem.IsLinux() ? StringComparison.Ordinal : StringComparison.OrdinalIgnoreCase;
-        return WithSeparator(path).StartsWith(WithSeparator(Point), comparison);
     }
 
     private static string WithSeparator(string path) => Path.EndsInDirectorySeparator(path) ? path : path + Path.DirectorySeparatorChar;

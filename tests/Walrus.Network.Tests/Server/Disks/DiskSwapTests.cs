@@ -44,7 +44,7 @@ public sealed class DiskSwapTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_blank_disk_is_refused_and_left_untouched_if_too_few_shards_are_left()
+    public async Task A_blank_disk_is_refused_while_too_few_shards_are_left_and_accepted_when_another_disk_returns()
     {
         await UnplugAsync(_disks[0]);
         await UnplugAsync(_disks[1]);
@@ -53,11 +53,25 @@ public sealed class DiskSwapTests : IAsyncLifetime
         await WaitForHealthAsync("a compact blob needs 7. Mount the original disks");
         Assert.Empty(Directory.GetFileSystemEntries(blank.Folder));
 
-        blank.Unplug();
+        await _server.StopAsync();
+        Assert.Contains("a compact blob needs 7", await _server.RefusalAsync(_disks), StringComparison.Ordinal);
         _disks[0].PlugIn();
         await _server.RestartAsync(_disks);
-        blank.PlugIn();
         await WaitForFullMarginAsync();
+    }
+
+    [Fact]
+    public async Task An_empty_mount_point_on_another_file_system_does_not_replace_a_disk()
+    {
+        string point = Path.Combine(_server.Hardware.Add("srv").Folder, "e");
+        Directory.CreateDirectory(point);
+        SimulatedDisk disk = _server.Hardware.Add(point);
+        await _server.RestartAsync([.. _disks, disk]);
+
+        await UnplugAsync(disk);
+
+        await WaitForHealthAsync($"nothing is mounted at {point}");
+        Assert.Empty(Directory.GetFileSystemEntries(point));
     }
 
     [Fact]
