@@ -1,4 +1,5 @@
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Committees;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.State;
@@ -8,9 +9,15 @@ namespace Walrus.Ledger.Accounting;
 /// <summary>Records storage sales and fees in the accounting ring (control plane 1.3, 2.3, 2.4).</summary>
 internal static class SpaceMarket
 {
-    /// <summary>Returns the number of bytes that may be sold for an epoch. The current capacity also applies to future epochs.</summary>
-    public static ulong Capacity(LedgerState state) =>
-        state.IsActive(Feature.AssuredRenewals) ? state.Renewals.Space.Value.Capacity : state.System.Value.TotalCapacity;
+    /// <summary>
+    /// Returns the number of bytes that may be sold for an epoch. The current capacity also applies to future epochs. Once a member is
+    /// known to leave, sales must also fit the next committee.
+    /// </summary>
+    public static ulong Capacity(LedgerState state)
+    {
+        ulong current = state.IsActive(Feature.AssuredRenewals) ? state.Renewals.Space.Value.Capacity : state.System.Value.TotalCapacity;
+        return KeepingRules.IsMemberLeaving(state) ? Math.Min(current, state.Epochs.Value.VotedCapacity) : current;
+    }
 
     /// <summary>Reserves <paramref name="size"/> bytes in every epoch of the period and returns the cost in FROST.</summary>
     public static ulong Sell(LedgerState state, Epoch start, Epoch end, ulong size) => Sell(state, start, end, size, Capacity(state));

@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Committees;
 /// <summary>The reason why the shards of an excluded member do not move.</summary>
 internal enum KeepReason
 {
-    /// <summary>A node lacks room for the shards that it would get.</summary>
+    /// <summary>Nodes lack room for the shards that they would get.</summary>
     NoRoom,
 
     /// <summary>A node would hold a third of all shards.</summary>
@@ -55,6 +55,11 @@ internal static class KeepingRules
         return kept;
     }
 
+    /// <summary>Whether the next committee has been selected without one of the present members.</summary>
+    public static bool IsMemberLeaving(LedgerState state) => state.Epochs.Value is { Next: { } next } epochs
+        && Apply(state)
+        && epochs.Current.Members.Any(member => next.Find(member.Node) is null);
+
     /// <summary>Whether a member forfeits the reward of the ending epoch, because it is absent or has failed twice in a row.</summary>
     public static bool IsUnpaid(LedgerState state, ObjectId node, bool isFailing) =>
         Apply(state) && (state.Attendance.Value.Absent.Contains(node) || (isFailing && state.Challenge.Value.Failing.Contains(node)));
@@ -69,7 +74,7 @@ internal static class KeepingRules
         ActiveSetEntry[] excluded =
         [
             .. from member in seated.Members
-               where ActiveSetRules.IsBarred(state, member.Node)
+               where ActiveSetRules.IsBarred(state, member.Node) && !state.Nodes.Find(member.Node)!.IsRetired
                select new ActiveSetEntry(member.Node, state.Pools.Find(member.Node)!.BalanceAt(horizon)),
         ];
         if (excluded is [])
@@ -87,15 +92,18 @@ internal static class KeepingRules
     {
         int shards = state.Rules.Shards;
         ulong needed = CapacityNeeded(state);
-        foreach ((ObjectId receiver, int count) in receivers)
+        List<ShardTarget> crowded = [];
+        foreach (ShardTarget receiver in receivers)
         {
-            if (!ShardWeights.IsQuorum(shards - count, shards))
-                return new KeptNode(member.Node, member.Count, KeepReason.Third, receiver);
-            if (WeightedVotes.WholeSystem(state.Nodes.Find(receiver)!.Votes.NodeCapacity, count, shards) < needed)
-                return new KeptNode(member.Node, member.Count, KeepReason.NoRoom, receiver);
+            if (!ShardWeights.IsQuorum(shards - receiver.Count, shards))
+                return new KeptNode(member.Node, member.Count, KeepReason.Third, receiver.Node);
+            if (WeightedVotes.WholeSystem(state.Nodes.Find(receiver.Node)!.Votes.NodeCapacity, receiver.Count, shards) < needed)
+                crowded.Add(receiver);
         }
 
-        return null;
+        // Filling a much smaller node does less harm than keeping the member. Otherwise anyone could block all moves with a little stake.
+        bool isHarmful = 4 * crowded.Sum(static receiver => receiver.Count) >= member.Count;
+        return isHarmful ? new KeptNode(member.Node, member.Count, KeepReason.NoRoom, crowded[0].Node) : null;
     }
 
     /// <summary>

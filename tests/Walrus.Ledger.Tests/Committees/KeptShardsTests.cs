@@ -66,6 +66,45 @@ public sealed class KeptShardsTests
     }
 
     [Fact]
+    public void A_tiny_node_without_room_cannot_hold_the_shards_back()
+    {
+        TestLedger ledger = Found(nodes: 5, percentSold: 10);
+        ledger.RunEpochs(2, First(4));
+        ObjectId tiny = ledger.Join(key: 77, ledger.FirstStake(0).Principal / 10);
+        ledger.Ok(ledger.Developer, new SetNodeVotes(tiny, new NodeVotes(100, 2000, 0, 1)));
+
+        ledger.RunEpochs(1, First(4));
+
+        Assert.Equal(0, ledger.ShardsOf(ledger.NodeId(4)));
+    }
+
+    [Fact]
+    public void Sales_must_fit_the_next_committee_once_a_member_is_known_to_leave()
+    {
+        TestLedger ledger = Found(nodes: 5, percentSold: 60);
+        ulong tenth = ledger.Machine.TotalCapacity / 10;
+        ledger.RunEpochs(2, First(4));
+        ledger.Attest(First(4));
+        ledger.Select();
+
+        ledger.Ok(ledger.Developer, new ReserveSpace(tenth, 5));
+        ledger.Aborts(Reason.EStorageExceeded, ledger.Developer, new ReserveSpace(2 * tenth, 5));
+    }
+
+    [Fact]
+    public void A_retired_member_is_not_kept_even_if_stake_remains_with_it()
+    {
+        TestLedger ledger = Found(nodes: 4, percentSold: 0);
+        ledger.Stake(ledger.Developer, ledger.NodeId(3), ledger.FirstStake(3).Principal / 10);
+        ledger.RunEpochs(4, First(3));
+
+        ledger.Ok(ledger.NodeAccounts[3], new RetireNode(ledger.NodeId(3)));
+        ledger.RunEpochs(1, First(3));
+
+        Assert.Equal(0, ledger.ShardsOf(ledger.NodeId(3)));
+    }
+
+    [Fact]
     public void A_new_node_of_the_same_size_takes_over_in_a_nearly_full_network()
     {
         TestLedger ledger = Found(nodes: 4, percentSold: 95);
