@@ -258,7 +258,10 @@ internal sealed partial class NodeRepair(
             RepairCursor next = change(_cursor).Settle();
             if (next.Done != _cursor.Done || _cursor.Left == 0)
                 _progressAt = time.GetTimestamp();
-            node.Shards.Repair = new ShardRepair(next.Incoming, next.Lacking, next.Left);
+            node.Shards.Repair = new ShardRepair(next.Incoming, next.Lacking, next.Left)
+            {
+                Covered = next.Epoch == default ? null : next.Shards,
+            };
             _cursor = next;
         }
     }

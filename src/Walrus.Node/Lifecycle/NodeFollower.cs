@@ -23,6 +23,8 @@ internal sealed partial class NodeFollower(
     LocalNode node, IPersistentState<NodeMemory> memory, LedgerReplica replica, CommitteeDirectory committees, ShardRelease release,
     NodeHealer healer, NodeMaintenance maintenance, AccountSubmitters submitters, FollowedLedger ledger, NetworkClock clock, ILogger logger)
 {
+    private static readonly TimeSpan ReleaseRetry = TimeSpan.FromMinutes(1);
+
     private readonly NodeCursors _cursors = new(node, memory, healer.Repair, maintenance, replica, clock);
     private readonly NodeRepair _repair = healer.Repair;
     private readonly NodeAttester _attester = new(node, replica, committees, submitters, logger);
@@ -33,6 +35,8 @@ internal sealed partial class NodeFollower(
     // The height at which the node entered the epoch. It is set while old shards are waiting to be released.
     private ulong? _releaseAt;
     private ulong _signedHeight;
+    // When a new owner last failed to report a former shard as ready, or zero.
+    private long _releaseDelayedAt;
 
     /// <summary>The node's status, as named in HTTP API 7.7.</summary>
     public string Status =>
@@ -47,6 +51,8 @@ internal sealed partial class NodeFollower(
     /// <summary>The shards that now belong to other nodes but that this node still serves.</summary>
     public IEnumerable<ShardIndex> ReadOnlyShards => _epoch.Plan.Lost.Union(_epoch.Plan.Old.Where(node.Store.HoldsAnyOf));
 
+    private bool IsReleaseDue => _releaseDelayedAt is not 0 and var delayed && clock.Underlying.GetElapsedTime(delayed) >= ReleaseRetry;
+
     /// <summary>Records that the node is stopped and is therefore missing writes.</summary>
     public void RecordAbsence() => _repair.RecordAbsence();
 
@@ -54,7 +60,7 @@ internal sealed partial class NodeFollower(
     public void Resume()
     {
         _repair.Resume(memory.State.Repair);
-        maintenance.NeedsWake = () => _cursors.AreOutdated;
+        maintenance.NeedsWake = () => _cursors.AreOutdated || (IsReleaseDue && _releaseAt is null);
     }
 
     /// <summary>Processes the ledger's changes since the last call.</summary>
@@ -69,7 +75,7 @@ internal sealed partial class NodeFollower(
         if (!maintenance.HasMore)
             await maintenance.ExpireAsync(CancellationToken.None);
         await FollowRetentionAsync();
-        if (_releaseAt is null && healer.Handover.TakeNewlyConfirmed())
+        if (_releaseAt is null && (healer.Handover.TakeNewlyConfirmed() || IsReleaseDue))
             await ReleaseOldShardsAsync();
         await _repair.FollowAsync();
         if (IsHere())
@@ -175,11 +181,14 @@ internal sealed partial class NodeFollower(
     /// </summary>
     private async Task ReleaseOldShardsAsync()
     {
+        _releaseDelayedAt = 0;
+
         // Keep the shards after a restore, because the node may own them in a newer copy of the ledger. The next epoch tries again.
         if (replica.Read(static machine => machine.Head.Header.TimestampMs) < memory.State.GraceEndMs)
             return;
-        IEnumerable<ShardIndex> former = _epoch.Plan.Old.Union(_epoch.Plan.Lost.Where(healer.Handover.IsConfirmed));
-        await release.ReleaseAsync(node, former, memory.State.Restored);
+        ShardIndex[] former = [.. _epoch.Plan.Old.Union(_epoch.Plan.Lost.Where(healer.Handover.IsConfirmed))];
+        if (!await release.ReleaseAsync(node, former, memory.State.Restored))
+            _releaseDelayedAt = clock.Underlying.GetTimestamp();
     }
 
     /// <summary>Returns whether the node holds all data of its newly assigned shards, and all data that it was missing before.</summary>

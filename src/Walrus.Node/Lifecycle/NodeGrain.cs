@@ -146,7 +146,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
 
     public Task<NodeReport> ReportAsync()
     {
-        ShardReport[] shards = [.. _committees.ShardsOf(_node.Name).Select(_node.ReportOf)];
+        ShardReport[] shards = [.. _committees.ShardsOf(_node.Name).Select(ReportOfOwned)];
         Epoch epoch = _replica.Read(static machine => machine.Epoch);
         return Task.FromResult(
             new NodeReport(_follower.Status, epoch, shards, _follower.Backlog, _follower.Cursor, [.. _follower.ReadOnlyShards])
@@ -154,6 +154,10 @@ internal sealed class NodeGrain : Grain, INodeGrain
                 StoredBytes = _node.Store.GetStatistics().StoredBytes,
             });
     }
+
+    /// <summary>A newly gained shard is not ready, even before the node has entered the epoch and begun to fetch it.</summary>
+    private ShardReport ReportOfOwned(ShardIndex shard) =>
+        _node.Shards.Repair.Covered?.Contains(shard) == false ? new ShardReport(shard, ShardStatus.InTransfer, 0) : _node.ReportOf(shard);
 
     /// <summary>Signs a confirmation. The work is queued behind other thread pool work, so that the disk syncs start first.</summary>
     private Task<SignedMessage> SignAsync(Epoch epoch, StorageConfirmation confirmation) => Task.Factory.StartNew(

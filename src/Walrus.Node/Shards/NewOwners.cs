@@ -12,13 +12,16 @@ namespace Walrus.Grains.Nodes.Shards;
 /// without the shards that it has gained (control plane 5.4).
 /// </summary>
 internal sealed partial class NewOwners(
-    CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, ILogger<NewOwners> logger)
+    LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, ILogger<NewOwners> logger)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     /// <summary>Returns the shards that their owners report as ready.</summary>
     public async Task<ShardIndex[]> ListArrivedAsync(IEnumerable<ShardIndex> shards)
     {
+        // Here a node attests only with all its shards. Asking it would let its operator keep the others from deleting theirs.
+        if (replica.OrdersByCommittee)
+            return [.. shards];
         CommitteeSnapshot committee = committees.Current;
         using CancellationTokenSource timeout = new(Patience, clock.Underlying);
         IEnumerable<ShardIndex>[] arrived =

@@ -10,10 +10,12 @@ namespace Walrus.Grains.Nodes.Shards;
 internal sealed partial class ShardRelease(NewOwners owners, IGrainFactory grains, ILogger<ShardRelease> logger)
 {
     /// <param name="restored">The epoch in which the ledger was last restored from a backup, or zero.</param>
-    public async Task ReleaseAsync(LocalNode node, IEnumerable<ShardIndex> shards, Epoch restored)
+    /// <returns>Whether every shard has arrived.</returns>
+    public async Task<bool> ReleaseAsync(LocalNode node, ShardIndex[] shards, Epoch restored)
     {
         bool hasDeleted = false;
-        foreach (ShardIndex shard in await owners.ListArrivedAsync(shards))
+        ShardIndex[] arrived = await owners.ListArrivedAsync(shards);
+        foreach (ShardIndex shard in arrived)
         {
             try
             {
@@ -28,6 +30,7 @@ internal sealed partial class ShardRelease(NewOwners owners, IGrainFactory grain
 
         if (hasDeleted)
             await node.Store.FlushAsync();
+        return arrived.Length == shards.Length;
     }
 
     [LoggerMessage(1, LogLevel.Warning, "Node {Node} cannot delete its former shard {Shard}, and tries again in the next epoch: {Why}")]

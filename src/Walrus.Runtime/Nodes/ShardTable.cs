@@ -47,7 +47,11 @@ internal sealed class ShardTable(LocalNode node)
 /// <param name="Incoming">The shards that come from former owners.</param>
 /// <param name="Lacking">The shards that are rebuilt from other shards.</param>
 /// <param name="BlobsLeft">The estimated number of blobs that still have to be checked or healed.</param>
-internal sealed record ShardRepair(ImmutableSortedSet<ShardIndex> Incoming, ImmutableSortedSet<ShardIndex> Lacking, long BlobsLeft);
+internal sealed record ShardRepair(ImmutableSortedSet<ShardIndex> Incoming, ImmutableSortedSet<ShardIndex> Lacking, long BlobsLeft)
+{
+    /// <summary>The node's shards in the epoch that it entered last, or null if it has entered none.</summary>
+    public ImmutableSortedSet<ShardIndex>? Covered { get; init; }
+}
 
 /// <summary>The work in progress on a shard as a whole.</summary>
 internal enum ShardPhase
