@@ -37,7 +37,7 @@ public sealed class EmptiedIndexTests : IAsyncDisposable
         }
 
         Assert.Empty(await users.FindUnreadableAsync());
-        Assert.Equal(2, (await DiskInspection.RunAsync(_site.Listed, _site.ListCertifiedBlobs())).FindTolerance());
+        Assert.Equal(2, (await DiskInspection.RunAsync(_site.Listed, _site.ListCertifiedBlobs())).FindTolerance(_site.Layout));
     }
 
     private static string FindFirstSegment(SimulatedDisk disk) => disk.ListSegments().Min(StringComparer.Ordinal)!;

@@ -83,7 +83,8 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
     private async Task<Truth> InspectAsync(List<SimulatedDisk> readable)
     {
         DiskInspection disks = await DiskInspection.RunAsync(readable, site.ListCertifiedBlobs());
-        return new Truth(disks.FindTolerance(), site.Listed.Count - readable.Count, disks.CountIncompleteBlobs(site.Layout));
+        return new Truth(
+            disks.FindTolerance(site.Layout), site.Listed.Count - readable.Count, disks.CountIncompleteBlobs(site.Layout));
     }
 
     /// <summary>Returns whether the server is healthy. A server that users have filled may rightly warn about its space.</summary>

@@ -20,13 +20,13 @@ internal sealed class DiskInspection
     /// <summary>
     /// Returns the largest N for which every blob survives the loss of any N disks, or -1 if a blob is already unreadable.
     /// </summary>
-    public int FindTolerance()
+    public int FindTolerance(Layout layout)
     {
         int tolerance = _disks.Length - 1;
         for (int lost = 0; lost < 1 << _disks.Length; lost++)
         {
             ILookup<BlobId, HeldSliver>[] left = [.. _disks.Where((_, disk) => (lost >> disk & 1) == 0)];
-            if (_blobs.Any(blob => CountShards(left.SelectMany(disk => disk[blob.Id])) < Layout.CountNeededShards(blob.IsCompact)))
+            if (_blobs.Any(blob => CountShards(left.SelectMany(disk => disk[blob.Id])) < layout.CountNeededShards(blob.IsCompact)))
                 tolerance = Math.Min(tolerance, int.PopCount(lost) - 1);
         }
 
@@ -38,7 +38,7 @@ internal sealed class DiskInspection
     {
         HeldSliver[] held = [.. _disks.SelectMany(disk => disk[blob.Id])];
         int wholeNodes = held.GroupBy(static sliver => sliver.Node).Count(node => CountShards(node) >= layout.Share);
-        return CountShards(held) < Layout.Shards || wholeNodes < layout.Nodes;
+        return CountShards(held) < layout.Shards || wholeNodes < layout.Nodes;
     });
 
     private static int CountShards(IEnumerable<HeldSliver> slivers) => slivers.DistinctBy(static sliver => sliver.Key.Shard).Count();

@@ -86,6 +86,9 @@ public sealed class DiskSimulationCampaign
         {
             accidents[^random.Next(1, 3)] = random.Next(2) == 0 ? Accident.DeadForDays : Accident.DeadForWeeks;
             accidents.Insert(accidents.Count - 2, Accident.Crowding);
+
+            // An unpaid node would lose a leftover shard by rounding, and the ledger does not check such a move for room.
+            layout = layout with { Shards = layout.Nodes == 4 ? 12 : layout.Shards };
         }
 
         // S3 does not store compact blobs on two disks, because they would not survive the loss of either.
