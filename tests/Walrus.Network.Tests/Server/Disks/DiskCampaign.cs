@@ -77,10 +77,8 @@ public sealed class DiskCampaign : IAsyncDisposable
         // Rename the folder before deleting it, because the server is still writing to it.
         Directory.Move(Path.Combine(disk, "slivers"), Path.Combine(disk, "erased"));
         Directory.Delete(Path.Combine(disk, "erased"), recursive: true);
-        await ExpectAsync("the erased disk shows", status =>
-            IsDegradedBy(status, "disk_failed") && status.Disk(disk).State == DiskBody.Failed && status.DiskTolerance!.Reads == 1);
-        await StopAsync();
-        await StartAsync();
+        await Until("the erased disk is taken for a blank one", () => Directory.Exists(Path.Combine(disk, "slivers")));
+        await _load.ReadAllAsync();
         await ExpectWholeAndStopAsync("the erased disk is healed");
     }
 
