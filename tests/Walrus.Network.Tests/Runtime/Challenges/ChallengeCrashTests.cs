@@ -30,7 +30,10 @@ public sealed class ChallengeCrashTests
             Task round = MoveToAsync(network, schedule.RevealMs(0) + 1);
             await Until(when, () => network.Ledger.Read(machine => isReached(machine.Challenge)));
             await network.KillSiloAsync(victim);
-            await round;
+
+            // The killed silo may have hosted the orderer, whose callers must then send again.
+            await round.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await MoveToAsync(network, schedule.RevealMs(0) + 1);
             await network.RestartSiloAsync(victim);
             await network.Clock.AdvanceEpochsAsync(1, Test);
             Settlements.AssertAllProven(network, when);

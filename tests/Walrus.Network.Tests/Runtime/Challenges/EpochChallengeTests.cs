@@ -30,10 +30,11 @@ public sealed class EpochChallengeTests
         Assert.True(first.Applied);
         Assert.All(first.Members, static member => Assert.Empty(member.Unproven));
 
-        // Wipe the node a minute before reads are paused. After that, it cannot recover anything.
-        await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(44), Test);
+        // Wipe the node once reads are paused, so that it cannot recover anything.
+        ulong pauseMs = network.Ledger.Read(static machine => machine.ChallengeSchedule)!.PauseMs(0);
+        await network.Clock.AdvanceAsync(DateTimeOffset.FromUnixTimeMilliseconds((long)pauseMs) - network.Clock.Read().Now, Test);
         await network.Nodes[3].Store.DropAllAsync(Test);
-        await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(14), Test);
+        await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(13), Test);
         await Until(
             "the wiped node has proven nothing",
             () => network.Ledger.Read(static machine => machine.CountUnproven("node-3")) == network.Nodes[3].Weight);
