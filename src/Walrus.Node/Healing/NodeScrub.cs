@@ -3,6 +3,7 @@ using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Nodes;
 using Walrus.Node.Healing;
 using Walrus.Storage.Devices;
+using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Hosting.Nodes;
@@ -10,7 +11,13 @@ namespace Walrus.Hosting.Nodes;
 /// <summary>A node's store on one disk, with its scrub.</summary>
 /// <param name="Budget">The name of the disk or node whose rate limit this scrub shares.</param>
 /// <param name="Scrub">The scrub of the store.</param>
-internal sealed record ScrubbedPart(LocalNode Node, string Budget, StoreScrub Scrub);
+internal sealed record ScrubbedPart(LocalNode Node, string Budget, StoreScrub Scrub)
+{
+    public required ISliverStore Store { get; init; }
+
+    /// <summary>The disk of <c>--disks</c> that holds the store, or null without that option.</summary>
+    public DiskMonitor? Disk { get; init; }
+}
 
 /// <summary>The scrubs of one node, one for each of its disks.</summary>
 internal sealed class NodeScrub(LocalNode node, ScrubPlan plan, TimeProvider time)
@@ -40,6 +47,10 @@ internal sealed class NodeScrub(LocalNode node, ScrubPlan plan, TimeProvider tim
     private ScrubbedPart Create(ISliverStore store)
     {
         string budget = plan.IsPerDisk && store is IDiskStore disk ? $"disk {Mount.Of(disk.Location).Disk}" : $"node {node.Name}";
-        return new ScrubbedPart(node, budget, new StoreScrub(store, plan.Pause, time));
+        return new ScrubbedPart(node, budget, new StoreScrub(store, plan.Pause, time))
+        {
+            Store = store,
+            Disk = (node.Store as MultiDiskStore)?.Disks.All.FirstOrDefault(listed => listed.Store == store)?.Monitor,
+        };
     }
 }

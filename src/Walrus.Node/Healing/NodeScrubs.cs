@@ -45,8 +45,8 @@ internal sealed partial class NodeScrubs(
         // Publish a zero for each node. The metric would otherwise be missing for up to a month after startup.
         foreach (LocalNode node in nodes.All)
             CountRead(node, bytes: 0);
-        foreach (LocalNode node in nodes.All)
-            QueueDamaged(node);
+        foreach (ScrubbedPart part in nodes.All.SelectMany(node => Of(node).Parts))
+            QueueDamaged(part);
         foreach (IDiskStore store in nodes.All.SelectMany(static node => node.Store.ListParts()).OfType<IDiskStore>())
             store.IsPaused = pause.IsOn;
         foreach ((string budget, Task ended) in _running.Where(static entry => entry.Value.IsCompleted))
@@ -69,11 +69,18 @@ internal sealed partial class NodeScrubs(
     private static string? DescribeFailure(ScrubbedPart part) =>
         part.Scrub.Failure is { } cause ? $"The scrub of node {part.Node.Name} failed: {cause}" : null;
 
-    /// <summary>Queues the blobs that any read has found damaged, even if its caller was canceled or does not heal.</summary>
-    private void QueueDamaged(LocalNode node)
+    /// <summary>
+    /// Queues the blobs that any read has found damaged, even if its caller was canceled or does not heal. Other nodes on the same disk
+    /// probably have damage too, so their scrubs start as well.
+    /// </summary>
+    private void QueueDamaged(ScrubbedPart damaged)
     {
-        foreach (BlobId blob in node.Store.ListParts().OfType<ILocalStore>().SelectMany(static store => store.TakeDamagedBlobs()))
-            healers.For(node).Add(blob);
+        if (damaged.Store is not ILocalStore local || local.TakeDamagedBlobs() is not [_, ..] blobs)
+            return;
+        foreach (BlobId blob in blobs)
+            healers.For(damaged.Node).Add(blob);
+        foreach (ScrubbedPart neighbor in Parts.Where(part => part.Disk is not null && part.Disk == damaged.Disk && part != damaged))
+            neighbor.Scrub.Hasten();
     }
 
     private async Task RunAsync(string budget, CancellationToken stopping)

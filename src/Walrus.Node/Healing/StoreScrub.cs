@@ -40,6 +40,13 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
     /// <summary>Starts the next pass now, or as soon as the current one is done.</summary>
     public void Request() => _isRequested = true;
 
+    /// <summary>Starts a pass, unless one is running or the operator has turned scrubbing off.</summary>
+    public void Hasten()
+    {
+        if (IsScheduled && !IsRunning)
+            Request();
+    }
+
     /// <summary>
     /// Runs one step, and returns the totals of the pass if the step completed it. A failed step is retried a minute later.
     /// </summary>
