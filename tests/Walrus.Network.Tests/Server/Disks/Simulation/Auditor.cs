@@ -70,6 +70,10 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
         {
             Verdict? before = verdict;
             NetworkStatusBody status = await site.GetStatusAsync();
+
+            // S3 retries a failed task only in its next round, which is minutes away.
+            if (isRecovering && status.IsSettled() && status.Has("s3_maintenance_failing"))
+                await site.AdvanceClockAsync(seconds: 60);
             bool hasRecovered = status.IsSettled() && IsHealthy(status) && IsRedundancyGood(status);
             verdict = new Verdict(status, hasRecovered || !isRecovering ? await InspectAsync(readable) : null);
             if (before is null || before.IsTrue != verdict.IsTrue)

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Walrus.Client.Json;
 
 namespace Walrus.Server.Tests.Disks.Simulation;
@@ -340,8 +339,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
     private async Task PassTimeAsync()
     {
         await RestoreAnyBackupAsync();
-        using HttpResponseMessage moved = await _site.Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds = 3600 });
-        Assert.True(moved.IsSuccessStatusCode, await moved.Content.ReadAsStringAsync());
+        await _site.AdvanceClockAsync(seconds: 3600);
         await _site.AdvanceEpochAsync();
         await _users.WaitForConversionsAsync();
     }

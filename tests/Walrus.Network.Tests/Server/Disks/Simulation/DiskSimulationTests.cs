@@ -22,6 +22,9 @@ public sealed class DiskSimulationTests
     [InlineData(11, 4, 4, Accident.Convert, Accident.BadSectors)]
     [InlineData(15, 4, 4, Accident.Convert, Accident.Crowding, Accident.DeadForWeeks, Accident.Time)]
     [InlineData(31, 10, 5, Accident.Convert, Accident.Crowding, Accident.DeadForWeeks)]
+    [InlineData(
+        926914535, 4, 2,
+        Accident.OlderCopy, Accident.AllBlank, Accident.Blank, Accident.Full, Accident.OlderCopy, Accident.BadSectors, Accident.BadSectors)]
     public Task Servers_of_several_layouts_recover(int seed, int nodes, int disks, params Accident[] accidents) =>
         DiskSimulation.RunAsync(seed, new Layout(nodes, disks), accidents);
 
@@ -85,7 +88,9 @@ public sealed class DiskSimulationCampaign
         if (random.Next(2) == 0)
         {
             accidents[^random.Next(1, 3)] = random.Next(2) == 0 ? Accident.DeadForDays : Accident.DeadForWeeks;
-            accidents.Insert(accidents.Count - 2, Accident.Crowding);
+
+            // Two epochs free the former shards. They also undo the capacity that a killed process has measured on the machine's real disk.
+            accidents.InsertRange(accidents.Count - 2, [Accident.Time, Accident.Time, Accident.Crowding]);
 
             // An unpaid node would lose a leftover shard by rounding, and the ledger does not check such a move for room.
             layout = layout with { Shards = layout.Nodes == 4 ? 12 : layout.Shards };

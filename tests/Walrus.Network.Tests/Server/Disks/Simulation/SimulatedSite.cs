@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
@@ -119,6 +120,12 @@ internal sealed class SimulatedSite : IAsyncDisposable
     public Task RestoreAsync() => RunAsync("restore", "--replace");
 
     public Task<NetworkStatusBody> GetStatusAsync() => Gateway.WaitForAsync("the status responds", static _ => true);
+
+    public async Task AdvanceClockAsync(int seconds)
+    {
+        using HttpResponseMessage moved = await Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds });
+        Assert.True(moved.IsSuccessStatusCode, await moved.Content.ReadAsStringAsync());
+    }
 
     public async Task AdvanceEpochAsync()
     {

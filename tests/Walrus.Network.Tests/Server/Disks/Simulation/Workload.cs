@@ -27,12 +27,13 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     private readonly Dictionary<string, uint> _endEpochs = [];
     private Dictionary<string, byte[]> _acknowledged = [];
     private Dictionary<string, byte[]>? _backedUp;
+    private ulong _capacityWhenFilled;
 
     private enum Request { StoreBlob, StoreExpiringBlob, PutLargeObject, PutSmallObject, Delete, Read, StoreCompactBlob, PutInSecondBucket }
 
     public bool UsesBothEncodings => usesBothEncodings;
 
-    public bool HasFilled { get; private set; }
+    public bool HasFilled => _capacityWhenFilled > 0;
 
     /// <summary>The acknowledged objects, and the acknowledged blobs that have not expired.</summary>
     private string[] LivePaths => [.. _acknowledged.Keys.Where(path => site.Epoch < _endEpochs.GetValueOrDefault(path, uint.MaxValue))];
@@ -67,7 +68,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     /// <summary>Adds large objects to the archive until this share of the network's capacity is used.</summary>
     public async Task FillAsync(int percent)
     {
-        HasFilled = true;
+        _capacityWhenFilled = (ulong)(await site.GetStatusAsync()).Capacity.TotalBytes;
 
         // A full blob takes about four times its size.
         for (long missing; (missing = await MeasureMissingAsync()) > 1 << 20;)
@@ -83,14 +84,15 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     /// <summary>Stores an object that takes many ranges to read, unless the archive is full of such objects.</summary>
     public Task PutVideoAsync() => HasFilled ? Task.CompletedTask : ArchiveAsync(length: 48 * RangeBytes);
 
-    /// <summary>Sends each kind of request once, in a random order. All must succeed.</summary>
+    /// <summary>Sends each kind of request once, in a random order. All must succeed, unless users have bought all space.</summary>
     /// <param name="isDiskDead">Whether to omit the store of a compact blob over HTTP, which needs every node.</param>
     public async Task RunAsync(bool isDiskDead = false)
     {
         foreach (Request request in Draw().Where(request => !isDiskDead || request != Request.StoreCompactBlob))
         {
             Response response = await SendAsync(request, Hopeless);
-            Assert.True(response.IsSuccess, $"{request} has failed although enough disks work: {response}");
+            bool isExpected = response.IsSuccess || await IsSoldOutAsync(response);
+            Assert.True(isExpected, $"{request} has failed although enough disks work: {response}");
         }
     }
 
@@ -190,6 +192,16 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
         string path = $"{Blobs}/{blob.GetProperty("blobId").GetString()}";
         (_acknowledged[path], _endEpochs[path]) = (content, blob.GetProperty("storage").GetProperty("endEpoch").GetUInt32());
         return response;
+    }
+
+    /// <summary>Returns whether the ledger has refused a store for lack of space, although the capacity has not fallen.</summary>
+    private async Task<bool> IsSoldOutAsync(Response response)
+    {
+        string refusal = $"{response}";
+        if (!HasFilled || !(refusal.Contains("QuotaExceeded") || refusal.Contains("EStorageExceeded")))
+            return false;
+        CapacityBody capacity = (await site.GetStatusAsync()).Capacity;
+        return (ulong)capacity.TotalBytes >= _capacityWhenFilled * 0.97 && (ulong)capacity.UsedBytes >= (ulong)capacity.TotalBytes * 0.9;
     }
 
     private async Task ArchiveAsync(int length)
