@@ -35,6 +35,9 @@ public sealed class ChallengeCrashTests
             await round.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             await MoveToAsync(network, schedule.RevealMs(0) + 1);
             await network.RestartSiloAsync(victim);
+
+            // The clock would jump to the deadline without waiting for a node whose first attempt meets a lost grain.
+            await Until("all have answered", () => network.Ledger.Read(static machine => machine.Challenge.Commitments.Count == 10));
             await network.Clock.AdvanceEpochsAsync(1, Test);
             Settlements.AssertAllProven(network, when);
         }
