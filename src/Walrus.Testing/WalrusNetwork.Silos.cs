@@ -24,8 +24,19 @@ namespace Walrus.Testing;
 /// <content>Builds the silos: one cluster, or one for each operator.</content>
 public sealed partial class WalrusNetwork
 {
+    // Tests share their processors, and every silo that starts pauses the whole process for a garbage collection.
+    private Deadlines _deadlines = new(Stretch: 4);
+
     /// <summary>The number of silos in all clusters.</summary>
     private int Processes => Math.Max(_options.Silos, _options.Operators);
+
+    /// <summary>Gives all silos the deadlines of a real server, so that they treat a slow node as a real server would.</summary>
+    internal void UseProductionDeadlines()
+    {
+        _deadlines = Deadlines.Production;
+        foreach (InProcessSiloHandle silo in _silos.Values.Where(static silo => silo.IsActive))
+            silo.ServiceProvider.GetRequiredService<NetworkClock>().Deadlines = _deadlines;
+    }
 
     internal async Task StopOperatorAsync(int number)
     {
@@ -90,6 +101,8 @@ public sealed partial class WalrusNetwork
         (WalrusTestOperator? owner, string folder) = (Operators.ElementAtOrDefault(number), FolderOf(number));
         bool hasGateway = number == 0 || owner is not null;
         HostedNode[] nodes = [.. Enumerable.Range(0, _stores.Length).Where(index => index % Processes == number).Select(Hosted)];
+        NetworkClock clock = owner is null ? new(TimeProvider.System, _options.StartTime) : new(owner.Time);
+        clock.Deadlines = _deadlines;
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
         builder.AddServiceDefaults();
         builder.Services.CollectOnlyOwnMetrics();
@@ -108,7 +121,7 @@ public sealed partial class WalrusNetwork
                 ? new([LedgerSource.OfNode(owner!.Transport, UrlOf(0), networkKey: default)]) { FollowsAnyClock = true }
                 : null,
             Checkpoints = _checkpoints.GetOrAdd(number, static _ => new MemoryCheckpointStore()),
-            Clock = owner is null ? new NetworkClock(TimeProvider.System, _options.StartTime) : new NetworkClock(owner.Time),
+            Clock = clock,
             Transport = owner?.Transport ?? _transport,
             Nodes = nodes,
             TakesDevelopmentControls = true,

@@ -40,6 +40,8 @@ public sealed class WalrusTestNode
     public Task InjectAsync(NodeFault fault)
     {
         ArgumentNullException.ThrowIfNull(fault);
+        if (fault.Kind == NodeFaultKind.Slow)
+            _network.UseProductionDeadlines();
         return Control(fault.Name).InjectAsync(Index, fault, CancellationToken.None);
     }
 

@@ -33,7 +33,7 @@ public sealed class BlobUploader(
 
     private static readonly TimeSpan MaxAdmissionWait = TimeSpan.FromHours(1);
 
-    private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FastRecoveryWait = TimeSpan.FromSeconds(2);
 
     private readonly LruCache<BlobId, ConfirmationCertificate> _certified = new(RememberedBlobs);
     private readonly BlobUploaderOptions _options = options ?? new BlobUploaderOptions();
@@ -137,10 +137,11 @@ public sealed class BlobUploader(
     /// <summary>Uploads a compact blob without waiting for a node that is stopped or has stalled, and records such nodes.</summary>
     /// <exception cref="InsufficientConfirmationsException">A node did not confirm the blob.</exception>
     internal async Task<UploadResult> UploadOrFailFastAsync(
-        PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, CancellationToken cancellationToken)
+        PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, TimeSpan stallTimeout,
+        CancellationToken cancellationToken)
     {
         BlobUploaderOptions settings =
-            _options with { WaitsForStoppedNodes = false, RecoveryWait = StallTimeout, StallTimeout = StallTimeout };
+            _options with { WaitsForStoppedNodes = false, RecoveryWait = FastRecoveryWait, StallTimeout = stallTimeout };
         try
         {
             return await UploadAsync(blob, committee, persistence, limit, settings, cancellationToken).ConfigureAwait(false);
@@ -154,14 +155,15 @@ public sealed class BlobUploader(
     }
 
     /// <summary>Names the members that made a compact upload fail and have not returned since. Returns null if there are none.</summary>
-    internal async Task<string?> DescribeAbsentNodesAsync(CommitteeSnapshot committee, CancellationToken cancellationToken)
+    internal async Task<string?> DescribeAbsentNodesAsync(
+        CommitteeSnapshot committee, TimeSpan probeWait, CancellationToken cancellationToken)
     {
         string?[] outages = await Task.WhenAll(committee.Members.Select(DescribeOutageAsync)).ConfigureAwait(false);
         string[] absent = [.. outages.OfType<string>()];
         return absent.Length == 0 ? null : InsufficientConfirmationsException.DescribeAbsent(absent);
 
         async Task<string?> DescribeOutageAsync(CommitteeMember member) =>
-            await clients.For(member).Uploads.FindOutageAsync(cancellationToken).ConfigureAwait(false) is { } cause
+            await clients.For(member).Uploads.FindOutageAsync(probeWait, cancellationToken).ConfigureAwait(false) is { } cause
                 ? $"{member.Name} ({cause})"
                 : null;
     }

@@ -9,9 +9,6 @@ namespace Walrus.Client.Writing;
 /// </summary>
 internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider time)
 {
-    // Callers wait only this long from the start of a probe, so a frozen node delays few of them.
-    private static readonly TimeSpan ProbeWait = TimeSpan.FromMilliseconds(250);
-
     // A node that passes the probe but cannot store, for example because its disk is full, is not tried again for this long.
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
@@ -46,7 +43,8 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
     }
 
     /// <summary>Returns the cause of the node's outage, or null if an upload is worth trying. Only a failed node gets a request.</summary>
-    public async Task<string?> FindOutageAsync(CancellationToken cancellationToken)
+    /// <param name="probeWait">Callers wait only this long from the start of a probe, so a frozen node delays few of them.</param>
+    public async Task<string?> FindOutageAsync(TimeSpan probeWait, CancellationToken cancellationToken)
     {
         string outage;
         Task<bool> probe;
@@ -58,7 +56,7 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
             bool hasRelapsed = _relapsedAt is not null;
             if (_probe is null || (_probe.IsCompleted && !HasPassedProbe))
                 (_probe, _probedAt) = (Task.Run(() => ProbeAsync(hasRelapsed), CancellationToken.None), time.GetTimestamp());
-            (outage, probe, wait) = (_outage, _probe, ProbeWait - time.GetElapsedTime(_probedAt));
+            (outage, probe, wait) = (_outage, _probe, probeWait - time.GetElapsedTime(_probedAt));
         }
 
         if (wait > TimeSpan.Zero)

@@ -16,7 +16,7 @@ internal sealed partial class Publisher
     /// <summary>Returns the reason why a compact store would fail now, or null if none is known.</summary>
     public async ValueTask<string?> FindCompactObstacleAsync(CancellationToken cancellationToken) =>
         replica.Read(static machine => machine.ExplainNoCompactBlobs())
-        ?? await uploader.DescribeAbsentNodesAsync(committees.Current, cancellationToken);
+        ?? await uploader.DescribeAbsentNodesAsync(committees.Current, replica.Deadlines.OutageProbe, cancellationToken);
 
     /// <summary>
     /// Stores a deletable compact blob, unless a node is known to be down, fails or stalls. A failed attempt deletes its registration, so

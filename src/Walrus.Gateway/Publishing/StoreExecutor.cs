@@ -168,7 +168,7 @@ internal sealed partial class StoreExecutor(
         _uploadStartedAt ??= time.GetTimestamp();
         TimeSpan remaining = uploader.Deadline - time.GetElapsedTime(_uploadStartedAt.Value);
         return store.Request.FailsFast
-            ? uploader.UploadOrFailFastAsync(blob, committee, persistence, remaining, stop)
+            ? uploader.UploadOrFailFastAsync(blob, committee, persistence, remaining, replica.Deadlines.UploadStall, stop)
             : uploader.UploadAsync(blob, committee, persistence, remaining, stop);
     }
 

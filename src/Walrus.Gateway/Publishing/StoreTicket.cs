@@ -29,7 +29,6 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
 
     private static readonly TimeSpan RenewalPeriod = TimeSpan.FromSeconds(IBlobStoreGrain.LeaseSeconds) / 5;
     private static readonly TimeSpan SlowAnswer = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan ReplicaWait = TimeSpan.FromSeconds(2);
 
     private readonly Guid _operation = Guid.CreateVersion7();
     private string? _fingerprint;
@@ -209,7 +208,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         // The step may name an object or an epoch that this process has not seen yet.
         if (replica.Position < step.DecidedAt)
         {
-            using CancellationTokenSource timeout = new(ReplicaWait, time);
+            using CancellationTokenSource timeout = new(replica.Deadlines.KnownBlock, time);
             await replica.WaitForPositionAsync(step.DecidedAt, timeout.Token);
         }
 

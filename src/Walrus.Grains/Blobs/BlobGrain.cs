@@ -63,7 +63,7 @@ internal sealed partial class BlobGrain(LedgerReplica replica, ILedgerOrderer le
         // A leader in another process may have seen its own registration before this process has.
         if (replica.Position < position)
         {
-            using CancellationTokenSource timeout = new(MaxWait, _time);
+            using CancellationTokenSource timeout = new(replica.Deadlines.KnownBlock, _time);
             await replica.WaitForPositionAsync(position, timeout.Token);
         }
 

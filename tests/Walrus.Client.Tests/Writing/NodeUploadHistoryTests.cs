@@ -7,6 +7,8 @@ namespace Walrus.Client.Tests.Writing;
 
 public sealed class NodeUploadHistoryTests
 {
+    private static readonly TimeSpan ProbeWait = TimeSpan.FromMilliseconds(250);
+
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -16,16 +18,16 @@ public sealed class NodeUploadHistoryTests
         FakeTimeProvider time = new();
         NodeUploadHistory history = new(network.Clients.For(network.Committee.Members[0]), time);
         history.RecordOutage("disk full");
-        Assert.Null(await history.FindOutageAsync(Test));
+        Assert.Null(await history.FindOutageAsync(ProbeWait, Test));
 
         history.RecordOutage("disk full");
-        Assert.Equal("disk full", await history.FindOutageAsync(Test));
+        Assert.Equal("disk full", await history.FindOutageAsync(ProbeWait, Test));
         time.Advance(TimeSpan.FromSeconds(10));
-        Assert.Null(await history.FindOutageAsync(Test));
+        Assert.Null(await history.FindOutageAsync(ProbeWait, Test));
 
         history.RecordOutage("disk full");
         history.RecordConfirmation();
-        Assert.Null(await history.FindOutageAsync(Test));
+        Assert.Null(await history.FindOutageAsync(ProbeWait, Test));
     }
 
     [Fact]
@@ -36,13 +38,13 @@ public sealed class NodeUploadHistoryTests
         NodeUploadHistory history = new(network.Clients.For(network.Committee.Members[0]), time);
         network.Nodes[0].Problems = [NodeHandicaps.DiskFailed];
         history.RecordOutage("no writes");
-        await history.FindOutageAsync(Test);
+        await history.FindOutageAsync(ProbeWait, Test);
         history.RecordOutage("no writes");
 
         time.Advance(TimeSpan.FromDays(1));
-        Assert.Equal("no writes", await history.FindOutageAsync(Test));
+        Assert.Equal("no writes", await history.FindOutageAsync(ProbeWait, Test));
 
         network.Nodes[0].Problems = [];
-        Assert.Null(await history.FindOutageAsync(Test));
+        Assert.Null(await history.FindOutageAsync(ProbeWait, Test));
     }
 }

@@ -42,6 +42,9 @@ public sealed class NetworkClock : TimeProvider
     /// <summary>The machine's clock, guarded against jumps. Use it for waits that are unrelated to the network's time.</summary>
     public TimeProvider Underlying => _machine;
 
+    /// <summary>The deadlines on the machine's clock. Only test networks change them.</summary>
+    internal Deadlines Deadlines { get; set; } = Deadlines.Production;
+
     /// <summary>
     /// The network's time without its offset. It follows the machine's clock, but ignores jumps and does not immediately trust a clock that
     /// is ahead of the ledger at startup.

@@ -1,14 +1,15 @@
 using Walrus.Grains.Consensus;
+using Walrus.Grains.Time;
 
 namespace Walrus.Grains.Ledger;
 
 /// <content>Catching up with the journal and, if another operator orders the ledger, with that operator.</content>
 public sealed partial class LedgerReplica
 {
-    private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(1), CommitteeLimit = TimeSpan.FromSeconds(2);
-
     // Other users' transactions can make a block slow to execute, which must not cause an upload to fail.
     private static readonly TimeSpan BusyLimit = TimeSpan.FromSeconds(15);
+
+    internal Deadlines Deadlines => _clock?.Deadlines ?? Deadlines.Production;
 
     /// <summary>
     /// The service that copies another operator's blocks into the journal, or null if this operator writes its own blocks.
@@ -77,7 +78,7 @@ public sealed partial class LedgerReplica
     /// The replica did not catch up within one second, or two if it must query the committee.
     /// </exception>
     public Task RequireCaughtUpAsync(CancellationToken cancellation = default) =>
-        RequireAsync(Contact, Contact is null ? CatchUpLimit : CommitteeLimit, cancellation);
+        RequireAsync(Contact, Contact is null ? Deadlines.CatchUp : Deadlines.CommitteeCatchUp, cancellation);
 
     /// <summary>
     /// Works like <see cref="RequireCaughtUpAsync"/>, but skips the round trip to the committee. Use it for writes, which the ledger
@@ -85,7 +86,7 @@ public sealed partial class LedgerReplica
     /// </summary>
     internal Task RequireKnownBlocksAsync(CancellationToken cancellationToken) => MayBeOutdated
         ? RequireCaughtUpAsync(cancellationToken)
-        : RequireAsync(committee: null, OrdersByCommittee && JournalTrouble is null ? BusyLimit : CatchUpLimit, cancellationToken);
+        : RequireAsync(committee: null, OrdersByCommittee && JournalTrouble is null ? BusyLimit : Deadlines.CatchUp, cancellationToken);
 
     /// <summary>
     /// Ensures that the state is recent enough to serve. Call it before responding with data from the state. A process that is merely

@@ -1,0 +1,32 @@
+using Walrus.S3.Tests;
+using Walrus.Testing;
+
+namespace Walrus.Packages.Tests;
+
+public sealed class DeadlineTests
+{
+    [Fact]
+    public async Task A_compact_store_in_a_test_network_outlasts_a_pause_of_a_node()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4 });
+        TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
+        // Unlike the test node, the node's own controls leave the deadlines alone. The pause is longer than a real server waits.
+        await bucket.Service<INodeControls>().InjectAsync(1, new NodeFault(NodeFaultKind.Slow), CancellationToken.None);
+
+        await bucket.PutSizesAsync(200_000);
+
+        Assert.Equal("compact", await bucket.FindEncodingAsync("200000"));
+    }
+
+    [Fact]
+    public async Task A_node_that_the_test_slows_down_causes_a_fallback_as_on_a_real_server()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4 });
+        TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
+        await network.Nodes[1].InjectAsync(TestFault.Slow);
+
+        await bucket.PutSizesAsync(200_000);
+
+        Assert.Equal("full", await bucket.FindEncodingAsync("200000"));
+    }
+}
