@@ -13,7 +13,7 @@ public sealed class AddAnvilTests : IDisposable
 {
     private const string NetworkSelector = "0x6739afca";
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly HttpClient _http = new();
 
     public void Dispose()

@@ -10,7 +10,7 @@ namespace Walrus.AppHost.Tests;
 /// <summary>Tests the model of the Walrus resource for other applications. The package tests cover running it.</summary>
 public sealed class AddWalrusTests : IDisposable
 {
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private PipelineSummary _summary = new();
 
     private IEnumerable<string> Warnings => _summary.Items.Where(item => item.Key == "Warning").Select(item => item.Value);

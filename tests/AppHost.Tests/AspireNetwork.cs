@@ -11,7 +11,7 @@ internal sealed class AspireNetwork : IAsyncDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly CancellationTokenSource _limit = new(Limit);
     private DistributedApplication? _application;
 

@@ -10,7 +10,7 @@ namespace Walrus.AppHost.Tests;
 [Needs(Tool.Compose)]
 public sealed class ComposeTests : IAsyncDisposable
 {
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly PostgresServer _postgres = new();
     private readonly List<ServerProcessHandle> _servers = [];
 

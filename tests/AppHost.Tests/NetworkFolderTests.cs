@@ -2,7 +2,7 @@ namespace Walrus.AppHost.Tests;
 
 public sealed class NetworkFolderTests : IDisposable
 {
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
 
     private NetworkSettings Settings => new()
     {

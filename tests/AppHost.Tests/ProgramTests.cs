@@ -34,7 +34,7 @@ public sealed class ProgramTests
         Assert.Equal("{token-secret.value}", (string?)gateway["env"]!["Walrus__JwtDecodeSecret"]);
         Assert.All(["cluster-secret", "token-secret"], name => Assert.Null(resources[name]!["inputs"]!["value"]!["default"]));
 
-        using DataFolder folder = new();
+        using TemporaryFolder folder = new();
         string open = Path.Combine(folder.Path, "open.json");
         string[] settings = ["--Walrus:OpenGateway=true", "--Walrus:S3Encoding=compact"];
         Assert.Equal((0, ""), await RunAsync(["--publisher", "manifest", "--output-path", open, .. settings]));
@@ -75,7 +75,7 @@ public sealed class ProgramTests
     [Fact]
     public async Task A_port_in_use_is_reported_with_its_option_before_anything_starts()
     {
-        using DataFolder folder = new();
+        using TemporaryFolder folder = new();
         string data = Path.Combine(folder.Path, "network");
         int free = FreePorts.Take(6);
         using TcpListener another = new(IPAddress.Loopback, free + 3), gateway = new(IPAddress.Loopback, free + 5);

@@ -27,6 +27,10 @@ public sealed partial class WordingTests
         Findings.None("Waits by the wall clock", Find(Repository.TestSources.Except(["tests/Walrus.Support/Waiting.cs"]), Waits()));
 
     [Fact]
+    public void Nothing_closes_the_database_connections_of_the_whole_process() =>
+        Findings.None("Calls that disturb every silo in the process; use ClearPool", Find(Sources, AllPools()));
+
+    [Fact]
     public void Property_tests_use_a_fixed_seed() =>
         Findings.None("Properties without a seed; use ForAll", Find(Repository.TestSources, Unseeded()));
 
@@ -60,6 +64,9 @@ public sealed partial class WordingTests
 
     [GeneratedRegex("""NotImplementedExceptio[n]|\b(TOD[O]|FIXM[E]|HAC[K]|XX[X])\b|\bSki[p] *=(?![>=])|Assert\.True\(tru[e]\)""")]
     private static partial Regex Unfinished();
+
+    [GeneratedRegex("ClearAllPool[s]")]
+    private static partial Regex AllPools();
 
     // Infinite delays, and delays on a clock that the test controls, are allowed.
     [GeneratedRegex("""Thread\.Slee[p]|Task\.Dela[y]\((?!Timeout\.Infinite|[^,]*, *(clock|time)\b)""")]

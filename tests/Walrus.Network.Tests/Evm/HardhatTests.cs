@@ -12,7 +12,7 @@ public sealed class HardhatTests
     [Fact]
     public async Task Orders_endowments_renewals_and_revert_reasons_work_on_Hardhat()
     {
-        using DataFolder project = new();
+        using TemporaryFolder project = new();
         await using KeeperRig rig = await KeeperRig.StartAsync(await StartNodeAsync(project.Path), static rig => rig.DeployAsync());
         byte[] blob = [1];
         await File.WriteAllBytesAsync(rig.PathOf("blob"), blob);

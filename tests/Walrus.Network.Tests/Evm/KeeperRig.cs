@@ -28,7 +28,7 @@ internal sealed class KeeperRig : IAsyncDisposable
     // The address of the second contract that anvil's first account deploys.
     private static readonly EvmAddress EscrowAddress = EvmAddress.Parse("0xe7f1725e7734ce288f8367e1bb143e90bb3f0512");
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly TransactionSender _user;
 

@@ -9,7 +9,7 @@ public sealed class ActorStateTests
     [Fact]
     public async Task Blobs_store_no_grain_state_and_rows_from_older_releases_are_ignored()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         byte[] bytes = [.. Enumerable.Range(0, 1000).Select(static i => (byte)i)];
         StoredBlob stored = await StoreAsync(bytes, ports, data, "--nodes", "4", "--shards", "7");
@@ -29,7 +29,7 @@ public sealed class ActorStateTests
         Assert.Equal(stored.BlobId, (await StoreAsync(bytes, ports, data)).BlobId);
     }
 
-    private static async Task<StoredBlob> StoreAsync(byte[] bytes, ServerPorts ports, DataFolder data, params string[] more)
+    private static async Task<StoredBlob> StoreAsync(byte[] bytes, ServerPorts ports, TemporaryFolder data, params string[] more)
     {
         await using HostedServer server = await HostedServer.StartAsync(ports, data.Path, more);
         StoredBlob stored = await new WalrusTestClient(server.Gateway).StoreAsync(bytes);

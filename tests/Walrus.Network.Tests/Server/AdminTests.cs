@@ -9,7 +9,7 @@ public sealed class AdminTests : IDisposable
 
     private static readonly string[] Network = ["--nodes", "4", "--shards", "10", "--dev", "false"];
 
-    private readonly DataFolder _data = new();
+    private readonly TemporaryFolder _data = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
 
     public void Dispose() => _data.Dispose();

@@ -23,7 +23,7 @@ public sealed partial class HttpPageTests
     [Fact]
     public async Task The_examples_work_when_run_in_order()
     {
-        using DataFolder data = new(), files = new();
+        using TemporaryFolder data = new(), files = new();
         foreach (string name in new[] { "photo.jpg", "video.mp4", "index.html", "site.css", "icon.png" })
         {
             byte[] bytes = new byte[PhotoBytes];

@@ -17,7 +17,7 @@ public sealed class LedgerFolderTests
     [InlineData(true)]
     public async Task Startup_uses_the_store_and_falls_back_to_the_epoch_snapshot(bool losesStore)
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         BlobId id = await StoreAsync(ports, data.Path, SmallNetwork);
         Assert.Empty(Directory.GetFiles(Path.Combine(data.Path, "ledger", "snapshots")));
@@ -34,7 +34,7 @@ public sealed class LedgerFolderTests
     [Fact]
     public async Task A_missing_snapshot_is_recreated_once()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         await StoreAsync(ports, data.Path, SmallNetwork);
         File.Delete(Snapshots(data.Path).Single());
@@ -54,7 +54,7 @@ public sealed class LedgerFolderTests
     [Fact]
     public async Task A_small_ledger_whose_store_cannot_be_written_runs_in_memory_and_reports_that()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         BlobId id = await StoreAsync(ports, data.Path, SmallNetwork);
         Directory.Delete(State(data.Path), recursive: true);
@@ -69,7 +69,7 @@ public sealed class LedgerFolderTests
     [LinuxOnly]
     public async Task A_server_rebuilds_a_store_that_is_damaged_while_it_runs_and_keeps_every_blob()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         List<BlobId> blobs = [];
         await using (HostedServer first = await HostedServer.StartAsync(ports, data.Path, SmallNetwork))
@@ -95,7 +95,7 @@ public sealed class LedgerFolderTests
     [Fact]
     public async Task A_stale_head_file_after_a_power_failure_neither_blocks_startup_nor_forces_a_rebuild()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         await (await HostedServer.StartAsync(ports, data.Path, SmallNetwork)).StopAsync();
         string head = Path.Combine(data.Path, "ledger", "head");
@@ -110,7 +110,7 @@ public sealed class LedgerFolderTests
     [Fact]
     public async Task A_power_failure_just_after_the_first_start_does_not_make_the_ledger_look_empty()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         string ledger = Path.Combine(data.Path, "ledger"), head = Path.Combine(ledger, "head");
 
@@ -128,7 +128,7 @@ public sealed class LedgerFolderTests
     [Fact]
     public async Task A_damaged_snapshot_and_a_torn_journal_tail_do_not_block_startup()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         BlobId id = await StoreAsync(ports, data.Path, SmallNetwork);
         Directory.Delete(State(data.Path), recursive: true);
@@ -144,7 +144,7 @@ public sealed class LedgerFolderTests
     [Fact]
     public async Task A_journal_damaged_in_the_middle_is_rejected_and_the_error_names_the_file()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         await StoreAsync(ports, data.Path, SmallNetwork);
         Flip(Segment(data.Path), 0.5);

@@ -20,7 +20,7 @@ public sealed class MassExpiryCampaign
     [Fact]
     public async Task Stores_continue_while_one_and_a_half_million_blobs_expire_in_a_small_heap()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         Dictionary<string, string> heap = new() { ["DOTNET_GCHeapHardLimit"] = $"{768 << 20:x}" };
         IEnumerable<string> arguments = ServerProcessHandle.Arguments(ports, data.Path, "--nodes", "4", "--shards", "10", "--epoch", "24h");

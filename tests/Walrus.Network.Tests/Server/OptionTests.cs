@@ -20,14 +20,14 @@ public sealed class OptionTests
     [InlineData("--s3-buckets", "photos+notify=inbox", "--s3-buckets: notify=inbox needs a URL")]
     public async Task An_invalid_value_is_rejected_with_a_one_line_error(string option, string value, string said)
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         Assert.StartsWith(said, await HostedServer.RefusalAsync(["--data", data.Path, option, value]), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task An_invalid_value_prints_only_the_error_and_exits_with_code_2()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         string[] arguments = ["--data", data.Path, "--shards", "3"];
         Assert.Equal((2, await HostedServer.RefusalAsync(arguments)), await ServerProcessHandle.RunToEndAsync(arguments));
     }
@@ -53,7 +53,7 @@ public sealed class OptionTests
     [Fact]
     public async Task A_data_folder_cannot_be_opened_by_a_second_process_or_with_another_shard_count()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         await using (HostedServer server = await HostedServer.StartAsync(ports, data.Path, "--nodes", "4", "--shards", "10"))
         {

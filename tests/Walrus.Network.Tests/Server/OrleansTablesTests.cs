@@ -47,7 +47,7 @@ public sealed class OrleansTablesTests(PostgresServer postgres)
     [Fact]
     public async Task A_single_server_uses_one_connection_pool_for_Orleans_and_the_journal()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         string database = await postgres.CreateDatabaseAsync($"single{Guid.NewGuid():N}");
         Dictionary<string, string> settings = new() { ["ConnectionStrings__walrusdb"] = database };
         foreach (string section in (string[])["Orleans__GrainStorage__Default", "Orleans__Reminders"])

@@ -12,7 +12,7 @@ public sealed class PaidReadTests
     [Fact]
     public async Task Paid_reads_are_settled_even_if_the_gateway_is_killed()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         byte[] bytes = new byte[50_000];
         new Random(5).NextBytes(bytes);

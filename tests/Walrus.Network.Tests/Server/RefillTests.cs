@@ -11,7 +11,7 @@ namespace Walrus.Server.Tests;
 /// <summary>Tests that a production server with the treasury's key refills its own S3 account.</summary>
 public sealed class RefillTests : IDisposable
 {
-    private readonly DataFolder _data = new();
+    private readonly TemporaryFolder _data = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -18,7 +18,7 @@ public sealed class TakedownTests
 
     private static async Task TakeDownAsync(int epochs, HttpStatusCode afterUnblocking)
     {
-        using DataFolder data = new(), work = new();
+        using TemporaryFolder data = new(), work = new();
         string list = Path.Combine(work.Path, "blocked.txt");
         await File.WriteAllTextAsync(list, "# No line break follows.");
         await using HostedServer server = await HostedServer.StartAsync(

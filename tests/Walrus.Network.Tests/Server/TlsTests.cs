@@ -13,7 +13,7 @@ namespace Walrus.Server.Tests;
 public sealed class TlsTests : IDisposable
 {
     private readonly TestAuthority _authority = new();
-    private readonly DataFolder _data = new(), _files = new();
+    private readonly TemporaryFolder _data = new(), _files = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly int _dashboardPort = FreePorts.Take();
 

@@ -83,7 +83,7 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
     /// <summary>A server that stores one upload at a time.</summary>
     public sealed class SmallGateway : IAsyncLifetime
     {
-        private readonly DataFolder _data = new();
+        private readonly TemporaryFolder _data = new();
 
         internal int Port { get; private set; }
 

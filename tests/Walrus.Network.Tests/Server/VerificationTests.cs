@@ -17,7 +17,7 @@ public sealed class VerificationTests
     [Fact]
     public async Task A_network_can_be_verified_when_running_stopped_or_killed()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         string genesisFile = Path.Combine(data.Path, "genesis.bcs");
         string proofFile = Path.Combine(data.Path, "proof.json");
@@ -88,7 +88,7 @@ public sealed class VerificationTests
     [Fact]
     public async Task A_journal_that_lost_signed_blocks_is_rejected()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         string copy = Path.Combine(data.Path, "backup");
         await using (HostedServer server =

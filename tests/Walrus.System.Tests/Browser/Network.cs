@@ -9,7 +9,7 @@ public sealed class Network : IAsyncLifetime
     private const string Banner = "dashboard ";
     private const int Nodes = 10;
 
-    private readonly DataFolder _data = new();
+    private readonly TemporaryFolder _data = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly int _port = FreePorts.Take(2);
     private ServerProcessHandle? _server;

@@ -12,7 +12,7 @@ public sealed class SignInTests(Browser browser) : IDisposable
 {
     private const string Secret = "a secret of 25 characters";
 
-    private readonly DataFolder _data = new(), _files = new();
+    private readonly TemporaryFolder _data = new(), _files = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly int _port = FreePorts.Take();
 

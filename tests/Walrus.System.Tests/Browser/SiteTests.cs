@@ -92,7 +92,7 @@ public sealed class SiteTests(Browser browser, Network network)
     [Needs(Tool.Vite)]
     public async Task Vite_builds_run_unchanged_even_with_routes_and_WebAssembly_threads()
     {
-        using DataFolder folder = new();
+        using TemporaryFolder folder = new();
         using WalrusClient walrus = new(network.Gateway);
         string project = Path.Combine(folder.Path, "app");
         await RunToolAsync(folder.Path, "create-vite/index.js", "app", "--template", "vanilla");

@@ -7,7 +7,7 @@ public sealed class ContractsManualTests
     [Fact, Suite(Suite.Contracts), Needs(Tool.Anvil, Tool.Shell)]
     public async Task The_commands_in_the_manual_work_on_a_plain_anvil_chain()
     {
-        using DataFolder folder = new();
+        using TemporaryFolder folder = new();
         ServerPorts ports = ServerPorts.Find();
         string anvil = Directory.GetDirectories(Path.Combine(Repository.Root, "contracts/node_modules/@foundry-rs"), "anvil-*")[0];
         int chain = FreePorts.Take();

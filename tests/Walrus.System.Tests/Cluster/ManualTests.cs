@@ -11,7 +11,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
 {
     private const string Healthy = "curl -fsS --retry 90 --retry-delay 1 --retry-connrefused http://127.0.0.1:31415/health\n";
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
 
     [Fact]
     [Needs(Tool.S3Clients)]

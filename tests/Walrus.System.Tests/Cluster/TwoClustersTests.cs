@@ -32,8 +32,8 @@ public sealed class TwoClustersTests : IDisposable
     // This stake earns about a sixth of the shards, which is fewer than the network can lose.
     private const ulong Stake = 300_000_000_000_000_000;
 
-    private readonly DataFolder _near = new();
-    private readonly DataFolder _far = new();
+    private readonly TemporaryFolder _near = new();
+    private readonly TemporaryFolder _far = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly int _farPort = FreePorts.Take();
 

@@ -20,7 +20,7 @@ internal static class S3Run
     /// <summary>Runs a command that must succeed against a test network, and returns its output.</summary>
     public static async Task<string> RunS3Async(this WalrusNetwork network, params string[] arguments)
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         string endpoint = (await network.ListenAsync()).S3.GetLeftPart(UriPartial.Authority);
         string key = $"AWS_ACCESS_KEY_ID={network.S3.AccessKey}\nAWS_SECRET_ACCESS_KEY={network.S3.SecretKey}";
         await File.WriteAllTextAsync(Path.Combine(data.Path, "s3.env"), $"AWS_ENDPOINT_URL={endpoint}\n{key}\nAWS_REGION=us-east-1\n");

@@ -62,7 +62,7 @@ public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
     [Fact, LinuxOnly]
     public void A_change_to_the_target_of_a_symbolic_link_is_detected()
     {
-        using DataFolder folder = new();
+        using TemporaryFolder folder = new();
         Blocklist list = new(File.CreateSymbolicLink(Path.Combine(folder.Path, "link"), _file).FullName, NullLogger.Instance);
         Write($"{First}", 1);
         Assert.True(list.Contains(First));

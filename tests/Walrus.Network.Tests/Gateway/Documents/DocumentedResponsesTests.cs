@@ -142,7 +142,7 @@ public sealed partial class DocumentedResponsesTests(GatewayFixture fixture) : I
 
     private async Task ListBlockedAsync(BlobId collection, ContractClient small)
     {
-        using DataFolder folder = new();
+        using TemporaryFolder folder = new();
         string list = Path.Combine(folder.Path, "blocked"), path = $"/v1/blocked-collections/{collection}";
         await File.WriteAllTextAsync(list, $"{collection}", Test);
         await using SocketGateway blocking = await SocketGateway.StartAsync(

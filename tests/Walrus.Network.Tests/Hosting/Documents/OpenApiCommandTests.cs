@@ -46,7 +46,7 @@ public sealed class OpenApiCommandTests
     public async Task The_command_fails_when_the_output_folder_cannot_be_created()
     {
         using TemporaryFolder folder = new();
-        string file = folder.File("taken");
+        string file = folder.Of("taken");
         await File.WriteAllTextAsync(file, "", TestContext.Current.CancellationToken);
         Assert.Equal(1, await new ServerCommand().RunAsync(["openapi", file], static _ => Task.FromResult(0)));
     }

@@ -45,12 +45,12 @@ public sealed class ClusterSecretOptionsTests
         using ConfigurationManager configuration = Configure(Secret, Database, $"--Walrus:Data={data.Path}");
         ServerOptions options = ServerOptions.From(configuration);
         Assert.Null(ClusterEntry.RecallName(options).NodeName);
-        Directory.CreateDirectory(data.File("slivers/node-2"));
+        Directory.CreateDirectory(data.Of("slivers/node-2"));
         Assert.Equal("node-2", ClusterEntry.RecallName(options).NodeName);
-        Directory.CreateDirectory(data.File("slivers/node-3"));
+        Directory.CreateDirectory(data.Of("slivers/node-3"));
         Assert.Contains(
             "holds 2 nodes", Assert.Throws<OptionException>(() => ClusterEntry.RecallName(options)).Message, StringComparison.Ordinal);
-        File.WriteAllText(data.File("node-name"), "node-3\n");
+        File.WriteAllText(data.Of("node-name"), "node-3\n");
         Assert.Equal("node-3", ClusterEntry.RecallName(options).NodeName);
     }
 

@@ -43,7 +43,7 @@ public sealed class ServerOptionsTests
     public void The_blocklist_file_is_validated_before_startup()
     {
         using TemporaryFolder folder = new();
-        string file = folder.File("blocked.txt");
+        string file = folder.Of("blocked.txt");
         Assert.StartsWith($"--blocklist {file}: ", Refuse($"--Walrus:Blocklist={file}"), StringComparison.Ordinal);
         File.WriteAllText(file, "nonsense\n");
         Assert.Contains("line 1", Refuse($"--Walrus:Blocklist={file}"), StringComparison.Ordinal);

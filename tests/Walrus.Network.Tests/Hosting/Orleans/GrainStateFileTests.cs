@@ -1,4 +1,3 @@
-using Microsoft.Data.Sqlite;
 using Orleans.TestingHost;
 
 namespace Walrus.Hosting.Tests;
@@ -6,10 +5,10 @@ namespace Walrus.Hosting.Tests;
 /// <summary>Checks that problems with the grain state file never prevent a server from working.</summary>
 public sealed class GrainStateFileTests : IDisposable
 {
-    private readonly TemporaryFolder _folder = new();
+    private readonly TemporaryFolder _folder = Sqlite.CreateFolder();
     private readonly List<string> _warnings = [];
 
-    private string File => _folder.File(OrleansDefaults.FileName);
+    private string File => _folder.Of(OrleansDefaults.FileName);
 
     public void Dispose() => _folder.Dispose();
 
@@ -39,11 +38,11 @@ public sealed class GrainStateFileTests : IDisposable
     {
         GrainStateFile file = new(File);
         Assert.True(file.TryPrepare(_warnings.Add));
-        SqliteConnection.ClearAllPools();
+        Sqlite.Close(File);
         DateTime written = System.IO.File.GetLastWriteTimeUtc(File);
         byte[] before = System.IO.File.ReadAllBytes(File);
         Assert.True(file.TryPrepare(_warnings.Add));
-        SqliteConnection.ClearAllPools();
+        Sqlite.Close(File);
         Assert.Equal(written, System.IO.File.GetLastWriteTimeUtc(File));
         Assert.Equal(before, System.IO.File.ReadAllBytes(File));
         Assert.Empty(_warnings);
@@ -54,7 +53,7 @@ public sealed class GrainStateFileTests : IDisposable
     {
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(_folder.Path);
         Assert.Equal(1, await cluster.Client.GetGrain<ICounterGrain>("a").AddAsync(1));
-        SqliteConnection.ClearAllPools();
+        Sqlite.Close(File);
         foreach (string companion in new[] { "-wal", "-shm" })
             System.IO.File.Delete(File + companion);
         System.IO.File.WriteAllBytes(File, new byte[16384]);

@@ -60,7 +60,7 @@ public sealed class OneWriterGrainStorageTests
     [Fact]
     public async Task Concurrent_writes_from_many_grains_to_one_file_all_succeed()
     {
-        using TemporaryFolder folder = new();
+        using TemporaryFolder folder = Sqlite.CreateFolder();
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(folder.Path);
         Assert.IsType<DerivedGrainStorage>(cluster.Silos[0].ServiceProvider.GetRequiredKeyedService<IGrainStorage>("Default"));
         int[] sums = await Task.WhenAll(Enumerable.Range(0, 40).Select(i => cluster.Client.GetGrain<ICounterGrain>($"{i}").AddAsync(i)))

@@ -10,7 +10,7 @@ public sealed class OrleansDefaultsTests
     [Fact]
     public async Task State_and_reminders_survive_a_restart_on_the_same_folder()
     {
-        using TemporaryFolder folder = new();
+        using TemporaryFolder folder = Sqlite.CreateFolder();
         await using (InProcessTestCluster first = await TestSilo.StartAsync(folder.Path))
         {
             ICounterGrain counter = first.Client.GetGrain<ICounterGrain>("a");
@@ -30,7 +30,7 @@ public sealed class OrleansDefaultsTests
     [Fact]
     public async Task In_memory_state_is_lost_on_restart_and_no_file_is_created()
     {
-        using TemporaryFolder folder = new();
+        using TemporaryFolder folder = Sqlite.CreateFolder();
         await using (InProcessTestCluster first = await TestSilo.StartAsync(dataFolder: null))
         {
             await first.Client.GetGrain<ICounterGrain>("a").AddAsync(3);
@@ -46,7 +46,7 @@ public sealed class OrleansDefaultsTests
     [Fact]
     public async Task A_configured_provider_is_not_overridden()
     {
-        using TemporaryFolder folder = new();
+        using TemporaryFolder folder = Sqlite.CreateFolder();
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(
             folder.Path,
             ("Orleans:GrainStorage:Default:ProviderType", "Memory"),
@@ -58,7 +58,7 @@ public sealed class OrleansDefaultsTests
     [Fact]
     public void Defaults_are_applied_only_to_missing_sections()
     {
-        using TemporaryFolder folder = new();
+        using TemporaryFolder folder = Sqlite.CreateFolder();
         using ConfigurationManager configuration = new();
         configuration["Orleans:Reminders:ProviderType"] = "Redis";
         OrleansDefaults.Apply(configuration, folder.Path);
@@ -70,7 +70,7 @@ public sealed class OrleansDefaultsTests
     [Fact]
     public async Task A_write_or_clear_with_a_stale_ETag_is_rejected()
     {
-        using TemporaryFolder folder = new();
+        using TemporaryFolder folder = Sqlite.CreateFolder();
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(folder.Path);
         IGrainStorage storage = cluster.Silos[0].ServiceProvider.GetRequiredKeyedService<IGrainStorage>("Default");
         GrainId id = cluster.Client.GetGrain<ICounterGrain>("contested").GetGrainId();
@@ -91,7 +91,7 @@ public sealed class OrleansDefaultsTests
     [Fact]
     public async Task A_write_with_an_ETag_from_before_a_clear_is_rejected()
     {
-        using TemporaryFolder folder = new();
+        using TemporaryFolder folder = Sqlite.CreateFolder();
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(folder.Path);
         IGrainStorage storage = cluster.Silos[0].ServiceProvider.GetRequiredKeyedService<IGrainStorage>("Default");
         GrainId id = cluster.Client.GetGrain<ICounterGrain>("cleared").GetGrainId();

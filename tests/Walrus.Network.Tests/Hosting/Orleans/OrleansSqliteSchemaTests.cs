@@ -4,9 +4,9 @@ namespace Walrus.Hosting.Tests;
 
 public sealed class OrleansSqliteSchemaTests : IDisposable
 {
-    private readonly TemporaryFolder _folder = new();
+    private readonly TemporaryFolder _folder = Sqlite.CreateFolder();
 
-    private string ConnectionString => new SqliteConnectionStringBuilder { DataSource = _folder.File("a;b 'c'.db") }.ConnectionString;
+    private string ConnectionString => new SqliteConnectionStringBuilder { DataSource = _folder.Of("a;b 'c'.db") }.ConnectionString;
 
     public void Dispose() => _folder.Dispose();
 
@@ -32,7 +32,7 @@ public sealed class OrleansSqliteSchemaTests : IDisposable
         // The race depends on timing, so repeat it with many files.
         for (int round = 0; round < 25; round++)
         {
-            string file = new SqliteConnectionStringBuilder { DataSource = _folder.File($"{round}.db") }.ConnectionString;
+            string file = new SqliteConnectionStringBuilder { DataSource = _folder.Of($"{round}.db") }.ConnectionString;
             await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => OrleansSqliteSchema.Apply(file))));
         }
     }

@@ -9,9 +9,24 @@ internal static class Sqlite
 
     public static long ReadNumber(string file, string sql) => Run(file, sql, static command => (long)command.ExecuteScalar()!);
 
+    /// <summary>Creates a folder whose databases are closed before it is deleted, which Windows requires.</summary>
+    public static TemporaryFolder CreateFolder() => new()
+    {
+        BeforeDelete = static folder => Array.ForEach(Directory.GetFiles(folder, "*.db", SearchOption.AllDirectories), Close),
+    };
+
+    /// <summary>Closes the pooled connections to one file. Other tests in this process keep theirs.</summary>
+    public static void Close(string file)
+    {
+        using SqliteConnection connection = Connect(file);
+        SqliteConnection.ClearPool(connection);
+    }
+
+    private static SqliteConnection Connect(string file) => new(new SqliteConnectionStringBuilder { DataSource = file }.ConnectionString);
+
     private static T Run<T>(string file, string sql, Func<SqliteCommand, T> run)
     {
-        using SqliteConnection connection = new(new SqliteConnectionStringBuilder { DataSource = file }.ConnectionString);
+        using SqliteConnection connection = Connect(file);
         connection.Open();
         using SqliteCommand command = connection.CreateCommand();
         command.CommandText = sql;

@@ -12,7 +12,7 @@ public sealed class SqliteMembershipTests : IDisposable
     private const string Clustering = "Orleans:Clustering";
     private static readonly DateTime Start = new(2030, 1, 2, 3, 4, 5, 678, DateTimeKind.Utc);
 
-    private readonly TemporaryFolder _folder = new();
+    private readonly TemporaryFolder _folder = Sqlite.CreateFolder();
 
     public void Dispose() => _folder.Dispose();
 
@@ -87,7 +87,7 @@ public sealed class SqliteMembershipTests : IDisposable
     [Fact]
     public async Task An_existing_grain_state_file_can_hold_the_membership_table_without_losing_data()
     {
-        string file = _folder.File(OrleansDefaults.FileName);
+        string file = _folder.Of(OrleansDefaults.FileName);
         OrleansSqliteSchema.Apply($"Data Source={file}");
         Sqlite.Execute(file, "INSERT INTO grain_state VALUES ('s', 't', 1, 2, '', x'00', 4)");
         using IHost host = Process(OrleansDefaults.FileName);
@@ -110,16 +110,16 @@ public sealed class SqliteMembershipTests : IDisposable
     [Fact]
     public void The_error_includes_the_path_when_the_file_cannot_be_created()
     {
-        string nowhere = Path.Combine(_folder.File("file"), "cluster.db");
-        File.WriteAllText(_folder.File("file"), "");
+        string nowhere = Path.Combine(_folder.Of("file"), "cluster.db");
+        File.WriteAllText(_folder.Of("file"), "");
         IOException refused = Assert.ThrowsAny<IOException>(() => Configure(new ConfigurationManager(), $"Data Source={nowhere}"));
-        Assert.Contains(_folder.File("file"), refused.Message, StringComparison.Ordinal);
+        Assert.Contains(_folder.Of("file"), refused.Message, StringComparison.Ordinal);
     }
 
     private IHost Process(string file)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
-        Configure(builder.Configuration, $"Data Source={_folder.File(file)}");
+        Configure(builder.Configuration, $"Data Source={_folder.Of(file)}");
         builder.UseOrleans(static _ => { });
         return builder.Build();
     }

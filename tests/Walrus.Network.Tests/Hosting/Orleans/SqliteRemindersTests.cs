@@ -10,7 +10,7 @@ public sealed class SqliteRemindersTests
     [Fact]
     public async Task A_reminder_round_trips_and_can_be_removed_only_with_its_current_ETag()
     {
-        using TemporaryFolder folder = new();
+        using TemporaryFolder folder = Sqlite.CreateFolder();
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(folder.Path);
         IReminderTable table = Table(cluster);
         GrainId id = GrainId.Create("walrus", "long");
@@ -33,7 +33,7 @@ public sealed class SqliteRemindersTests
     [Fact]
     public async Task A_range_query_returns_the_reminders_whose_hash_is_in_the_range()
     {
-        using TemporaryFolder folder = new();
+        using TemporaryFolder folder = Sqlite.CreateFolder();
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(folder.Path);
         IReminderTable table = Table(cluster);
         GrainId[] grains = [.. Enumerable.Range(0, 40).Select(i => GrainId.Create("walrus", $"grain-{i}"))];

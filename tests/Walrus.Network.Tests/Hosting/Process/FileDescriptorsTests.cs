@@ -25,7 +25,7 @@ public sealed class FileDescriptorsTests
         // Other tests close files meanwhile, so this test opens more files than it first counted, and relies only on those.
         int before = FileDescriptors.Count();
         using TemporaryFolder folder = new();
-        FileStream[] files = [.. Enumerable.Range(0, before + 1).Select(index => File.Create(folder.File($"{index}")))];
+        FileStream[] files = [.. Enumerable.Range(0, before + 1).Select(index => File.Create(folder.Of($"{index}")))];
         int after = FileDescriptors.Count();
         foreach (FileStream file in files)
             file.Dispose();

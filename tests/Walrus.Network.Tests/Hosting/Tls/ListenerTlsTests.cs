@@ -122,6 +122,6 @@ public sealed class ListenerTlsTests : IDisposable
     private ListenerTls Open(IssuedCertificate certificate)
     {
         certificate.Install(_folder.Path);
-        return new ListenerTls(new PemFiles(_folder.File("tls.crt"), _folder.File("tls.key")), _time);
+        return new ListenerTls(new PemFiles(_folder.Of("tls.crt"), _folder.Of("tls.key")), _time);
     }
 }

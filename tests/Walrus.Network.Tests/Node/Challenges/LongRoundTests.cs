@@ -49,7 +49,7 @@ public sealed class LongRoundTests
         BlobId blob = (await network.Client.StoreAsync(Content, epochs: 5)).BlobId;
         await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(31), Test);
         DateTimeOffset start = network.Clock.Read().Now + TimeUntil(network, static schedule => schedule.RevealMs(0) + 5000);
-        using DataFolder right = new(), wrong = new();
+        using TemporaryFolder right = new(), wrong = new();
 
         Assert.True(IsHeld(PauseOf(network).Operator!));
         Assert.True(IsHeld(WithKeys(wrong, Options.Seed + 1)));
@@ -61,7 +61,7 @@ public sealed class LongRoundTests
             return !pause.WaitAsync(blob, Test).AsTask().IsCompleted;
         }
 
-        SoleOperator WithKeys(DataFolder folder, ulong seed)
+        SoleOperator WithKeys(TemporaryFolder folder, ulong seed)
         {
             KeyRing keys = new(folder.Path, seed);
             keys.Account("node-1").Dispose();

@@ -7,7 +7,7 @@ namespace Walrus.Packages.Tests;
 /// <summary>Tests storing and reading bytes and files, including their names, content types and expiration dates.</summary>
 public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), IDisposable
 {
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
 
     public static MatrixTheoryData<bool, bool> Modes => new([false, true], [false, true]);
 

@@ -280,7 +280,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
 
         Assert.NotEqual(id, (await walrus.StoreAsync(new MemoryStream(new byte[140_000]))).BlobId);
         await FailsAsync(WalrusError.DecryptionFailed, other.OpenReadAsync(id));
-        using DataFolder downloads = new();
+        using TemporaryFolder downloads = new();
         foreach (byte[] bytes in damaged)
         {
             BlobId stored = (await Network.Client.StoreAsync(bytes)).BlobId;

@@ -14,7 +14,7 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
         <Target Name="ListInputs" AfterTargets="CoreCompile"><WriteLinesToFile File="inputs.txt" Lines="@(Analyzer->'%(Filename)');@(ReferencePath->'%(Filename)')" /></Target>
         """;
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly List<Process> _processes = [];
     private readonly Dictionary<string, string> _environment =
         new() { ["MSBUILDDISABLENODEREUSE"] = "1", ["DOTNET_NOLOGO"] = "1", ["NuGetAudit"] = "false" };

@@ -17,7 +17,7 @@ public sealed class VersionTests
     [Fact]
     public void The_release_check_fails_when_files_have_a_different_version()
     {
-        using DataFolder folder = new();
+        using TemporaryFolder folder = new();
         Checkout checkout = new(folder.Path);
         foreach (string file in Files)
         {

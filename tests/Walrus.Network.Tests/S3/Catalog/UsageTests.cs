@@ -15,7 +15,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
     private const string Owner = "account a of network n";
     private const int Batch = 1024, Repeats = 15;
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
 
     /// <summary>
     /// The cost of a round. <c>Work</c> counts SQLite's instructions, or the rows and index entries that PostgreSQL reads.

@@ -9,7 +9,7 @@ namespace Walrus.Server.Tests.Backups;
 /// <summary>A small network with S3 that can be stopped, backed up, restored and started again.</summary>
 internal sealed class BackupNetwork : IAsyncDisposable
 {
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly int _s3Port = FreePorts.Take();
     private readonly SocketsHttpHandler _connections = new();
     private HostedServer? _server;

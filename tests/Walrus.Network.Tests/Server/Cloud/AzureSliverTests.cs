@@ -31,7 +31,7 @@ public sealed class AzureSliverTests : IAsyncDisposable
 
     private readonly AzuriteServer _azurite = new();
     private readonly AzureTraffic _traffic = new();
-    private readonly DataFolder _data = new();
+    private readonly TemporaryFolder _data = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly Dictionary<string, string> _environment = [];
 

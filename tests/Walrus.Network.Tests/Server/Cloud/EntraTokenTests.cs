@@ -17,7 +17,7 @@ namespace Walrus.Server.Tests;
 /// <summary>Every server in these tests uses a fake credential, because the default one would contact a metadata endpoint.</summary>
 public sealed class EntraTokenTests : IDisposable
 {
-    private readonly DataFolder _data = new();
+    private readonly TemporaryFolder _data = new();
     private readonly ExpiringCredential _credential = new();
 
     public void Dispose() => _data.Dispose();
@@ -29,7 +29,7 @@ public sealed class EntraTokenTests : IDisposable
     {
         TestAuthority authority = new();
         using HttpClient https = authority.CreateClient();
-        using DataFolder certificate = new();
+        using TemporaryFolder certificate = new();
         string[] tls = authority.Issue("127.0.0.1", isRsa: true).Install(certificate.Path);
         await using AzuriteServer azurite = new() { Arguments = ["--oauth", "basic", "--cert", tls[1], "--key", tls[3]] };
         await using PostgresServer postgres = new();

@@ -23,7 +23,7 @@ public sealed class CrashTests
     public async Task A_kill_during_uploads_keeps_acknowledged_blobs_and_leaves_no_partial_ones(
         int acknowledgedBeforeKill, int disks)
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         string[] folders = [.. Enumerable.Range(0, disks).Select(i => Directory.CreateDirectory($"{data.Path}/disk-{i}").FullName)];
         string[] onDisks = disks == 0 ? [] : ["--disks", string.Join(',', folders)];
         ServerPorts ports = ServerPorts.Find();

@@ -28,7 +28,7 @@ public sealed class KillPointTests
     [InlineData(ServerKillPoint.Certified, 3)]
     public async Task Acknowledged_blobs_survive_a_kill_at_any_step_of_an_upload(string place, int count)
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         int acknowledged = 0;
         await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(

@@ -18,7 +18,7 @@ public sealed partial class KilledRepairTests
     [Suite(Suite.Crashes)]
     public async Task A_repair_resumes_from_its_saved_position_after_a_kill()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, "--nodes", "4", "--shards", "12"))
         {

@@ -16,7 +16,7 @@ public sealed class ResumedUploadTests
     [Suite(Suite.Crashes)]
     public async Task An_upload_resumes_at_the_same_offset_after_the_server_is_killed()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         byte[] bytes = new byte[2 * Part];
         new Random(8).NextBytes(bytes);

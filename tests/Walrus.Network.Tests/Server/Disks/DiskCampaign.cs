@@ -19,7 +19,7 @@ public sealed class DiskCampaign : IAsyncDisposable
 
     private static readonly ToleranceBody Intact = new(Writes: 1, Reads: 2);
 
-    private readonly DataFolder _root = new();
+    private readonly TemporaryFolder _root = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly List<string> _mounted = [], _disks = [];
     private readonly HttpClient _gateway;

@@ -9,7 +9,7 @@ public sealed class DiskReplacementTests : IDisposable
 {
     private const int Total = 301;
 
-    private readonly DataFolder _root = new();
+    private readonly TemporaryFolder _root = new();
 
     public void Dispose() => _root.Dispose();
 

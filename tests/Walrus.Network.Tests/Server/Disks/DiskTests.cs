@@ -15,7 +15,7 @@ public sealed class DiskTests : IAsyncDisposable
 {
     private const int Shards = 10;
 
-    private readonly DataFolder _root = new();
+    private readonly TemporaryFolder _root = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly List<BlobId> _blobs = [];
     private HostedServer? _server;

@@ -8,7 +8,7 @@ public sealed class EmergencySpaceTests
     [Fact]
     public async Task Half_of_the_emergency_space_is_released_on_a_full_disk_and_the_rest_on_a_deletion()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         long free = 0;
         using EmergencySpace space = new([Directory.CreateDirectory(data.Path).FullName], NullLogger<EmergencySpace>.Instance)
         {

@@ -10,7 +10,7 @@ namespace Walrus.Server.Tests.Disks;
 /// <summary>Runs a production server with a compact bucket on four real file systems, and tracks its acknowledged objects.</summary>
 internal sealed class Ext4Server : IAsyncDisposable
 {
-    private readonly DataFolder _root = new();
+    private readonly TemporaryFolder _root = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly int _s3Port = FreePorts.Take();
     private readonly HttpClient _s3 = new() { Timeout = TimeSpan.FromMinutes(2) };

@@ -11,7 +11,7 @@ public sealed class FullLedgerDiskTests : IAsyncLifetime
 {
     private const int LargeFiles = 4, ValuesPerFile = 32, ValueBytes = 1 << 20;
 
-    private readonly DataFolder _root = new();
+    private readonly TemporaryFolder _root = new();
 
     private string Disk => Path.Combine(_root.Path, "disk");
 

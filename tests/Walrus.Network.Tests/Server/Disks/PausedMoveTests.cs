@@ -13,7 +13,7 @@ public sealed class PausedMoveTests : IAsyncLifetime
     private const string Flag = "--disks-were-replaced", Problem = "disks_replaced";
     private const string Compact = "/photos/compact", Full = "/photos/full", Small = "/photos/small";
 
-    private readonly DataFolder _root = new();
+    private readonly TemporaryFolder _root = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly SimulatedDisks _hardware;
     private readonly SimulatedDisk[] _disks;

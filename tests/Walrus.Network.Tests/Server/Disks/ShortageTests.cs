@@ -18,7 +18,7 @@ public sealed class ShortageTests
     [Fact]
     public async Task A_listed_disk_without_inodes_or_over_its_quota_is_reported_until_it_takes_writes()
     {
-        using DataFolder root = new();
+        using TemporaryFolder root = new();
         SimulatedDisks simulated = new(root.Path);
         SimulatedDisk[] disks = [simulated.Add("a"), simulated.Add("b"), simulated.Add("c"), simulated.Add("d")];
         ScarceDisk scarce = new(simulated, disks[3].Folder);

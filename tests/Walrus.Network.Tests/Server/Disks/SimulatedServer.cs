@@ -10,7 +10,7 @@ namespace Walrus.Server.Tests.Disks;
 /// </summary>
 internal sealed class SimulatedServer : IAsyncDisposable
 {
-    private readonly DataFolder _root = new();
+    private readonly TemporaryFolder _root = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly Dictionary<BlobId, byte[]> _blobs = [];
     private HostedServer? _server;

@@ -18,7 +18,7 @@ public sealed class DishonestOrdererCampaign : IDisposable
     private const int Shards = 12;
     private static readonly int[] Independent = [1, 2, 3];
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly HttpClient _http = new();
 

@@ -9,7 +9,7 @@ namespace Walrus.Server.Tests.Following;
 /// <summary>A founder with four nodes that orders a development network, and a second operator with a gateway that follows it.</summary>
 internal sealed class TwoOperators : IAsyncDisposable
 {
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly List<HostedServer> _servers = [];
 
     public ServerPorts Ports { get; } = ServerPorts.Find();

@@ -18,7 +18,7 @@ public sealed class MemoryLimitTests(ITestOutputHelper output) : IAsyncDisposabl
 
     private static readonly TimeSpan PieceInterval = TimeSpan.FromSeconds(1);
 
-    private readonly DataFolder _data = new();
+    private readonly TemporaryFolder _data = new();
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromMinutes(10) };
     private MemoryGroup? _group;
     private ServerProcessHandle? _server;

@@ -11,7 +11,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
     [Fact]
     public async Task Starting_with_the_wrong_ledger_folder_loses_no_blobs()
     {
-        using DataFolder data = new(), backups = new();
+        using TemporaryFolder data = new(), backups = new();
         await AssertNothingIsLostAsync(data.Path, folder => new LocalLedgerPlace(folder, backups.Path));
         await new MistakenNetwork(data.Path, new LocalLedgerPlace(data.Path, backups.Path))
             .AssertRefusedAsync("The ledger in memory is empty", "--journal", "memory");
@@ -22,7 +22,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
     [Needs(Tool.Postgres)]
     public async Task Starting_with_the_wrong_database_loses_no_blobs()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         LedgerPlace place = await PostgresLedgerPlace.CreateAsync(postgres);
         await AssertNothingIsLostAsync(data.Path, _ => place);
     }
@@ -32,7 +32,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
     [Needs(Tool.Azurite)]
     public async Task Starting_with_the_wrong_storage_account_loses_no_blobs()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         await using AzuriteServer azurite = new();
         LedgerPlace place = new AzureLedgerPlace(await azurite.GetConnectionStringAsync());
         await AssertNothingIsLostAsync(data.Path, _ => place);
@@ -47,7 +47,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
         blobs.AddRange(await network.StoreAsync(Blobs / 2, seed: 2));
         await place.SaveAsync("right");
         await place.RemoveAsync();
-        using DataFolder other = new();
+        using TemporaryFolder other = new();
         await new MistakenNetwork(other.Path, placeOf(other.Path)).StoreAsync(1, seed: 3);
         await placeOf(other.Path).SaveAsync("other");
 

@@ -13,7 +13,7 @@ public sealed class OldClientCampaign
     public async Task The_previous_release_stores_reads_and_verifies_its_blobs_beside_compact_ones()
     {
         string program = await ReleasedServer.BuildCommandAsync(ReleasedServer.Release12);
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         using TemporaryFolder files = new();
         await using HostedServer server = await HostedServer.StartAsync(ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10");
         string url = $"{server.Gateway.BaseAddress}";

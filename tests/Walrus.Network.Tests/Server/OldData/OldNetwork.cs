@@ -66,7 +66,7 @@ internal sealed class OldNetwork : IDisposable
     private static readonly string[] ByPort =
         [Stopped, Killed, Postgres, Azure, Buckets, BucketsInPostgres, BackedUp, Committee, Sites, Keeper, Disks, Held, Moved];
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
 
     private OldNetwork(string name) => Name = name;
 

@@ -133,7 +133,7 @@ internal sealed class HostedOperator(HostedOperators network, string name)
 /// <summary>A network of independent operators.</summary>
 internal sealed class HostedOperators : IAsyncDisposable
 {
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
 
     public HostedOperator[] All { get; private set; } = [];
 

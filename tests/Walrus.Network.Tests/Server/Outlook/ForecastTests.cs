@@ -44,7 +44,7 @@ public sealed class ForecastTests
     [Fact]
     public void Usage_history_is_bounded_and_tolerates_restarts_corruption_and_clock_changes()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         string file = Path.Combine(Directory.CreateDirectory(data.Path).FullName, OutlookHistory.FileName);
         OutlookHistory history = new(file, NullLogger<OutlookHistory>.Instance);
         for (int step = 0; step <= 2000; step++)

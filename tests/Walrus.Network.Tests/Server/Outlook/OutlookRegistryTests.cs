@@ -70,7 +70,7 @@ public sealed class OutlookRegistryTests
     [Fact, LinuxOnly]
     public void Folders_are_grouped_by_disk_after_resolving_symbolic_links()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         const string mounted = "/proc";
         string beside = Directory.CreateDirectory(Path.Combine(data.Path, "disk")).FullName;
         string link = Directory.CreateSymbolicLink(Path.Combine(beside, "link"), mounted).FullName;

@@ -26,7 +26,7 @@ public sealed class OutlookTests
     [Fact]
     public async Task Disk_history_from_before_a_restart_produces_a_forecast_and_a_remedy()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         long free = new DriveInfo(Directory.CreateDirectory(data.Path).FullName).AvailableFreeSpace;
         long now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         IEnumerable<string> lastDay =
@@ -90,7 +90,7 @@ public sealed class OutlookTests
     [Fact]
     public async Task A_server_without_the_S3_role_warns_before_and_after_S3_blobs_expire()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         string[] options = [.. Small, "--epoch", "1d", "--s3-port", $"{FreePorts.Take()}"];
         await using (HostedServer first = await HostedServer.StartAsync(ports, data.Path, options))
@@ -217,7 +217,7 @@ public sealed class OutlookTests
     [Fact]
     public async Task A_failing_source_does_not_hide_the_others_and_only_the_owner_sees_the_cause()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         await using HostedServer server = await HostedServer.StartAsync(
             ServerProcessHandle.Arguments(ServerPorts.Find(), data.Path, Small), environment: null,
             static services => services.Insert(0, ServiceDescriptor.Singleton<IOutlookSource>(new BrokenSource())));

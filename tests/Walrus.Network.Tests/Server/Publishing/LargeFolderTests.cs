@@ -12,7 +12,7 @@ public sealed class LargeFolderTests(ITestOutputHelper output) : IDisposable
 {
     private const int SmallFiles = 100_000, LargeMegabytes = 3000;
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
 
     private string Source => Path.Combine(_folder.Path, "source");
 

@@ -6,7 +6,7 @@ namespace Walrus.Server.Tests.Publishing;
 /// <summary>Tests publishing and deleting through a gateway with size limits or a blocklist.</summary>
 public sealed class RestrictedGatewayTests : IDisposable
 {
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
 
     private string Data => Path.Combine(_folder.Path, "data");
 

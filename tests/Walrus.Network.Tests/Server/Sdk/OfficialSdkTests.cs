@@ -69,7 +69,7 @@ public sealed class OfficialSdkTests(OfficialSdkTests.Gateway gateway) : IClassF
     {
         private const int Shards = 10;
 
-        private readonly DataFolder _data = new();
+        private readonly TemporaryFolder _data = new();
         private HostedServer _server = null!;
         private Ed25519Account _account = null!;
 

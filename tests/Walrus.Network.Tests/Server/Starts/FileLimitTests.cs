@@ -13,7 +13,7 @@ public sealed class FileLimitTests
     [Suite(Suite.Crashes)]
     public async Task Uploads_succeed_when_idle_connections_exceed_the_open_file_limit()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
             ServerProcessHandle.Arguments(ports, data.Path, "--nodes", "4", "--shards", "10"),

@@ -12,7 +12,7 @@ public sealed class FirstScreenTests
     [LinuxOnly]
     public async Task A_default_server_runs_without_library_logs_or_folder_watchers()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         int dashboard = FreePorts.Take();
         byte[] bytes = [1, 2, 3];
@@ -33,7 +33,7 @@ public sealed class FirstScreenTests
     [Fact]
     public async Task The_sample_upload_command_includes_a_token_if_one_is_required()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         await using HostedServer server = await HostedServer.StartAsync(
             ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--jwt-verify-upload", "true");
         Assert.Contains("curl -T hello.txt -H \"Authorization: Bearer $TOKEN\" 'http://", server.PrintBanner(), StringComparison.Ordinal);

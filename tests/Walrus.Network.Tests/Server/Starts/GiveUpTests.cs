@@ -11,7 +11,7 @@ public sealed class GiveUpTests(PostgresServer postgres)
     [Needs(Tool.Postgres)]
     public async Task A_damaged_ledger_makes_the_server_exit_with_code_1()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         string database = await postgres.CreateDatabaseAsync($"damaged{Guid.NewGuid():N}");
         await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
@@ -33,7 +33,7 @@ public sealed class GiveUpTests(PostgresServer postgres)
     public async Task A_lost_membership_table_makes_the_server_exit_with_code_1()
     {
         const string Table = "walrus/members/walrus";
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         await using RedisServer redis = new();
         string connection = await redis.GetConnectionStringAsync();
         ServerPorts ports = ServerPorts.Find();

@@ -9,7 +9,7 @@ public sealed class NodeTlsTests : IDisposable
 {
     private static readonly byte[] Content = [.. Enumerable.Range(0, 50_000).Select(static i => (byte)(i * 7))];
 
-    private readonly DataFolder _data = new();
+    private readonly TemporaryFolder _data = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

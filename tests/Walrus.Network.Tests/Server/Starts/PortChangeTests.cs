@@ -11,7 +11,7 @@ public sealed class PortChangeTests
     [Fact]
     public async Task Nodes_on_new_ports_update_the_ledger_and_serve_uploads_and_reads()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts before = ServerPorts.Find(), after = ServerPorts.Find();
         BlobId id;
         await using (HostedServer server = await HostedServer.StartAsync(before, data.Path, "--nodes", "4", "--shards", "10"))

@@ -15,7 +15,7 @@ public sealed class SlowDatabaseTests(PostgresServer postgres)
 
         // This makes Npgsql's own timeout longer than the journal's.
         (database.Port, database.Timeout) = (link.Port, 60);
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         await using ServerProcessHandle server = ServerProcessHandle.Begin(
             ServerProcessHandle.Arguments(ServerPorts.Find(), data.Path, "--nodes", "1", "--shards", "4", "--journal", "postgres"),
             new Dictionary<string, string> { ["ConnectionStrings__walrusdb"] = database.ConnectionString });

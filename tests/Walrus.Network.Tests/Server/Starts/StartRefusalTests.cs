@@ -8,7 +8,7 @@ public sealed class StartRefusalTests : IDisposable
 {
     private static readonly string[] Size = ["--nodes", "4", "--shards", "10"];
 
-    private readonly DataFolder _data = new();
+    private readonly TemporaryFolder _data = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
 
     public void Dispose() => _data.Dispose();

@@ -10,7 +10,7 @@ public sealed class StopTests
     [InlineData("grains.db")]
     public async Task A_server_stops_cleanly_during_startup(string reached)
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         using FileSystemWatcher watcher = new(data.Path);
         TaskCompletionSource seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
         watcher.Created += (_, entry) => _ = entry.Name == reached && seen.TrySetResult();
@@ -25,7 +25,7 @@ public sealed class StopTests
     [Fact]
     public async Task A_server_stops_cleanly_during_an_upload()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
             ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{FreePorts.Take()}");
         int said = server.Output.Count;

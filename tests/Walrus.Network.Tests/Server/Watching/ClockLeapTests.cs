@@ -15,7 +15,7 @@ public sealed class ClockLeapTests
     [Suite(Suite.Crashes)]
     public async Task Uploads_continue_after_the_wall_clock_jumps_and_health_reports_the_jump()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         string offset = Path.Combine(data.Path, "offset");
         await File.WriteAllTextAsync(offset, "+0", Cancel);
         ServerPorts ports = ServerPorts.Find();

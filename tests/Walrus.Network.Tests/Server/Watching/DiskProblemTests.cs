@@ -18,7 +18,7 @@ public sealed class DiskProblemTests
     [Fact]
     public async Task A_full_spool_disk_is_reported_until_space_is_freed()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         long free = 0;
         SpoolSpace spool = new(Path.Combine(data.Path, "spool"), freeBytes: _ => Volatile.Read(ref free));
         await using HostedServer server = await StartAsync(data, spool);
@@ -30,7 +30,7 @@ public sealed class DiskProblemTests
     [Fact]
     public async Task A_failure_to_save_vouchers_is_reported_until_it_is_fixed()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         (string keys, string vouchers) = (Path.Combine(data.Path, "keys"), Path.Combine(data.Path, "vouchers"));
         // With this long interval, the gateway settles only when a new epoch begins.
         await using HostedServer server = await StartAsync(data, new SettlementOptions { Interval = TimeSpan.FromDays(40) });
@@ -76,7 +76,7 @@ public sealed class DiskProblemTests
         Assert.Contains("\ns3_database_outdated: ", await QueryAsync(network.Gateway), StringComparison.Ordinal);
     }
 
-    private static Task<HostedServer> StartAsync<T>(DataFolder data, T replacement) where T : class => HostedServer.StartAsync(
+    private static Task<HostedServer> StartAsync<T>(TemporaryFolder data, T replacement) where T : class => HostedServer.StartAsync(
         ServerProcessHandle.Arguments(ServerPorts.Find(), data.Path, SmallNetwork), null, services => services.AddSingleton(replacement));
 
     private static Task<string> QueryAsync(HttpClient gateway) => gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel);

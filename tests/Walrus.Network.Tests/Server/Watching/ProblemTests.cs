@@ -129,7 +129,7 @@ public sealed class ProblemTests : IAsyncLifetime
     [Fact]
     public async Task The_scrub_finds_journal_corruption_while_the_ledger_runs()
     {
-        using DataFolder folder = new();
+        using TemporaryFolder folder = new();
         await using LocalLedgerJournal journal = new(folder.Path);
         await journal.AppendAsync(await journal.AcquireWriterAsync(Cancel), [new byte[5000], new byte[10]], Cancel);
         string segment = Assert.Single(Directory.GetFiles(folder.Path, "*.journal"));
@@ -147,7 +147,7 @@ public sealed class ProblemTests : IAsyncLifetime
     [Fact]
     public async Task A_restart_does_not_scrub_the_journal_before_the_next_scrub_is_due()
     {
-        using DataFolder folder = new();
+        using TemporaryFolder folder = new();
         await using LocalLedgerJournal journal = new(folder.Path);
         await journal.AppendAsync(await journal.AcquireWriterAsync(Cancel), [new byte[5000]], Cancel);
         MemoryLedgerBookmark note = new();
@@ -167,7 +167,7 @@ public sealed class ProblemTests : IAsyncLifetime
     [Fact]
     public async Task The_first_start_after_an_upgrade_scrubs_the_journal_although_an_earlier_release_has_just_done_so()
     {
-        using DataFolder folder = new();
+        using TemporaryFolder folder = new();
         await using LocalLedgerJournal journal = new(folder.Path);
         await journal.AppendAsync(await journal.AcquireWriterAsync(Cancel), [new byte[5000]], Cancel);
         File.Delete(Assert.Single(Directory.GetFiles(folder.Path, "*.journal")));

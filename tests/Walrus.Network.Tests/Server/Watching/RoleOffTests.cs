@@ -5,7 +5,7 @@ public sealed class RoleOffTests
     [Fact]
     public async Task A_server_with_a_missing_buckets_key_reports_degraded_health()
     {
-        using DataFolder data = new();
+        using TemporaryFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         string[] options = ["--nodes", "4", "--shards", "10", "--s3-port", $"{FreePorts.Take()}"];
         await using (HostedServer first = await HostedServer.StartAsync(ports, data.Path, options))

@@ -6,7 +6,7 @@ namespace Walrus.Server.Tests.Watching;
 /// <summary>A server that sends traces to a test collector. Telemetry is configured only through the variables that Aspire sets.</summary>
 public sealed class WatchedNetwork : IAsyncLifetime
 {
-    private readonly DataFolder _data = new();
+    private readonly TemporaryFolder _data = new();
     private ServerProcessHandle _server = null!;
 
     internal TraceCollector Collector { get; private set; } = null!;

@@ -10,7 +10,7 @@ public sealed class NftSample : IAsyncLifetime
 {
     private const string Banner = "Open the collection: ", Version = "0.0.0-sample";
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly ConcurrentQueue<string> _output = [];
     private readonly Dictionary<string, string> _environment = new() { ["MSBUILDDISABLENODEREUSE"] = "1", ["NuGetAudit"] = "false" };
     private Process? _appHost;

@@ -26,7 +26,7 @@ public sealed class BrowserEncryptionTests(Browser browser, Network network) : I
 
     private static readonly string Package = Path.Combine(Repository.Root, "clients", "typescript");
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly EncryptionKey _key = EncryptionKey.Generate();
     private readonly byte[] _content = RandomNumberGenerator.GetBytes(200_000);
 

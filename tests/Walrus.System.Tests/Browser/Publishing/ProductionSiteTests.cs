@@ -48,7 +48,7 @@ public sealed class ProductionSiteTests(Browser browser, ProxiedServer server) :
     [Fact, Needs(Tool.Datasets)]
     public async Task The_documented_recipes_read_partitioned_Parquet_and_a_sparse_array_correctly()
     {
-        using DataFolder folder = new();
+        using TemporaryFolder folder = new();
         string dataset = Path.Combine(folder.Path, "dataset");
         string python = Repository.Find("artifacts/zarr-duckdb/bin/python");
         string script = Repository.Find($"{Sources}/datasets.py");
@@ -64,7 +64,7 @@ public sealed class ProductionSiteTests(Browser browser, ProxiedServer server) :
 /// <summary>A server with <c>--dev false</c>, behind nginx with the configuration from the manual.</summary>
 public sealed class ProxiedServer : IAsyncLifetime
 {
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private ServerProcessHandle? _server;
     private NginxServer? _nginx;
 

@@ -26,7 +26,7 @@ internal sealed class OldNetwork : IAsyncDisposable
 {
     private const int Nodes = 4;
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly SharedJournal _kind;
     private readonly string _connection;

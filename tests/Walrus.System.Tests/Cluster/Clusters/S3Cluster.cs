@@ -11,7 +11,7 @@ namespace Walrus.Cluster.Tests;
 /// </summary>
 internal sealed class S3Cluster(string database, int nodes, int gateways) : IAsyncDisposable
 {
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly int _firstPort = FreePorts.Take(3 * (nodes + gateways));
     private readonly string _secret = SecretCluster.NewSecret();
     private readonly ServerProcessHandle?[] _processes = new ServerProcessHandle?[nodes + gateways];

@@ -21,7 +21,7 @@ internal sealed class ServerCluster : IAsyncDisposable
     private const string SqliteConnection = "Orleans__Clustering__ConnectionString";
 
     private readonly ClusterPlan _plan;
-    private readonly DataFolder _folder;
+    private readonly TemporaryFolder _folder;
     private readonly Dictionary<string, string> _environment;
 
     // This is null when the processes share a journal folder.
@@ -35,7 +35,7 @@ internal sealed class ServerCluster : IAsyncDisposable
     private readonly TestLink[] _links;
     private readonly ConcurrentQueue<Task<TimeSpan>> _noticed = new();
 
-    private ServerCluster(ClusterPlan plan, string name, DataFolder folder, string? database, Dictionary<string, string> environment)
+    private ServerCluster(ClusterPlan plan, string name, TemporaryFolder folder, string? database, Dictionary<string, string> environment)
     {
         Members = new ClusterMembers(
             plan.Membership, name,
@@ -74,7 +74,7 @@ internal sealed class ServerCluster : IAsyncDisposable
     {
         string name = $"cluster_{Guid.NewGuid():N}";
         string? database = plan.Membership == Membership.Sqlite ? null : await postgres.CreateDatabaseAsync(name);
-        DataFolder folder = new();
+        TemporaryFolder folder = new();
         ServerCluster cluster = new(plan, name, folder, database, await EnvironmentAsync(plan, name, folder, redis));
         try
         {
@@ -272,7 +272,7 @@ internal sealed class ServerCluster : IAsyncDisposable
     }
 
     private static async Task<Dictionary<string, string>> EnvironmentAsync(
-        ClusterPlan plan, string name, DataFolder folder, RedisServer redis)
+        ClusterPlan plan, string name, TemporaryFolder folder, RedisServer redis)
     {
         Dictionary<string, string> environment = new() { ["Orleans__ClusterId"] = name, ["Orleans__ServiceId"] = name };
         if (plan.Membership == Membership.Sqlite)

@@ -10,7 +10,7 @@ public sealed class DiskSpaceCampaign(ITestOutputHelper output)
     [Fact]
     public async Task Compact_objects_stay_within_their_goals_on_disk_and_in_capacity()
     {
-        using DataFolder slivers = new();
+        using TemporaryFolder slivers = new();
         await using SingleServer server = new();
         server.Options.AddRange(["--disks", slivers.Path]);
         await server.StartAsync();

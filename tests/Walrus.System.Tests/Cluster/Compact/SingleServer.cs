@@ -8,7 +8,7 @@ namespace Walrus.Cluster.Tests.Compact;
 /// <summary>A server process with the default ten nodes and 301 shards. Its development controls let a test skip long waits.</summary>
 internal sealed class SingleServer : IAsyncDisposable
 {
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly int _port = FreePorts.Take(12);
     private readonly SocketsHttpHandler _connections = new();
     private readonly string _secret = RandomNumberGenerator.GetHexString(40);

@@ -14,7 +14,7 @@ public sealed class AdvisoryTests
     [InlineData(true, 1, "error NU1903")]
     public async Task An_advisory_fails_the_restore_only_on_request(bool fails, int exitCode, string message)
     {
-        using DataFolder folder = new();
+        using TemporaryFolder folder = new();
         string url = $"http://127.0.0.1:{FreePorts.Take()}";
         await using WebApplication advisories = await ServeAdvisoryAsync(url);
         WriteProject(folder.Path, url);

@@ -11,7 +11,7 @@ namespace Walrus.Cluster.Tests.Deployments;
 /// <summary>Checks that the processes described in <c>deploy/kubernetes</c> form a working network.</summary>
 public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
 {
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly IReadOnlyList<object> _objects = KubernetesFiles.Read();
 
     public void Dispose() => _folder.Dispose();

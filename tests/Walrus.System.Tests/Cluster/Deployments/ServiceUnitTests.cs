@@ -7,7 +7,7 @@ public sealed class ServiceUnitTests : IDisposable
 
     private static readonly string Folder = Path.Combine(Repository.Root, "deploy");
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
 

@@ -13,7 +13,7 @@ public sealed class Terminal(Place place, bool prefersCurrent) : IDisposable
     private static readonly string CurrentClients = Path.Combine(Artifacts, "s3-clients", "bin");
     private static readonly string[] Names = ["plain", "with space", "a+b", "100%", "%2F", "crème brûlée", "海象", "a&b=c;d,e@(f)'~"];
 
-    private readonly DataFolder _home = new();
+    private readonly TemporaryFolder _home = new();
     private readonly ConcurrentQueue<string> _lines = new();
 
     /// <summary>The number of files in the campaign's tree. Set <c>WALRUS_TEST_FILES</c> to a lower number for a shorter run.</summary>

@@ -35,7 +35,7 @@ internal sealed class Operators : IAsyncDisposable
 
     private const int FoundersNodes = 4, Shards = 40;
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly List<ServerProcessHandle> _processes = [];
 

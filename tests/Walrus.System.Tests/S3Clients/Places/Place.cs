@@ -15,7 +15,7 @@ public abstract class Place : IAsyncLifetime
     public const int Shards = 100;
     public const string AccessKey = "tester";
 
-    private readonly DataFolder _folder = new();
+    private readonly TemporaryFolder _folder = new();
     private readonly Dictionary<string, Func<Task<ServerProcessHandle>>> _launchers = [];
     private readonly List<(string Name, ServerProcessHandle Process)> _launched = [];
 

@@ -12,7 +12,7 @@ internal sealed class BundleBench(BlobContainerClient container, string connecti
 {
     public const string Prefix = "node-1/", Home = "home";
 
-    private readonly DataFolder _hosts = new();
+    private readonly TemporaryFolder _hosts = new();
     private readonly List<AzureBundleStore> _stores = [];
 
     /// <summary>A client for direct access to the container, which bypasses <see cref="Traffic"/>.</summary>

@@ -15,7 +15,7 @@ namespace Walrus.Server.Tests.Disks.Simulation;
 /// </summary>
 internal sealed class SimulatedSite : IAsyncDisposable
 {
-    private readonly DataFolder _root = new();
+    private readonly TemporaryFolder _root = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
     private readonly int _s3Port = FreePorts.Take();
     private readonly long _diskBytes;

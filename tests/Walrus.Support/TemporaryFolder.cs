@@ -1,20 +1,23 @@
-namespace Walrus.Storage.Tests;
+namespace Walrus.Support;
 
 /// <summary>A temporary folder for one test, which is deleted afterwards.</summary>
 public sealed class TemporaryFolder : IDisposable
 {
     private const string MemoryDisk = "/dev/shm";
 
+    public TemporaryFolder() => Path = Directory.CreateTempSubdirectory("walrus-test-").FullName;
+
+    private TemporaryFolder(string path) => Path = path;
+
     public string Path { get; }
+
+    /// <summary>Gets the folder's path just before the deletion, to close files that are still open.</summary>
+    public Action<string>? BeforeDelete { get; init; }
 
     /// <summary>Creates the folder on a RAM disk if there is one, for tests that open a store hundreds of times.</summary>
     public static TemporaryFolder InMemory() => Directory.Exists(MemoryDisk)
         ? new(Directory.CreateDirectory(System.IO.Path.Combine(MemoryDisk, System.IO.Path.GetRandomFileName())).FullName)
         : new();
-
-    public TemporaryFolder() => Path = Directory.CreateTempSubdirectory("walrus-storage-").FullName;
-
-    private TemporaryFolder(string path) => Path = path;
 
     /// <summary>Copies a folder as a process kill would leave it. Lock files are skipped, because locks end with their process.</summary>
     public static void Copy(string from, string to)
@@ -22,6 +25,22 @@ public sealed class TemporaryFolder : IDisposable
         // Retry if the files change during the copy, as in a background index compaction, because the copy would be inconsistent.
         for (string[] before = Files(from); !TryCopy(from, before, to) || !before.SequenceEqual(Files(from)); before = Files(from))
             Directory.Delete(to, recursive: true);
+    }
+
+    /// <summary>Returns the path of a file in the folder.</summary>
+    public string Of(string name) => System.IO.Path.Combine(Path, name);
+
+    /// <summary>Writes a file and returns its path.</summary>
+    public string Write(string name, byte[] bytes)
+    {
+        File.WriteAllBytes(Of(name), bytes);
+        return Of(name);
+    }
+
+    public void Dispose()
+    {
+        BeforeDelete?.Invoke(Path);
+        Directory.Delete(Path, recursive: true);
     }
 
     private static bool TryCopy(string from, string[] files, string to)
@@ -48,6 +67,4 @@ public sealed class TemporaryFolder : IDisposable
             .Where(file => System.IO.Path.GetFileName(file) != "lock")
             .Select(file => System.IO.Path.GetRelativePath(folder, file))
             .Order(StringComparer.Ordinal)];
-
-    public void Dispose() => Directory.Delete(Path, recursive: true);
 }
