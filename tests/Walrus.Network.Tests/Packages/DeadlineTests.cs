@@ -1,3 +1,4 @@
+using Walrus.Gateway.Development;
 using Walrus.S3.Tests;
 using Walrus.Testing;
 

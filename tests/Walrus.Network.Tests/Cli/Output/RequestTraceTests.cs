@@ -1,13 +1,13 @@
 using System.Diagnostics;
 using Walrus.Cli.Output;
-using Walrus.Cli.Tests.Support;
 
 namespace Walrus.Cli.Tests.Output;
 
+/// <summary>A trace listens to every request of its process, so this test runs alone.</summary>
 public sealed class RequestTraceTests
 {
     [Fact]
-    public void A_request_that_ends_after_the_trace_is_closed_does_not_fail()
+    public Task A_request_that_ends_after_the_trace_is_closed_does_not_fail() => OwnProcess.RunAsync(static () =>
     {
         using TemporaryFolder folder = new();
         using Activity early = new Activity("request").SetTag("name", "early request");
@@ -21,5 +21,5 @@ public sealed class RequestTraceTests
         string lines = File.ReadAllText(folder.Of("trace"));
         Assert.Contains("early request", lines, StringComparison.Ordinal);
         Assert.DoesNotContain("late request", lines, StringComparison.Ordinal);
-    }
+    });
 }

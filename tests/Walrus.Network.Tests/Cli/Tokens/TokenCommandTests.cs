@@ -1,6 +1,9 @@
 using System.Buffers.Text;
 using System.Text;
 using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Walrus.Cli.Tests.Support;
 using Walrus.Gateway.Authentication;
 
@@ -30,17 +33,20 @@ public sealed class TokenCommandTests : IDisposable
     }
 
     [Fact]
-    public void Each_file_uses_its_own_token_and_tokens_are_never_leaked()
+    public async Task Each_file_uses_its_own_token_and_tokens_are_never_leaked()
     {
         CliRun made = CliRun.Of("token", "--secret", SecretFile(), "--count", "2", "--json");
         string[] tokens = [.. made.Json().GetProperty("tokens").EnumerateArray().Select(static token => token.GetString()!)];
         Assert.Equal(2, tokens.Distinct().Count());
-        using GuardedGateway gateway = new();
+        List<string> requests = [];
+        await using WebApplication gateway = await StartGuardedGatewayAsync(requests);
         string file = _folder.Write("file", [1]), trace = _folder.Of("trace");
-        CliRun run = CliRun.Of(
-            gateway, "store", file, file, "--token", _folder.Write("tokens", Encoding.ASCII.GetBytes(string.Join('\n', tokens))),
-            "--trace-cli", $"file={trace}");
-        Assert.Equal(["GET /v1/ledger/info ", $"PUT /v1/blobs Bearer {tokens[0]}", $"PUT /v1/blobs Bearer {tokens[1]}"], gateway.Requests);
+        // A trace listens to every request of its process, so the command gets its own.
+        CommandRun run = await CommandRun.OfAsync(
+            "store", file, file, "--token", _folder.Write("tokens", Encoding.ASCII.GetBytes(string.Join('\n', tokens))),
+            "--url", gateway.Urls.Single(), "--trace-cli", $"file={trace}");
+        Assert.Equal(["GET /v1/ledger/info ", $"PUT /v1/blobs Bearer {tokens[0]}", $"PUT /v1/blobs Bearer {tokens[1]}"], requests);
+        Assert.Equal(requests.Count, File.ReadAllLines(trace).Length);
         Assert.All(tokens, token => Assert.DoesNotContain(token, run.Out + run.Error + File.ReadAllText(trace), StringComparison.Ordinal));
         Assert.Contains("`walrus token` creates them", run.Error, StringComparison.Ordinal);
     }
@@ -49,7 +55,8 @@ public sealed class TokenCommandTests : IDisposable
     public void A_secret_passed_instead_of_a_file_name_is_not_echoed()
     {
         string file = _folder.Write("file", [1]);
-        using GuardedGateway gateway = new();
+        using TestGateway gateway = new();
+        gateway.Answer("/v1/ledger/info", TestGateway.Details(shards: 7, maxEpochsAhead: 53));
         foreach (string[] wrong in (string[][])[["store", file, "--token", "hush.hush.hush"], ["token", "--secret", "hush"]])
         {
             CliRun run = CliRun.Of(gateway, wrong);
@@ -63,20 +70,21 @@ public sealed class TokenCommandTests : IDisposable
 
     private string SecretFile() => _folder.Write("secret", Encoding.ASCII.GetBytes(Secret + "\n"));
 
-    /// <summary>A gateway that rejects the token of every store request.</summary>
-    private sealed class GuardedGateway : HttpMessageHandler
+    /// <summary>Starts a gateway that rejects the token of every store request.</summary>
+    private static async Task<WebApplication> StartGuardedGatewayAsync(List<string> requests)
     {
-        public List<string> Requests { get; } = [];
-
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        WebApplication gateway = builder.Build();
+        gateway.Run(http =>
         {
-            Requests.Add($"{request.Method} {request.RequestUri!.AbsolutePath} {request.Headers.Authorization}");
-            return Task.FromResult(request.Method == HttpMethod.Get
-                ? new HttpResponseMessage { Content = new StringContent(TestGateway.Details(shards: 7, maxEpochsAhead: 53)) }
-                : new HttpResponseMessage(System.Net.HttpStatusCode.BadRequest)
-                {
-                    Content = new StringContent("the token was used before"),
-                });
-        }
+            requests.Add($"{http.Request.Method} {http.Request.Path} {http.Request.Headers.Authorization}");
+            if (HttpMethods.IsGet(http.Request.Method))
+                return http.Response.WriteAsync(TestGateway.Details(shards: 7, maxEpochsAhead: 53));
+            http.Response.StatusCode = StatusCodes.Status400BadRequest;
+            return http.Response.WriteAsync("the token was used before");
+        });
+        await gateway.StartAsync();
+        return gateway;
     }
 }

@@ -20,9 +20,9 @@ public sealed class FileDescriptorsTests
 
     [Fact]
     [LinuxOnly]
-    public void The_descriptor_count_grows_with_open_files_and_stays_within_the_limit()
+    public Task The_descriptor_count_grows_with_open_files_and_stays_within_the_limit() => OwnProcess.RunAsync(static () =>
     {
-        // Other tests close files meanwhile, so this test opens more files than it first counted, and relies only on those.
+        // The runtime also opens and closes files, so this test opens more files than it first counted, and relies only on those.
         int before = FileDescriptors.Count();
         using TemporaryFolder folder = new();
         FileStream[] files = [.. Enumerable.Range(0, before + 1).Select(index => File.Create(folder.Of($"{index}")))];
@@ -30,5 +30,5 @@ public sealed class FileDescriptorsTests
         foreach (FileStream file in files)
             file.Dispose();
         Assert.InRange(after, files.Length, FileDescriptors.Limit);
-    }
+    });
 }

@@ -4,7 +4,6 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 using Walrus.Node.Expiry;
 using Walrus.Node.Tests.Support;
-using Walrus.Storage.Devices;
 using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Lifecycle;
@@ -32,25 +31,29 @@ public sealed class RestingCostTests
     public async Task Uploads_are_confirmed_while_expiring_blobs_are_renewed_and_deleted()
     {
         await using RestingNetwork resting = await RestingNetwork.StartAsync(OneNode);
+        TaskCompletionSource gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await resting.RestartAsync(
+            wrap: store => new WatchedStore(store) { BeforeDelete = () => IsHalfDone() ? gate.Task : Task.CompletedTask });
         var blobs = await resting.FillAsync(1000, epochs: 1);
         foreach (var renewed in blobs[..500].Chunk(TransactionLimits.MaxCommands))
             await resting.Network.Holder.SubmitAsync(renewed.Select(static blob => new ExtendBlob(blob.Object, 5)));
-        using ManualResetEventSlim confirmed = new();
-        resting.OnCall = call =>
-        {
-            // The disk is slow during the second half of the deletions.
-            if (call.Kind == DeviceOperationKind.Write && resting.Store.GetStatistics().Blobs < 750)
-                confirmed.Wait(TimeSpan.FromMilliseconds(50), Test);
-        };
 
-        await resting.Network.Clock.AdvanceEpochsAsync(1, Test);
-        Assert.NotNull((await resting.Grain.ConfirmAsync(blobs[0].Blob, blobs[0].Object)).Signature);
-        Assert.InRange(resting.Store.GetStatistics().Blobs, 501, 999);
-        confirmed.Set();
+        try
+        {
+            await resting.Network.Clock.AdvanceEpochsAsync(1, Test);
+            await Until("half of the deletions are done", IsHalfDone);
+            Assert.NotNull((await resting.Grain.ConfirmAsync(blobs[0].Blob, blobs[0].Object)).Signature);
+            Assert.Equal(750, resting.Store.GetStatistics().Blobs);
+        }
+        finally
+        {
+            gate.SetResult();
+        }
 
         await Until("the job has done the rest", () => resting.Store.GetStatistics().Blobs == 500 && !resting.Maintenance.HasMore);
         Assert.All(blobs[..500], blob => Assert.Equal(7u, resting.Store.FindEnd(blob.Blob)!.Value.Value));
-        resting.OnCall = null;
+
+        bool IsHalfDone() => resting.Store.GetStatistics().Blobs == 750;
     }
 
     private static async Task CompareAsync(int blobs, int idleSeconds)

@@ -13,6 +13,9 @@ internal class WatchedStore(ISliverStore inner) : ISliverStore
     /// <summary>Runs before each flush.</summary>
     public Func<Task> BeforeFlush { get; set; } = static () => Task.CompletedTask;
 
+    /// <summary>Runs before each deletion of a blob.</summary>
+    public Func<Task> BeforeDelete { get; set; } = static () => Task.CompletedTask;
+
     public Guid StoreId => inner.StoreId;
 
     public bool ContainsMetadata(BlobId blob) => inner.ContainsMetadata(blob);
@@ -62,8 +65,11 @@ internal class WatchedStore(ISliverStore inner) : ISliverStore
         await inner.FlushAsync(cancellationToken);
     }
 
-    public ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default) =>
-        inner.DeleteBlobAsync(blob, cancellationToken);
+    public async ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default)
+    {
+        await BeforeDelete();
+        return await inner.DeleteBlobAsync(blob, cancellationToken);
+    }
 
     public ValueTask<bool> DeleteSliverAsync(SliverKey key, CancellationToken cancellationToken = default) =>
         inner.DeleteSliverAsync(key, cancellationToken);

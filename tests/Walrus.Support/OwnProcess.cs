@@ -1,0 +1,36 @@
+using System.Diagnostics;
+using Xunit.Sdk;
+
+namespace Walrus.Support;
+
+/// <summary>Isolates a test that observes or changes the state of its whole process.</summary>
+internal static class OwnProcess
+{
+    private const string Variable = "WALRUS_TEST_IS_ALONE";
+
+    /// <summary>Starts the test program again for the current test alone, and runs the body there.</summary>
+    public static async Task RunAsync(Action body)
+    {
+        if (Environment.GetEnvironmentVariable(Variable) is not null)
+        {
+            body();
+            return;
+        }
+
+        ITestCase test = TestContext.Current.TestCase!;
+        ProcessStartInfo start = new(Environment.ProcessPath!, ["--filter-method", $"{test.TestClassName}.{test.TestMethodName}"])
+        {
+            RedirectStandardOutput = true,
+            Environment = { [Variable] = "1" },
+        };
+        // These variables would connect the new process to the runner of this one.
+        string[] inherited = [.. start.Environment.Keys.Where(static name => name.StartsWith("TESTINGPLATFORM", StringComparison.Ordinal))];
+        foreach (string name in inherited)
+            start.Environment.Remove(name);
+
+        using Process process = Process.Start(start)!;
+        string output = await process.StandardOutput.ReadToEndAsync();
+        await process.WaitForExitAsync();
+        Assert.True(process.ExitCode == 0, output);
+    }
+}
