@@ -3,6 +3,7 @@ using System.Net;
 using Walrus.Cli.Network;
 using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 
 namespace Walrus.Cli.Accounts;
 

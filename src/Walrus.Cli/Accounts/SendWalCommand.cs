@@ -2,6 +2,7 @@ using System.CommandLine;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Command = System.CommandLine.Command;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Walrus.Cli.Output;
+using Walrus.Client.Text;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Ledger.Checkpoints;

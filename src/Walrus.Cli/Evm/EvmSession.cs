@@ -1,6 +1,7 @@
 using Walrus.Cli.Network;
 using Walrus.Cli.Output;
 using Walrus.Cli.Verification;
+using Walrus.Client.Text;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;

@@ -4,6 +4,7 @@ using System.Numerics;
 using Walrus.Cli.Network;
 using Walrus.Cli.Output;
 using Walrus.Client.Json;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;

@@ -126,7 +126,7 @@ internal static class ClusterCommand
                 genesis is null ? "The cluster has not been founded yet." : $"Network {NetworkId.Of(genesis)}, {genesis.Shards} shards");
             TextTable table = new("Node", "URL", "Capacity", "State");
             foreach (AnnouncedNode node in state.Nodes)
-                table.Add(node.Name, node.Url.ToString().TrimEnd('/'), HumanText.Size((ulong)node.Capacity), StateOf(node));
+                table.Add(node.Name, node.Url.ToString().TrimEnd('/'), HumanText.Size(node.Capacity), StateOf(node));
             table.WriteTo(output);
         }
 

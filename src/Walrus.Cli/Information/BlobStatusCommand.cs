@@ -128,7 +128,7 @@ internal static class BlobStatusCommand
     {
         BlobStatus.Permanent { IsCertified: true } => $"stored{end}",
         BlobStatus.Deletable { InitialCertifiedEpoch: not null } blob =>
-            $"stored{end}; its owners can delete it ({HumanText.Count((int)blob.DeletableCounts.Certified, "blob object")})",
+            $"stored{end}; its owners can delete it ({HumanText.Count(blob.DeletableCounts.Certified, "blob object")})",
         BlobStatus.Permanent or BlobStatus.Deletable => "registered, but not stored yet",
         BlobStatus.Invalid => "invalid: it was encoded incorrectly and cannot be read",
         _ => "not stored",

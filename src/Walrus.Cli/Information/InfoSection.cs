@@ -3,6 +3,7 @@ using System.Text.Json;
 using Walrus.Cli.Network;
 using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Core.Parameters;
 
 namespace Walrus.Cli.Information;
@@ -107,9 +108,9 @@ internal static class SizeInfo
         "size",
         "sizeInfo",
         static (output, network) => new FieldReport()
-            .Add("storage unit", HumanText.Size((ulong)RedStuffParameters.StorageUnit))
-            .Add("largest blob", HumanText.Size((ulong)Gateway.ParametersOf(network.Info).MaxBlobSize))
-            .Add("largest file in a quilt", HumanText.Size((ulong)MaxInQuilt(Gateway.ParametersOf(network.Info))))
+            .Add("storage unit", HumanText.Size(RedStuffParameters.StorageUnit))
+            .Add("largest blob", HumanText.Size(Gateway.ParametersOf(network.Info).MaxBlobSize))
+            .Add("largest file in a quilt", HumanText.Size(MaxInQuilt(Gateway.ParametersOf(network.Info))))
             .WriteText(output),
         static (json, network) => new FieldReport()
             .Add("storageUnitSize", RedStuffParameters.StorageUnit)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Walrus.Cli.Network;
 using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Ledger.Accounting;
@@ -31,7 +32,7 @@ internal static class PriceInfo
         TextTable table = new("BLOB", "ENCODED", "STORAGE PER EPOCH");
         foreach (long size in Examples(parameters))
             table.Add(
-                HumanText.Size((ulong)size), HumanText.Size((ulong)parameters.EncodedLength(size)),
+                HumanText.Size(size), HumanText.Size(parameters.EncodedLength(size)),
                 HumanText.Wal(PriceOf(size, parameters, network)));
         table.WriteTo(output);
     }

@@ -1,5 +1,5 @@
-using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Ledger.Errors;
 
 namespace Walrus.Cli.Network;

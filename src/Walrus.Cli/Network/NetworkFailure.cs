@@ -1,10 +1,10 @@
 using System.Net;
-using Walrus.Cli.Options;
 using Walrus.Client.Collections;
 using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Client.Payments;
 using Walrus.Client.Storing;
+using Walrus.Client.Text;
 using Walrus.Ledger.Errors;
 using Walrus.Sdk;
 
@@ -48,8 +48,8 @@ internal static class NetworkFailure
         StoreInterruptedException broken =>
             new(broken.Message, "It may have been stored anyway: if `walrus list-blobs` does not show it, run the command again."),
         ReadTooDearException dear => new(
-            $"Reading the blob costs up to {WalOption.ToText(dear.Needed)}; the limit is {WalOption.ToText(dear.Limit)}.",
-            $"Nothing was paid beyond the limit. To read the blob, use --pay-up-to {WalOption.ToText(dear.Needed)[..^4]}."),
+            $"Reading the blob costs up to {HumanText.WalNumber(dear.Needed)} WAL; the limit is {HumanText.WalNumber(dear.Limit)} WAL.",
+            $"Nothing was paid beyond the limit. To read the blob, use --pay-up-to {HumanText.WalNumber(dear.Needed)}."),
         GatewayUnreachableException silent => new(silent.Message, NotReached),
         BlobRefusedException refused => new(refused.Message, "Check the blob id, and that --url names a gateway of the blob's network."),
         ReadPaymentException failed =>

@@ -1,5 +1,5 @@
-using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Network;

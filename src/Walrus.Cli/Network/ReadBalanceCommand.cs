@@ -2,6 +2,7 @@ using System.CommandLine;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Payments;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
 
@@ -78,8 +79,8 @@ internal static class ReadBalanceCommand
             .Add("price", terms.PricePerMib == 0 ? "none: reading is free" : $"{HumanText.Wal(terms.PricePerMib)} per MiB")
             .Add("balance", terms.Channel is { } channel ? HumanText.Wal(channel.Balance) : "none");
         return terms.Channel is not { } open ? report : report
-            .Add("paid for", HumanText.Size((ulong)open.CoveredBytes))
-            .Add("read", HumanText.Size((ulong)open.DeliveredBytes))
+            .Add("paid for", HumanText.Size(open.CoveredBytes))
+            .Add("read", HumanText.Size(open.DeliveredBytes))
             .Add("closed", open.WithdrawableFrom is { } from ? $"can be withdrawn from epoch {from} on" : null);
     }
 

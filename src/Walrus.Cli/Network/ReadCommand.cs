@@ -7,6 +7,7 @@ using Walrus.Cli.Slivers;
 using Walrus.Cli.Verification;
 using Walrus.Client.Buffers;
 using Walrus.Client.Payments;
+using Walrus.Client.Text;
 using Walrus.Core.Bcs;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
@@ -132,7 +133,7 @@ internal static class ReadCommand
     private static FieldReport Describe(BlobId blob, ReadReceipt receipt, string file) => new FieldReport()
         .Add("file", file)
         .Add("blob id", blob.ToString())
-        .Add("size", HumanText.Size((ulong)receipt.Bytes))
+        .Add("size", HumanText.Size(receipt.Bytes))
         .Add("cost", receipt.Cost > 0 ? HumanText.Wal(receipt.Cost) : null)
         .Add("deposited", receipt.Deposited > 0 ? HumanText.Wal(receipt.Deposited) : null);
 

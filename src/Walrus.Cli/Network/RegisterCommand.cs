@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Network;

@@ -6,6 +6,7 @@ using Walrus.Cli.Staking;
 using Walrus.Client.Founding;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Parameters;

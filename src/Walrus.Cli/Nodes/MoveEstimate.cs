@@ -33,6 +33,7 @@ internal static class MoveEstimate
             return "No data has to move.";
         int busiest = Math.Max(changes.Max(), -changes.Min());
         long seconds = (long)Math.Ceiling(busiest * bytesPerShard / (MegabytesPerSecond * 1e6));
-        return $"Up to {RoundText.Size(bytes)} will move, which takes about {RoundText.Duration(seconds)} at {MegabytesPerSecond} MB/s.";
+        string time = HumanText.RoundDuration(seconds);
+        return $"Up to {HumanText.Size(bytes)} will move, which takes about {time} at {MegabytesPerSecond} MB/s.";
     }
 }

@@ -3,6 +3,7 @@ using Walrus.Cli.Network;
 using Walrus.Cli.Output;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;

@@ -5,6 +5,7 @@ using Walrus.Cli.Output;
 using Walrus.Cli.Staking;
 using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;

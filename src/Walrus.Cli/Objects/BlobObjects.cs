@@ -3,6 +3,7 @@ using System.Text.Json;
 using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
 using Walrus.Client.Storing;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Objects;

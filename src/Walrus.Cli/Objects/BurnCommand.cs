@@ -3,6 +3,7 @@ using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;

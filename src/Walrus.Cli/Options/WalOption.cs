@@ -10,7 +10,6 @@ internal static class WalOption
     public const string Form = "an amount of WAL above 0, such as 1.5";
 
     private const int Decimals = 9;
-    private const ulong FrostPerWal = 1_000_000_000;
 
     public static Option<string> Create(string name, string description) =>
         new Option<string>(name) { Description = description, HelpName = "WAL" }.Accept(IsAmount, Form);
@@ -26,10 +25,6 @@ internal static class WalOption
     /// <summary>Returns the option's amount in FROST, or null if it was not specified.</summary>
     public static ulong? Frost(this ParseResult parsed, Option<string> option) =>
         parsed.GetValue(option) is { } text && TryParse(text, out ulong frost) ? frost : null;
-
-    /// <summary>Formats an amount of FROST as WAL.</summary>
-    public static string ToText(ulong frost) =>
-        string.Create(CultureInfo.InvariantCulture, $"{frost / FrostPerWal}.{frost % FrostPerWal:D9}").TrimEnd('0').TrimEnd('.') + " WAL";
 
     private static bool TryParse(string text, out ulong frost)
     {

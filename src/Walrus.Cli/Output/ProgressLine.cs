@@ -1,4 +1,5 @@
 using System.Globalization;
+using Walrus.Client.Text;
 
 namespace Walrus.Cli.Output;
 
@@ -34,7 +35,7 @@ internal sealed class ProgressLine : IProgress<long>, IDisposable
         _label = label;
         _total = total;
         _isUpload = isUpload;
-        _amount = amount ?? (static bytes => HumanText.Size((ulong)bytes));
+        _amount = amount ?? (static bytes => HumanText.Size(bytes));
     }
 
     /// <summary>Starts a progress line, or returns null if standard error is not a terminal.</summary>
@@ -44,7 +45,7 @@ internal sealed class ProgressLine : IProgress<long>, IDisposable
     /// <summary>Starts a progress line that counts items instead of bytes.</summary>
     public static ProgressLine? StartCount(CommandConsole console, string label, long total, string thing) =>
         console.ErrorIsTerminal
-            ? new ProgressLine(console.Error, console.Clock, label, total, isUpload: false, count => HumanText.Count((int)count, thing))
+            ? new ProgressLine(console.Error, console.Clock, label, total, isUpload: false, count => HumanText.Count(count, thing))
             : null;
 
     /// <summary>

@@ -4,6 +4,7 @@ using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Storing;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Sdk;
 
@@ -31,8 +32,8 @@ internal static class CollectionCommand
             long fetched = await collection.DownloadAsync(parsed.GetValue(folder)!, line, warnings.Add, cancellationToken);
             return new Report(
                 new FieldReport().Add("folder", parsed.GetValue(folder))
-                    .Add("verified", $"{HumanText.Count((int)collection.FileCount, "file")} ({HumanText.Size((ulong)collection.Size)})")
-                    .Add("downloaded", HumanText.Size((ulong)fetched)).WriteText,
+                    .Add("verified", $"{HumanText.Count(collection.FileCount, "file")} ({HumanText.Size(collection.Size)})")
+                    .Add("downloaded", HumanText.Size(fetched)).WriteText,
                 new FieldReport().Add("collectionId", collection.Id.ToString()).Add("out", parsed.GetValue(folder))
                     .Add("files", collection.FileCount).Add("size", collection.Size).Add("downloadedBytes", fetched).WriteJson);
         });
@@ -118,7 +119,7 @@ internal static class CollectionCommand
             return Rows(
                 await collection.ListAsync(cancellationToken).ToListAsync(cancellationToken),
                 ["SIZE", "TYPE", "PATH"],
-                static file => [HumanText.Size((ulong)file.Size), file.ContentType, file.Path],
+                static file => [HumanText.Size(file.Size), file.ContentType, file.Path],
                 static file => new FieldReport().Add("path", file.Path).Add("size", file.Size)
                     .Add("contentType", file.ContentType).Add("sha256", file.Sha256));
         });

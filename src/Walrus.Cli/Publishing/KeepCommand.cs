@@ -64,7 +64,7 @@ internal static class KeepCommand
 
     public static string PriceOf(KeepPlan plan)
     {
-        string copies = plan.CopiedBytes > 0 ? $" {HumanText.Size((ulong)plan.CopiedBytes)} will be stored again as permanent blobs." : "";
+        string copies = plan.CopiedBytes > 0 ? $" {HumanText.Size(plan.CopiedBytes)} will be stored again as permanent blobs." : "";
         return $"Keeping it until {HumanText.Time(plan.UntilDate)} costs {HumanText.Wal(plan.Cost)} at today's price.{copies}";
     }
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Walrus.Cli.Options;
-using Walrus.Cli.Output;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Sdk;
 
@@ -50,7 +50,7 @@ internal sealed class KeepOption
         if (parsed.Frost(MaxCost) is { } limit && cost > limit)
         {
             throw new CommandFailedException(
-                $"Keeping this version costs {WalOption.ToText(cost)}, but --max-cost is {WalOption.ToText(limit)}.",
+                $"Keeping this version costs {HumanText.WalNumber(cost)} WAL, but --max-cost is {HumanText.WalNumber(limit)} WAL.",
                 "Nothing was spent or changed. Raise the limit, or give --keep a shorter duration.");
         }
     }

@@ -74,8 +74,8 @@ internal sealed class PublishCommand(CommandConsole console)
         .Add("gateway url", gatewayUrl.AbsoluteUri)
         .Add("site id", site?.Id.ToString())
         .Add("collection id", published.Id.ToString())
-        .Add("files", $"{published.FileCount} ({HumanText.Size((ulong)published.Size)})")
-        .Add("sent", HumanText.Size((ulong)published.UploadedBytes))
+        .Add("files", $"{published.FileCount} ({HumanText.Size(published.Size)})")
+        .Add("sent", HumanText.Size(published.UploadedBytes))
         .AddLifetime(published.Status)
         .Add("cost", HumanText.Wal(published.Cost));
 
@@ -95,7 +95,7 @@ internal sealed class PublishCommand(CommandConsole console)
     private static string PriceOf(Publication plan)
     {
         string own = plan.AccountCost > 0 ? $", and the account about {HumanText.Wal(plan.AccountCost)}" : "";
-        return $"{HumanText.Size((ulong)plan.NewBytes)} to send for {HumanText.Count((int)plan.FileCount, "file")}. "
+        return $"{HumanText.Size(plan.NewBytes)} to send for {HumanText.Count(plan.FileCount, "file")}. "
             + $"The gateway pays about {HumanText.Wal(plan.StoreCost)}{own}, to last until {HumanText.Time(plan.LastsUntil)}.";
     }
 

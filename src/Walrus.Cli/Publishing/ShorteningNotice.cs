@@ -3,6 +3,7 @@ using System.Globalization;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Client.Text;
 using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;

@@ -78,7 +78,7 @@ internal sealed class RestoreCommand(CommandConsole console)
         if (snapshot.LostBlobs is { } lost)
         {
             await console.Error.WriteLineAsync(
-                $"Warning: some restored objects cannot be read, because the network lacks {RoundText.Count(lost, "blob")}. "
+                $"Warning: some restored objects cannot be read, because the network lacks {HumanText.Count(lost, "blob")}. "
                 + "They expired, or were deleted after this snapshot to make room. `walrus s3 verify` lists their keys.");
         }
 

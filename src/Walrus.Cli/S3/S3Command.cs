@@ -6,6 +6,7 @@ using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Http;
 using Walrus.Client.S3;
+using Walrus.Client.Text;
 
 namespace Walrus.Cli.S3;
 

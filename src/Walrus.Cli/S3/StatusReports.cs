@@ -9,8 +9,6 @@ namespace Walrus.Cli.S3;
 /// <summary>Formats the output of <c>walrus s3 status</c> and <c>walrus s3 bucket list</c>. Older servers send no sizes.</summary>
 internal static class StatusReports
 {
-    private const decimal FrostPerWal = 1_000_000_000;
-
     public static Report ListBuckets(S3BucketBody[] buckets)
     {
         TextTable table = new(
@@ -18,7 +16,7 @@ internal static class StatusReports
             "CHARGED");
         foreach (S3BucketBody bucket in buckets)
         {
-            string cost = string.Create(CultureInfo.InvariantCulture, $"{bucket.CostPerEpoch / FrostPerWal:0.000000000} WAL");
+            string cost = string.Create(CultureInfo.InvariantCulture, $"{(decimal)bucket.CostPerEpoch / HumanText.FrostPerWal:F9} WAL");
             table.Add(
                 bucket.Name, bucket.Owner, bucket.IsPublic ? "public" : "private", $"{bucket.Blobs}", $"{bucket.WaitingFiles}", cost,
                 bucket.Space is { ConvertingBytes: > 0 } space ? $"{bucket.Encoding} ({PercentDone(space)} %)" : bucket.Encoding ?? "full",
@@ -95,5 +93,5 @@ internal static class StatusReports
 
     private static string Count(long? items, long? bytes) => items is null or 0 ? $"{items}" : $"{items} ({Size(bytes)})";
 
-    private static string Size(long? bytes) => bytes is { } known ? RoundText.Size(known) : "";
+    private static string Size(long? bytes) => bytes is { } known ? HumanText.Size(known) : "";
 }

@@ -58,7 +58,7 @@ internal static class VerifyKeysCommand
             if (line.ReadBytes is not { } read || (_shownAt is { } shown && console.Clock.GetElapsedTime(shown) < Period))
                 return;
             _shownAt = console.Clock.GetTimestamp();
-            console.Error.WriteLine($"Read {RoundText.Size(read)} of about {RoundText.Size(_total.Value)}");
+            console.Error.WriteLine($"Read {HumanText.Size(read)} of about {HumanText.Size(_total.Value)}");
         }
     }
 }

@@ -47,7 +47,7 @@ internal sealed class VerifyReport : IReport
         _warnings.ForEach(warning => output.WriteLine($"Warning: {warning.Visible()}"));
         FieldReport totals = new FieldReport().Add("keys", _keys).Add("lost", Lost).Add("at risk", _findings.Count - Lost);
         if (_readBytes is { } read)
-            totals.Add("read", RoundText.Size(read));
+            totals.Add("read", HumanText.Size(read));
         totals.WriteText(output);
     }
 

@@ -1,7 +1,7 @@
 using System.Net;
-using Walrus.Cli.Output;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Committees;
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Staking;
@@ -65,7 +66,7 @@ internal sealed class StakeSelection(bool startsWithNode)
         }
 
         return stakes.Count == 1 ? stakes[0] : throw new CommandFailedException(
-            $"The account has {Output.HumanText.Count(stakes.Count, "stake")} with storage node {node}.",
+            $"The account has {HumanText.Count(stakes.Count, "stake")} with storage node {node}.",
             "Name the stakes: `walrus list-staked-wal` shows them.");
     }
 }

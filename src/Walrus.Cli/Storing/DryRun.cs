@@ -2,6 +2,7 @@ using System.Text.Json;
 using Walrus.Cli.Network;
 using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;

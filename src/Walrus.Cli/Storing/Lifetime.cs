@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using Walrus.Cli.Options;
-using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
 using Walrus.Client.Storing;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Storing;

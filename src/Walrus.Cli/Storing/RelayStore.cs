@@ -4,6 +4,7 @@ using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Storing;
+using Walrus.Client.Text;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;

@@ -55,7 +55,7 @@ internal static class StoreCommand
             {
                 string label = stored == 0
                     ? "Storing"
-                    : $"{HumanText.Size((ulong)stored)} of {HumanText.Size((ulong)open.Size)} stored. Storing";
+                    : $"{HumanText.Size(stored)} of {HumanText.Size(open.Size)} stored. Storing";
                 StoreOrder named = order with { File = headers.Of(parsed, path, isEncrypted: key is not null) };
                 outcomes.Add(await StoreAsync(store, path, source, label, named, cancellationToken));
                 stored += outcomes[^1].Failure is null ? source.Length : 0;

@@ -5,6 +5,7 @@ using Walrus.Cli.Output;
 using Walrus.Client.Files;
 using Walrus.Client.LightClient;
 using Walrus.Client.S3;
+using Walrus.Client.Text;
 using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;

@@ -54,7 +54,7 @@ internal sealed record DiskBody(
     public string DescribeState(Func<ulong, string> size) => (State == Ok && Rebuild is not null ? "rebuilding" : State)
         + (Rebuild is null ? "" : $", {Rebuild.Percent}% done")
         + ((ulong)LeavingBytes == 0 ? "" : $", {size(LeavingBytes)} to move")
-        + (DamagedRecords == 0 ? "" : $", {RoundText.Count(DamagedRecords, "damaged record")}");
+        + (DamagedRecords == 0 ? "" : $", {HumanText.Count(DamagedRecords, "damaged record")}");
 }
 
 /// <summary>The progress of a rebuild after a loss of data.</summary>
@@ -65,7 +65,7 @@ internal sealed record RebuildBody(
     {
         { WaitsForShards: true } => "it waits until an epoch change gives it shards again",
         { BlobsLeft: 0 } => "it is being checked",
-        _ => $"{Percent}% done, {RoundText.Count(BlobsLeft, "blob")} to go",
+        _ => $"{Percent}% done, {HumanText.Count(BlobsLeft, "blob")} to go",
     };
 }
 

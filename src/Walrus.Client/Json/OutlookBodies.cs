@@ -55,7 +55,7 @@ internal sealed record OutlookBody(
     public string DescribeTimeLeft() => SecondsLeft switch
     {
         0 => IsContent() ? "expired" : "now",
-        { } seconds => $"in {RoundText.Duration(seconds)}",
+        { } seconds => $"in {HumanText.RoundDuration(seconds)}",
         null when Level == Unknown => Kind == Process || IsContent() ? "unknown" : "too little history",
         null when Kind == Redundancy && Level == Notice => "reduced",
         null when NeedsAction() => "at risk",
@@ -92,7 +92,7 @@ internal sealed record JobBody(
 {
     public string DescribeState() => FailuresInARow > 1 ? $"{State} ({FailuresInARow} times)" : State;
 
-    public string DescribeLastRun() => SecondsAgo is { } seconds ? $"{RoundText.Duration(seconds)} ago" : "not yet";
+    public string DescribeLastRun() => SecondsAgo is { } seconds ? $"{HumanText.RoundDuration(seconds)} ago" : "not yet";
 
     public string DescribeDuration() => DurationMs is { } duration ? $"{duration} ms" : "";
 }

@@ -90,8 +90,8 @@ internal sealed record NetworkStatusBody(
 internal sealed record EncodingsBody(StoredBlobsBody Full, StoredBlobsBody Compact)
 {
     public string Describe(Func<ulong, string> size) =>
-        $"{size(Full.Bytes)} in {RoundText.Count(Full.Blobs, "full blob")}, "
-        + $"{size(Compact.Bytes)} in {RoundText.Count(Compact.Blobs, "compact blob")}";
+        $"{size(Full.Bytes)} in {HumanText.Count(Full.Blobs, "full blob")}, "
+        + $"{size(Compact.Bytes)} in {HumanText.Count(Compact.Blobs, "compact blob")}";
 }
 
 internal sealed record StoredBlobsBody(long Blobs, [Description("Their size before encoding.")] Amount Bytes);
@@ -262,7 +262,7 @@ internal sealed record RegisteredNodeBody(
 /// <summary>The space that the blobs take on the disks of some nodes.</summary>
 internal sealed record OnDiskBody([Description("Includes deleted data that is not reclaimed yet.")] Amount Bytes, int Nodes)
 {
-    public string Describe(Func<ulong, string> size) => $"{size(Bytes)} on {RoundText.Count(Nodes, "node")}";
+    public string Describe(Func<ulong, string> size) => $"{size(Bytes)} on {HumanText.Count(Nodes, "node")}";
 }
 
 /// <summary>An estimate of the bytes that can still be stored in large blobs, before encoding.</summary>

@@ -1,3 +1,5 @@
+using Walrus.Client.Text;
+
 namespace Walrus.Dashboard.Views;
 
 /// <summary>A column of amounts with one unit: FROST if all amounts of the table are tiny, otherwise WAL.</summary>
@@ -5,7 +7,7 @@ namespace Walrus.Dashboard.Views;
 /// <param name="frost">All amounts in the table, in FROST.</param>
 public sealed class AmountColumn(string name, IEnumerable<ulong> frost)
 {
-    private readonly bool _isTiny = frost.All(static amount => amount < Words.SmallestWal);
+    private readonly bool _isTiny = frost.All(static amount => amount < HumanText.WalThreshold);
 
     /// <summary>The heading with its unit, such as "Storage (FROST)".</summary>
     public string Title => $"{name} ({(_isTiny ? "FROST" : "WAL")})";

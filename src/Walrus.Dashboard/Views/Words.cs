@@ -1,4 +1,5 @@
 using System.Globalization;
+using Walrus.Client.Text;
 
 namespace Walrus.Dashboard.Views;
 
@@ -8,37 +9,27 @@ public static class Words
     /// <summary>Amounts below this many FROST are shown with full precision.</summary>
     public const ulong SmallestWal = 1_000_000;
 
-    private const ulong FrostPerWal = 1_000_000_000;
-    private static readonly string[] ByteUnits = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
-
     /// <summary>Formats a count with a singular or plural noun, such as "1 node" or "3 nodes".</summary>
-    public static string Count(long count, string one, string? many = null) => $"{Number(count)} {(count == 1 ? one : many ?? one + "s")}";
+    public static string Count(long count, string one, string? many = null) => HumanText.Count(count, one, many);
 
     /// <summary>Formats a number with thousands separators.</summary>
-    public static string Number(long number) => number.ToString("N0", CultureInfo.InvariantCulture);
+    public static string Number(long number) => HumanText.Number(number);
 
     /// <summary>Formats a size, such as "512 B" or "1.5 GiB".</summary>
-    public static string Bytes(ulong bytes)
-    {
-        (double value, int unit) = (bytes, 0);
-        for (; value >= 1024 && unit < ByteUnits.Length - 1; unit++)
-            value /= 1024;
-        return $"{Short(value)} {ByteUnits[unit]}";
-    }
+    public static string Bytes(ulong bytes) => HumanText.Size(bytes, smallestUnit: "B");
 
     /// <summary>Formats an amount of FROST in WAL.</summary>
     public static string Wal(ulong frost) => $"{WalNumber(frost)} WAL";
 
     /// <summary>Formats a price per MiB. Prices are so small that they are shown in FROST.</summary>
-    internal static string Price(ulong frost) => $"{frost.ToString("N0", CultureInfo.InvariantCulture)} FROST";
+    internal static string Price(ulong frost) => HumanText.Frost(frost);
 
     /// <summary>Formats an amount of FROST in WAL, without the unit. Tiny amounts are shown with full precision.</summary>
-    public static string WalNumber(ulong frost) => frost < SmallestWal
-        ? ((decimal)frost / FrostPerWal).ToString("0.#########", CultureInfo.InvariantCulture)
-        : Short((double)frost / FrostPerWal);
+    public static string WalNumber(ulong frost) =>
+        frost < SmallestWal ? HumanText.WalNumber(frost) : Short((double)frost / HumanText.FrostPerWal);
 
     /// <summary>Formats the exact amount, for tooltips.</summary>
-    public static string Frost(ulong frost) => $"{frost.ToString("N0", CultureInfo.InvariantCulture)} FROST (1 WAL = 1,000,000,000 FROST)";
+    public static string Frost(ulong frost) => $"{HumanText.Frost(frost)} (1 WAL = 1,000,000,000 FROST)";
 
     /// <summary>Formats a rate, such as "0.3", "12" or "1,200".</summary>
     public static string Rate(double perSecond) => Short(perSecond);
@@ -51,18 +42,7 @@ public static class Words
     }
 
     /// <summary>Formats a duration with at most two units, such as "45 s", "12 min 5 s" or "3 d 4 h".</summary>
-    public static string Span(TimeSpan span)
-    {
-        if (span < TimeSpan.Zero)
-            span = TimeSpan.Zero;
-        return span switch
-        {
-            { TotalMinutes: < 1 } => $"{(int)span.TotalSeconds} s",
-            { TotalHours: < 1 } => Units(span.Minutes, "min", span.Seconds, "s"),
-            { TotalDays: < 1 } => Units(span.Hours, "h", span.Minutes, "min"),
-            _ => Units((int)span.TotalDays, "d", span.Hours, "h"),
-        };
-    }
+    public static string Span(TimeSpan span) => HumanText.Duration(TimeSpan.FromSeconds((long)span.TotalSeconds));
 
     /// <summary>Formats a short duration, such as "0.8 ms", "12 ms" or "1.2 s".</summary>
     public static string Moment(TimeSpan time) =>
@@ -102,16 +82,8 @@ public static class Words
     public static DateTimeOffset At(ulong milliseconds) =>
         DateTimeOffset.FromUnixTimeMilliseconds((long)Math.Min(milliseconds, (ulong)DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
 
-    private static string Units(int large, string unit, int small, string smallUnit) =>
-        small == 0 ? $"{large} {unit}" : $"{large} {unit} {small} {smallUnit}";
-
-    // Three significant digits are enough.
-    private static string Short(double value) => value switch
-    {
-        0 => "0",
-        >= 100 => Math.Floor(value).ToString("N0", CultureInfo.InvariantCulture),
-        >= 10 => value.ToString("0.#", CultureInfo.InvariantCulture),
-        >= 0.1 => value.ToString("0.##", CultureInfo.InvariantCulture),
-        _ => value.ToString("0.######", CultureInfo.InvariantCulture),
-    };
+    // A small rate must not look like zero, and a large balance must not be rounded up.
+    private static string Short(double value) => value is > 0 and < 0.1
+        ? value.ToString("0.######", CultureInfo.InvariantCulture)
+        : HumanText.RoundNumber(value >= 100 ? Math.Floor(value) : value);
 }

@@ -57,7 +57,7 @@ internal sealed class CapacityVoter(
             if (isClose)
                 _disks?.SaveAutomaticVotes(local.Name, ballot.Current);
             else
-                overruled.Add($"{local.Name} keeps its operator's vote instead of {wanted} bytes ({RoundText.Size(wanted)})");
+                overruled.Add($"{local.Name} keeps its operator's vote instead of {wanted} bytes ({HumanText.Size(wanted)})");
         }
 
         Progress = overruled is [] ? null : string.Join("; ", overruled);

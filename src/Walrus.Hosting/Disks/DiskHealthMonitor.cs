@@ -61,7 +61,7 @@ internal sealed class DiskHealthMonitor : IJob
         if (_disks.All.Any(static disk => disk.Known.Nodes.Length > 1))
             return $"{cause} {remedy}, or replace each full disk with a larger one.";
         int nodes = full.SelectMany(static entry => entry.Disk.Known.Nodes).Distinct().Count();
-        return $"{cause} {remedy}, or add {RoundText.Count(nodes, "disk")} to --disks: a new disk serves only one node.";
+        return $"{cause} {remedy}, or add {HumanText.Count(nodes, "disk")} to --disks: a new disk serves only one node.";
     }
 
     /// <summary>The free space does not show a quota, so a disk counts as full from such an error until its next write succeeds.</summary>

@@ -27,7 +27,7 @@ internal sealed class DiskMoves : IJob
     public TimeSpan Period => TimeSpan.FromSeconds(1);
 
     public string? Progress =>
-        _disks.All.Sum(static disk => disk.LeavingBytes) is > 0 and var bytes ? $"{RoundText.Size(bytes)} to move" : null;
+        _disks.All.Sum(static disk => disk.LeavingBytes) is > 0 and var bytes ? $"{HumanText.Size(bytes)} to move" : null;
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {

@@ -136,7 +136,7 @@ internal sealed class ProcessProblems(
     {
         ulong used = machine.UsedCapacity - machine.CountReusableBytes(parts.S3?.Setup.Key.Account.Address);
         return used >= NearlySold * machine.TotalCapacity
-            ? $"{RoundText.Size(used)} of the capacity of {RoundText.Size(machine.TotalCapacity)} is in use. {machine.AdviseOnCapacity()}"
+            ? $"{HumanText.Size(used)} of the capacity of {HumanText.Size(machine.TotalCapacity)} is in use. {machine.AdviseOnCapacity()}"
             : null;
     }
 }

@@ -74,7 +74,7 @@ internal sealed class DiskOutlook(DiskUser[] users, ProcessDisks? listed, Ledger
             0 when first.Listed is not null => $"The space on {first.Name}",
             0 => $"The {first.Name} disk",
             1 => $"The disk of {first.Name}",
-            int nodes => $"The disk of {first.Name} and {RoundText.Count(nodes - 1, "other node")}",
+            int nodes => $"The disk of {first.Name} and {HumanText.Count(nodes - 1, "other node")}",
         };
         OutlookEntry entry = new(OutlookKind.Disk, first.Name, title, "Its free space cannot be read.");
         if (first.Listed is null && !new DriveInfo(first.Folder).IsReady)
@@ -82,7 +82,7 @@ internal sealed class DiskOutlook(DiskUser[] users, ProcessDisks? listed, Ledger
 
         // A listed disk is measured by its own check, so that the outlook does not wait for it if it hangs.
         DiskSpace space = first.Listed?.Space ?? DiskSpace.Of(first.Folder);
-        string state = $"{RoundText.Size(space.Free)} of {RoundText.Size(space.Total)} free.";
+        string state = $"{HumanText.Size(space.Free)} of {HumanText.Size(space.Total)} free.";
         if (sharing.All(static user => user.Listed is { IsRelieved: true }))
             return entry with { State = $"{state} New blobs go to other disks." };
         return entry with

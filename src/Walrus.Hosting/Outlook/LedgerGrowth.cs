@@ -34,7 +34,7 @@ internal sealed record LedgerGrowth(double RenewalsPerDay, DateTimeOffset Now)
             return disk;
         return disk with
         {
-            State = $"{disk.State} Renewing all blobs adds {RoundText.Size(perDay * 365)} a year to the ledger's history.",
+            State = $"{disk.State} Renewing all blobs adds {HumanText.Size(perDay * 365)} a year to the ledger's history.",
             RunsOut = Forecast.RunsOut(free, perDay, Now),
         };
     }

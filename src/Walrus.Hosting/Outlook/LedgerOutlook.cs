@@ -31,9 +31,9 @@ internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity ident
         ulong total = machine.CapacityForSale;
         ulong free = total - Math.Min(total, machine.UsedCapacity);
         ulong reusable = identity.Accounts.TryGetValue("s3", out Address s3) ? machine.CountReusableBytes(s3) : 0;
-        string state = $"{RoundText.Size(free)} of {RoundText.Size(total)} unsold.";
+        string state = $"{HumanText.Size(free)} of {HumanText.Size(total)} unsold.";
         if (reusable > 0)
-            state += $" S3 can reuse another {RoundText.Size(reusable)}.";
+            state += $" S3 can reuse another {HumanText.Size(reusable)}.";
         return new(OutlookKind.Capacity, "network", "The network's capacity", state)
         {
             Left = free + reusable,
@@ -68,7 +68,7 @@ internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity ident
     {
         ulong balance = machine.FindAccount(account)?.Balance ?? 0;
         bool isEmpty = balance < (UInt128)machine.Prices.Storage + machine.Prices.Write;
-        return new(OutlookKind.Account, "gateway", "The gateway's account", $"{RoundText.Wal(balance)} left.")
+        return new(OutlookKind.Account, "gateway", "The gateway's account", $"{HumanText.RoundWal(balance)} left.")
         {
             Left = balance,
             Account = account,

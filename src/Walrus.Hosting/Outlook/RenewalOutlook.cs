@@ -20,7 +20,7 @@ internal sealed class RenewalOutlook(RenewalService renewals, LedgerReplica repl
         if (backlog.EarliestEnd is not { } end)
             return entry;
 
-        string due = $"{RoundText.Count(backlog.Due, "blob")} due; the first expires at epoch {end}.";
+        string due = $"{HumanText.Count(backlog.Due, "blob")} due; the first expires at epoch {end}.";
         if (backlog.KeepsUp)
             return entry with { State = $"{due} Renewals {(backlog.WaitsForPrice ? "wait for a lower price" : "keep up")}." };
         return entry with

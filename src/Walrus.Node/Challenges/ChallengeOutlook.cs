@@ -33,7 +33,7 @@ internal sealed class ChallengeOutlook(LocalNodes nodes, ChallengeMembers member
         double share = timing.Needed / timing.Allowed;
         string state = string.Create(
             CultureInfo.InvariantCulture,
-            $"{RoundText.Count(timing.Blobs, "blob")} took {timing.Needed.TotalSeconds:0.#} s "
+            $"{HumanText.Count(timing.Blobs, "blob")} took {timing.Needed.TotalSeconds:0.#} s "
             + $"of the {timing.Allowed.TotalSeconds:0.#} s allowed.");
         if (timing.IsCutShort)
             state += " The epoch is too short for a full sample.";

@@ -27,8 +27,8 @@ internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, Ledge
         if (lacking is not [var first, .. var others])
             return null;
         NodeRepair repair = healers.For(first).Repair;
-        string names = others is [] ? first.Name : $"{first.Name} and {RoundText.Count(others.Length, "other node")}";
-        string lost = RoundText.Count(repair.Cursor.Left, "blob");
+        string names = others is [] ? first.Name : $"{first.Name} and {HumanText.Count(others.Length, "other node")}";
+        string lost = HumanText.Count(repair.Cursor.Left, "blob");
         string ledger = repair.Restored.Value == 0 ? "ledger" : "restored ledger";
         string state = $"The {ledger} lists {lost} that too many nodes lack, such as {repair.NextBlob}.";
         return new OutlookEntry(OutlookKind.Repair, first.Name, $"The repair of {names}", state)
@@ -48,8 +48,10 @@ internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, Ledge
         if (!cursor.CanProgress || node.Store is MultiDiskStore { Disks.InService: [] })
             return null;
         long percent = 100 * cursor.Done / (cursor.Done + cursor.Left);
-        string time = timeLeft is { } left ? $"about {RoundText.Duration((long)left.TotalSeconds + 1)} left" : "the time left is unknown";
-        string state = $"{percent}% done, {RoundText.Count(cursor.Left, "blob")} to go; {time}.";
+        string time = timeLeft is { } left
+            ? $"about {HumanText.RoundDuration((long)left.TotalSeconds + 1)} left"
+            : "the time left is unknown";
+        string state = $"{percent}% done, {HumanText.Count(cursor.Left, "blob")} to go; {time}.";
         OutlookEntry entry = new(OutlookKind.Repair, node.Name, $"The repair of {node.Name}", state);
         if (repair.IsStalled)
         {
@@ -98,7 +100,7 @@ internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, Ledge
         if (shards == 0)
             return null;
         double bytes = (double)node.Store.GetStatistics().LiveBytes * shards / (shards + plan.Owned.Count);
-        string state = $"It keeps {RoundText.Count(shards, "shard")}, about {RoundText.Size(bytes)}, until the new owners have them.";
+        string state = $"It keeps {HumanText.Count(shards, "shard")}, about {HumanText.Size(bytes)}, until the new owners have them.";
         if (healers.For(node).Handover.Obstacle is { } obstacle)
             state = $"{state} {obstacle}";
         return new OutlookEntry(OutlookKind.Handover, node.Name, $"The former shards of {node.Name}", state);

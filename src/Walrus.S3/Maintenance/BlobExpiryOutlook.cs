@@ -47,7 +47,7 @@ internal sealed class BlobExpiryOutlook(LedgerReplica replica, HealthRegistry he
         if (found.MostUrgent is not { } urgent)
             return null;
 
-        string expired = found.Expired > 0 ? $" {RoundText.Count(found.Expired, "blob")} expired." : "";
+        string expired = found.Expired > 0 ? $" {HumanText.Count(found.Expired, "blob")} expired." : "";
         string next = found.FirstEnd is { } end ? $" {DescribeEnd(end)}" : "";
         OutlookEntry entry = Blank with { State = situation + expired + next };
         if (!survey.IsNeglected)

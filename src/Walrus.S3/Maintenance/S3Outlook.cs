@@ -20,7 +20,8 @@ internal sealed class S3Outlook(BlobAccount account, AccountRefill refill) : IOu
         ulong balance = account.Balance;
         double perDay = account.CostPerEpoch(usage.Units) / account.EpochDuration.TotalDays;
         bool isRefilled = account.SponsorBalance > 0 || refill.RunsOut(balance: 0, frostPerDay: 1) is null;
-        string state = $"{RoundText.Wal(balance)} left. Its objects cost {RoundText.Wal(perDay)} a day. {refill.Obstacle}".TrimEnd();
+        string cost = $"Its objects cost {HumanText.RoundWal(perDay)} a day.";
+        string state = $"{HumanText.RoundWal(balance)} left. {cost} {refill.Obstacle}".TrimEnd();
         return new OutlookEntry(OutlookKind.Account, "s3", "S3's account", state)
         {
             RunsOut = refill.RunsOut(balance + account.SponsorBalance, perDay),

@@ -139,7 +139,7 @@ public sealed class BucketTests(Browser browser, Network network) : BucketWindow
         // Simulate an upload that stalls.
         await Page.RouteAsync(static url => url.Contains("stalled.jpg", StringComparison.Ordinal), static _ => { });
         await ChooseAsync("stalled.jpg", photo);
-        await ExpectTextAsync("stalled.jpg: 0 B of 292 KiB sent");
+        await ExpectTextAsync("stalled.jpg: 0 B of 293 KiB sent");
         await Button("Stop").ClickAsync();
         await ExpectTextAsync("stalled.jpg: Stopped.");
         await Page.UnrouteAllAsync(new() { Behavior = UnrouteBehavior.IgnoreErrors });

@@ -30,7 +30,7 @@ internal static class CapacityAdvice
         if (CapacityRules.FindPendingRise(machine.State) is not { } rise)
             return "Restart with a larger --capacity if the disks have room, or add a node with `walrus node add`.";
         string when = string.Create(CultureInfo.InvariantCulture, $"{machine.StartOf(rise.From.Value):yyyy-MM-dd HH:mm} UTC");
-        string pending = $"The capacity rises to {RoundText.Size(rise.Bytes)} in epoch {rise.From}, at about {when}.";
+        string pending = $"The capacity rises to {HumanText.Size(rise.Bytes)} in epoch {rise.From}, at about {when}.";
         return machine.HasAdopted(Feature.ImmediateCapacity)
             ? pending
             : $"{pending} Run `walrus node adopt-rules` to make later rises immediate.";

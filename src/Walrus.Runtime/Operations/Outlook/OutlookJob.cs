@@ -95,8 +95,8 @@ internal sealed class OutlookJob(
 
     private static string DescribeRate(OutlookKind kind, double perDay) => kind switch
     {
-        OutlookKind.Disk or OutlookKind.Capacity => $" Usage grows by {RoundText.Size(perDay)} a day.",
-        OutlookKind.Account => $" It spends {RoundText.Wal(perDay)} a day.",
+        OutlookKind.Disk or OutlookKind.Capacity => $" Usage grows by {HumanText.Size(perDay)} a day.",
+        OutlookKind.Account => $" It spends {HumanText.RoundWal(perDay)} a day.",
         _ => "",
     };
 }

@@ -10,7 +10,7 @@ namespace Walrus.S3.Maintenance.Moving;
 /// are a range of one index.
 /// </summary>
 internal sealed class BucketConverter(
-    CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, ExtentMover mover, CompactStores compact, ISpaceReclaimer reclaimer)
+    CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, ExtentMover mover, CompactStores compact, MoveWriter writer)
 {
     private const int MaxBlobs = 64;
 
@@ -64,7 +64,7 @@ internal sealed class BucketConverter(
             if (account.HasSpaceFor(room))
                 return room;
         }
-        while (await reclaimer.ReclaimAsync(forSnapshot: false, cancellationToken));
+        while (await writer.ReclaimAsync(cancellationToken));
 
         // A conversion that frees space may borrow the uploads' share.
         bool hasHolds = await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync) is not [];
@@ -73,6 +73,6 @@ internal sealed class BucketConverter(
         string remedy = hasHolds ? "Release the hold of a backup, which keeps the old blobs, or add" : "Delete objects, or add";
         return account.HasSpaceFor(room)
             ? room
-            : throw S3Exception.QuotaExceeded($"The conversion waits for {RoundText.Size(room)} of free capacity. {remedy} capacity.");
+            : throw S3Exception.QuotaExceeded($"The conversion waits for {HumanText.Size(room)} of free capacity. {remedy} capacity.");
     }
 }

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
-using Walrus.Cli.Output;
 using Walrus.Cli.Tests.Support;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
 
