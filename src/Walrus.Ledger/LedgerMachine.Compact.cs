@@ -23,9 +23,6 @@ public sealed partial class LedgerMachine
     /// <summary>Like <see cref="CertifiedBlobs(ulong, int)"/>, but visits only compact blobs.</summary>
     internal IReadOnlyList<CertifiedBlob> CompactBlobs(ulong position, int limit) => ListBlobs(_indexes.Compact.From(position), limit);
 
-    /// <summary>Like <see cref="NewestBlobs(ulong, int)"/>, but visits only compact blobs.</summary>
-    internal IReadOnlyList<CertifiedBlob> NewestCompactBlobs(ulong before, int limit) => ListBlobs(_indexes.Compact.Before(before), limit);
-
     /// <summary>Explains when or how the network will allow compact blobs. Returns null if it allows them now.</summary>
     internal string? ExplainNoCompactBlobs()
     {

@@ -12,23 +12,6 @@ namespace Walrus.Core.Compact;
 /// </summary>
 internal static class CompactRepair
 {
-    /// <summary>Returns the columns of the wanted pairs, in the same order. They match their roots.</summary>
-    /// <exception cref="NotEnoughSliversException">There are fewer than k distinct columns.</exception>
-    /// <exception cref="InconsistentBlobException">Encoding the blob again gives another id.</exception>
-    public static Sliver[] Rebuild(
-        VerifiedBlobMetadata metadata, IEnumerable<Sliver> columns, IReadOnlyList<SliverPairIndex> wanted, EncodingOptions? options = null)
-    {
-        MemorySliverSink sink = new(metadata.Parameters, metadata.UnencodedLength, EncodingType.Compact, wanted);
-        return TryRebuild(metadata, columns, wanted, sink, options)
-            ? [.. wanted.Select(pair => sink[pair, CompactGeometry.ColumnAxis])]
-            : throw new InconsistentBlobException(metadata.BlobId);
-    }
-
-    /// <summary>Returns whether encoding the blob again gives the same id. Every choice of k columns gives the same answer.</summary>
-    /// <exception cref="NotEnoughSliversException">There are fewer than k distinct columns.</exception>
-    public static bool IsConsistent(VerifiedBlobMetadata metadata, IEnumerable<Sliver> columns, EncodingOptions? options = null) =>
-        TryRebuild(metadata, columns, wanted: [], sink: null, options);
-
     /// <summary>Writes the wanted columns to a sink. If the blob is inconsistent, returns false, and they must not be used.</summary>
     /// <exception cref="NotEnoughSliversException">There are fewer than k distinct columns.</exception>
     public static bool TryRebuild(

@@ -7,9 +7,6 @@ namespace Walrus.Gateway.Publishing;
 /// <summary>Either the outcome of a compact store, or the reason why the blob cannot be stored as a compact blob now.</summary>
 internal sealed record CompactAttempt(PublishOutcome? Outcome, string? Obstacle);
 
-/// <summary>The outcome of a store that prefers the compact encoding. It has a cause if the blob was stored as a full blob.</summary>
-internal sealed record FallbackOutcome(PublishOutcome Outcome, string? FallbackCause);
-
 // These stores are for callers that can use either encoding, and would rather give up on a compact blob than wait for a node.
 internal sealed partial class Publisher
 {
@@ -38,14 +35,5 @@ internal sealed partial class Publisher
         {
             return new CompactAttempt(null, absent.Message);
         }
-    }
-
-    /// <summary>Stores a deletable compact blob if every node is available, and a full blob otherwise.</summary>
-    public async Task<FallbackOutcome> StoreCompactOrFullAsync(
-        IBlobSource source, StoreRequest request, Arrival arrival, CancellationToken cancellationToken)
-    {
-        CompactAttempt attempt = await TryStoreCompactAsync(source, request, arrival, cancellationToken);
-        StoreRequest full = request with { Encoding = EncodingType.RS2 };
-        return new FallbackOutcome(attempt.Outcome ?? await StoreAsync(source, full, arrival, cancellationToken), attempt.Obstacle);
     }
 }

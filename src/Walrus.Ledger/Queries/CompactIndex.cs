@@ -25,10 +25,6 @@ internal sealed class CompactIndex
     /// <summary>Enumerates the blobs in certification order, starting at the event <paramref name="position"/>.</summary>
     public IEnumerable<CertifiedBlob> From(ulong position) => _byPosition.From((position, default)).Select(ToBlob);
 
-    /// <summary>Enumerates the blobs that were certified by an event before <paramref name="position"/>, newest first.</summary>
-    public IEnumerable<CertifiedBlob> Before(ulong position) =>
-        _byPosition.Between(default, (position, default), descending: true).Select(ToBlob);
-
     public void Add(NetworkRules rules, BlobId blob, ulong position, ulong size)
     {
         _byPosition.Replace(null, (position, blob));

@@ -24,7 +24,7 @@ public sealed class CompactCodecTests
 
         columns[0] = columns[1];
         Assert.Throws<NotEnoughSliversException>(() => decoder.Decode(columns, ConsistencyCheck.Default));
-        Assert.Throws<NotEnoughSliversException>(() => CompactRepair.IsConsistent(blob.Metadata, columns));
+        Assert.Throws<NotEnoughSliversException>(() => IsConsistent(blob.Metadata, columns));
     });
 
     [Fact]
@@ -58,12 +58,14 @@ public sealed class CompactCodecTests
     {
         SliverPairIndex[] pairs = [.. blob.Choose(random).Take(3).Select(static column => new SliverPairIndex(column.Index.Value))];
         MemorySliverSink sink = new(blob.Metadata.Parameters, blob.Bytes.Length, EncodingType.Compact, pairs);
+        MemorySliverSink rebuilt = new(blob.Metadata.Parameters, blob.Bytes.Length, EncodingType.Compact, pairs);
 
         CompactBlob.EncoderFor(blob.Columns.Length).EncodeSlivers(new MemoryBlobSource(blob.Bytes), pairs, sink, Threads);
-        Sliver[] rebuilt = CompactRepair.Rebuild(blob.Metadata, blob.Choose(random), pairs, Threads);
+        Assert.True(CompactRepair.TryRebuild(blob.Metadata, blob.Choose(random), pairs, rebuilt, Threads));
 
-        foreach ((SliverPairIndex pair, Sliver column) in pairs.Zip(rebuilt))
+        foreach (SliverPairIndex pair in pairs)
         {
+            Sliver column = rebuilt[pair, Axis.Primary];
             Assert.Equal(blob.Columns[pair.Value].ToBytes(), column.ToBytes());
             Assert.Equal(column.Data.Span, sink[pair, Axis.Primary].Data.Span);
         }
@@ -77,8 +79,7 @@ public sealed class CompactCodecTests
         BlobDecoder decoder = new(blob.Metadata);
 
         Assert.All(SliverVerifier.Check(columns, blob.Metadata), static fault => Assert.Equal(SliverFault.None, fault));
-        Assert.False(CompactRepair.IsConsistent(blob.Metadata, columns));
-        Assert.Throws<InconsistentBlobException>(() => CompactRepair.Rebuild(blob.Metadata, columns, [default]));
+        Assert.False(IsConsistent(blob.Metadata, columns));
         Assert.Throws<InconsistentBlobException>(() => decoder.Decode(columns, ConsistencyCheck.Strict));
         if (columns.Except(honest.Columns).Any())
             Assert.Throws<InconsistentBlobException>(() => decoder.Decode(columns, ConsistencyCheck.Skip));
@@ -94,9 +95,9 @@ public sealed class CompactCodecTests
         CompactBlob wrongRow = blob.With(new(21_000, honest.ColumnRoots, honest.RowHashes.SetItem(1, default)));
         CompactBlob wrongPadding = blob.With(new(20_990, honest.ColumnRoots, honest.RowHashes));
 
-        Assert.True(CompactRepair.IsConsistent(blob.Metadata, blob.Columns));
-        Assert.False(CompactRepair.IsConsistent(wrongRow.Metadata, blob.Columns));
-        Assert.False(CompactRepair.IsConsistent(wrongPadding.Metadata, blob.Columns));
+        Assert.True(IsConsistent(blob.Metadata, blob.Columns));
+        Assert.False(IsConsistent(wrongRow.Metadata, blob.Columns));
+        Assert.False(IsConsistent(wrongPadding.Metadata, blob.Columns));
     }
 
     [Fact]
@@ -148,6 +149,9 @@ public sealed class CompactCodecTests
         Assert.All(SliverVerifier.Check(blob.Columns, blob.Metadata), static fault => Assert.Equal(SliverFault.None, fault));
         Assert.Equal(blob.Bytes, new BlobDecoder(blob.Metadata).Decode(blob.Columns[100..], ConsistencyCheck.Strict, Threads));
     }
+
+    private static bool IsConsistent(VerifiedBlobMetadata metadata, Sliver[] columns) =>
+        CompactRepair.TryRebuild(metadata, columns, wanted: [], sink: null);
 
     private static void ForAllBlobs(Action<CompactBlob, Random> assert) =>
         Gen.Select(Gen.OneOf(Gen.Int[4, 12], Gen.Int[4, 1000]), Gen.OneOf(Gen.Int[0, 3000], Gen.Int[0, 800_000]), Gen.Int).ForAll(

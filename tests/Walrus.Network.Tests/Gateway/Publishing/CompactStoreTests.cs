@@ -58,7 +58,7 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         byte[] bytes = GatewayFixture.Bytes(2, 300_000);
         TestPublisher gateway = new(Network, options: new BlobUploaderOptions { OnePassBytes = 0, BatchBytes = 150_000 });
 
-        Assert.Null((await StoreOrFallBackAsync(gateway, bytes)).FallbackCause);
+        Assert.Null((await TryStoreAsync(gateway, bytes)).Obstacle);
 
         await AssertStoredAsync(bytes);
     }
@@ -82,18 +82,18 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         TestPublisher gateway = new(Network);
         byte[] bytes = GatewayFixture.Bytes(4, 21_000);
 
-        FallbackOutcome[] stores = await WithoutAsync<FallbackOutcome[]>(
-            [Network.Nodes[4]], async () => [await StoreOrFallBackAsync(gateway, bytes), await StoreOrFallBackAsync(gateway, [4])]);
+        CompactAttempt[] stores = await WithoutAsync<CompactAttempt[]>(
+            [Network.Nodes[4]], async () => [await TryStoreAsync(gateway, bytes), await TryStoreAsync(gateway, [4])]);
 
-        Assert.All(stores, store => Assert.Contains(Network.Nodes[4].Name, store.FallbackCause, StringComparison.Ordinal));
-        Assert.Equal(bytes, await Network.Client.ReadAsync(stores[0].Outcome.BlobId));
-        Assert.Equal(3, gateway.Registrations);
+        Assert.All(stores, store => Assert.Contains(Network.Nodes[4].Name, store.Obstacle, StringComparison.Ordinal));
+        Assert.All(stores, static store => Assert.Null(store.Outcome));
+        Assert.Equal(1, gateway.Registrations);
         ulong released = (ulong)Parameters.EncodedLength(bytes.Length, EncodingType.Compact);
         Address payer = gateway.Account.Address;
         Assert.True(Network.Ledger.Read(machine => machine.OwnedReservations(payer).Any(space => space.Size == released)));
 
         await Until("the node is known to be back", async () => await gateway.Publisher.FindCompactObstacleAsync(Test) is null);
-        Assert.Null((await StoreOrFallBackAsync(gateway, [5])).FallbackCause);
+        Assert.Null((await TryStoreAsync(gateway, [5])).Obstacle);
     }
 
     [Fact]
@@ -104,9 +104,9 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         TestPublisher gateway = new(
             Network, request => frozen.Url.IsBaseOf(request.RequestUri!) ? thaw.Task : Task.FromResult<HttpResponseMessage?>(null));
 
-        FallbackOutcome store = await StoreOrFallBackAsync(gateway, [6]);
+        CompactAttempt store = await TryStoreAsync(gateway, [6]);
 
-        Assert.Contains($"{frozen.Name} (no progress for 2 s)", store.FallbackCause, StringComparison.Ordinal);
+        Assert.Contains($"{frozen.Name} (no progress for 2 s)", store.Obstacle, StringComparison.Ordinal);
         Assert.NotNull(await gateway.Publisher.FindCompactObstacleAsync(Test));
         thaw.SetResult(null);
         await Until("the node is known to be back", async () => await gateway.Publisher.FindCompactObstacleAsync(Test) is null);
@@ -124,9 +124,10 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
             return request.RequestUri!.AbsolutePath.Contains($"{compact}", StringComparison.Ordinal) ? WatchedConnector.Unwritable() : null;
         });
 
-        FallbackOutcome store = await StoreOrFallBackAsync(gateway, [14]);
+        CompactAttempt store = await TryStoreAsync(gateway, [14]);
 
-        Assert.Equal([14], await Network.Client.ReadAsync(store.Outcome.BlobId));
+        Assert.Null(store.Outcome);
+        Assert.NotNull(store.Obstacle);
     }
 
     [Fact]
@@ -135,7 +136,7 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         TestPublisher gateway = new(Network);
         ObjectId other = await RegisterAsync(Encoder.ComputeMetadata(new MemoryBlobSource(new byte[] { 7 })));
 
-        FallbackOutcome store = await StoreOrFallBackAsync(gateway, [7]);
+        CompactAttempt store = await TryStoreAsync(gateway, [7]);
 
         Assert.NotEqual(other, Assert.IsType<PublishOutcome.NewlyCreated>(store.Outcome).Blob.Id);
     }
@@ -203,7 +204,7 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
 
         Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
         Assert.Contains("adopt-rules", await response.Content.ReadAsStringAsync(Test), StringComparison.Ordinal);
-        Assert.Contains("adopt-rules", (await StoreOrFallBackAsync(new TestPublisher(old), [1])).FallbackCause, StringComparison.Ordinal);
+        Assert.Contains("adopt-rules", (await TryStoreAsync(new TestPublisher(old), [1])).Obstacle, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -246,8 +247,8 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         Assert.Equal(until, status.Kept!.EndEpoch);
     }
 
-    private static Task<FallbackOutcome> StoreOrFallBackAsync(TestPublisher gateway, byte[] bytes) =>
-        gateway.Publisher.StoreCompactOrFullAsync(new MemoryBlobSource(bytes), Request, gateway.Publisher.Now(), Test);
+    private static Task<CompactAttempt> TryStoreAsync(TestPublisher gateway, byte[] bytes) =>
+        gateway.Publisher.TryStoreCompactAsync(new MemoryBlobSource(bytes), Request, gateway.Publisher.Now(), Test);
 
     private static async Task<T> WithoutAsync<T>(WalrusTestNode[] nodes, Func<Task<T>> action)
     {
