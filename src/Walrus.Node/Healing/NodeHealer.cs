@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Time;
+using Walrus.Ledger.Queries;
 using Walrus.Node.Healing;
 
 namespace Walrus.Grains.Nodes;
@@ -53,7 +53,6 @@ public sealed partial class NodeHealer(
     // Maps each blob to the timestamp at which it is due.
     private readonly Dictionary<BlobId, long> _backlog = [];
     private TaskCompletionSource _added = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private NodeRepair? _repair;
     private bool _running;
 
     /// <summary>
@@ -74,8 +73,7 @@ public sealed partial class NodeHealer(
 
     internal long Healed => rebuilder.CountHealed(node);
 
-    internal NodeRepair Repair =>
-        LazyInitializer.EnsureInitialized(ref _repair, () => new(node, this, rebuilder, replica, grains, clock.Underlying, logger));
+    internal NodeRepair Repair { get; } = new(node, rebuilder, replica, grains, clock.Underlying, logger);
 
     /// <summary>Queues a newly certified blob for healing after the grace period.</summary>
     public void AddFresh(BlobId blob) => Add(blob, GracePeriod);
@@ -92,6 +90,46 @@ public sealed partial class NodeHealer(
     /// Queues a blob for immediate healing. Returns false if the queue is full, in which case a later pass heals the blob.
     /// </summary>
     internal bool TryQueue(BlobId blob) => Add(blob, TimeSpan.Zero);
+
+    /// <summary>Updates a shard's row for one blob, and queues the blob if the shard lacks it.</summary>
+    internal void Recheck(ShardIndex shard, BlobId blob)
+    {
+        ShardRow row = node.Shards.Open(shard);
+        lock (row.CheckLock)
+        {
+            // The row is updated first, because it is read when the healing ends.
+            bool lacks = Lacks(shard, blob);
+            if (lacks)
+                row.AddMissing(blob);
+            if (!lacks || !TryQueue(blob))
+                row.RemoveMissing(blob);
+        }
+    }
+
+    /// <summary>Processes the blobs that were certified since the last call. Only the node's follower calls this.</summary>
+    internal async Task FollowAsync()
+    {
+        if (node.Stopped)
+            return;
+        await Repair.EndAbsenceAsync();
+        foreach (CertifiedBlob blob in replica.ListCertified(Repair.Cursor.Followed, ulong.MaxValue))
+        {
+            // A quorum certifies a blob while the other nodes are still receiving it. The queue checks later that it has arrived.
+            if (!node.Store.HoldsAll(replica, blob.BlobId, Repair.Cursor.Shards))
+                AddByAge(blob.BlobId);
+            Repair.MovePast(blob);
+        }
+
+        Repair.RecordCaughtUp();
+    }
+
+    /// <summary>Serializes the repair's cursor and the queue. Flush the store after this call, and only then persist the result.</summary>
+    internal byte[]? Save()
+    {
+        // Read the cursor first, because it moves past a blob only after that blob has been queued.
+        RepairCursor cursor = Repair.Cursor;
+        return Repair.IsKnown ? ListQueued().Aggregate(cursor, static (saved, blob) => saved.Postpone(blob)).ToBytes() : null;
+    }
 
     /// <summary>Records that a user has uploaded a blob in full, which ends its grace period.</summary>
     internal void RecordHeld(BlobId blob)
@@ -233,10 +271,7 @@ public sealed partial class NodeHealer(
     {
         try
         {
-            if (replica.Read(machine => machine.IsCertified(blob)))
-                await HealAsync(blob);
-            else
-                await ForgetAsync(blob);
+            await HealAsync(blob);
             return Attempt.Healed;
         }
         catch (Exception failure)
@@ -250,29 +285,24 @@ public sealed partial class NodeHealer(
     {
         try
         {
-            await rebuilder.RebuildAsync(node, blob);
+            if (IsCertified(blob))
+                await rebuilder.RebuildAsync(node, blob);
         }
         finally
         {
-            // Notify a shard's grain only if the shard table and the store disagree about this blob.
+            // Update a shard's row only if the row and the store disagree about this blob.
             ShardIndex[] listed = node.Shards.Lacking(blob);
-            ShardIndex[] lacking = replica.Read(machine => machine.IsCertified(blob))
-                ? node.Store.ListIncompleteShards(replica, blob, committees.ShardsOf(node.Name))
-                : [];
-            foreach (ShardIndex shard in listed.Except(lacking))
-                await Shard(shard).MarkHeldAsync(blob);
-            foreach (ShardIndex shard in lacking.Except(listed))
-                await Shard(shard).MarkMissingAsync(blob);
+            ShardIndex[] lacking = IsCertified(blob) ? node.Store.ListIncompleteShards(replica, blob, committees.ShardsOf(node.Name)) : [];
+            foreach (ShardIndex shard in listed.Except(lacking).Concat(lacking.Except(listed)))
+                Recheck(shard, blob);
         }
     }
 
-    private async Task ForgetAsync(BlobId blob)
-    {
-        foreach (ShardIndex shard in committees.ShardsOf(node.Name).Union(node.Shards.Lacking(blob)))
-            await Shard(shard).ForgetAsync(blob);
-    }
+    private bool Lacks(ShardIndex shard, BlobId blob) => committees.Current.HolderOf(shard).Name == node.Name
+        && node.Store.ListIncompleteShards(replica, blob, [shard]).Length > 0
+        && IsCertified(blob);
 
-    private ISliverGrain Shard(ShardIndex shard) => grains.GetGrain<ISliverGrain>(SliverGrainKey.Of(node.Name, shard));
+    private bool IsCertified(BlobId blob) => replica.Read(machine => machine.IsCertified(blob));
 
     private enum Attempt
     {

@@ -12,13 +12,11 @@ using Walrus.Node.Lifecycle;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Maintains a node's <see cref="RepairCursor"/>. It checks blobs as they are certified, and runs background passes over the ranges that
-/// may be incomplete after a disk loss, downtime or a new shard assignment. It is thread-safe, but only the node's follower calls
-/// <see cref="Enter"/>, <see cref="StartOver"/> and <see cref="FollowAsync"/>.
+/// Maintains a node's <see cref="RepairCursor"/>. It runs background passes over the ranges that may be incomplete after a disk loss,
+/// downtime or a new shard assignment. It is thread-safe, but only the node's follower enters an epoch, starts over or moves past a blob.
 /// </summary>
 internal sealed partial class NodeRepair(
-    LocalNode node, NodeHealer healer, BlobRebuilder rebuilder, LedgerReplica replica, IGrainFactory grains, TimeProvider time,
-    ILogger logger)
+    LocalNode node, BlobRebuilder rebuilder, LedgerReplica replica, IGrainFactory grains, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan WakeInterval = TimeSpan.FromSeconds(1), StallTime = TimeSpan.FromMinutes(15);
 
@@ -36,6 +34,9 @@ internal sealed partial class NodeRepair(
     private (long Timestamp, long Done) _measuredFrom;
 
     public RepairCursor Cursor => _cursor;
+
+    /// <summary>Whether the cursor was resumed or has entered an epoch.</summary>
+    public bool IsKnown => _isKnown;
 
     /// <summary>Completes when the node must check more blobs than it knew of when the current pass began.</summary>
     public Task NewWork => Volatile.Read(ref _newWork).Task;
@@ -83,22 +84,12 @@ internal sealed partial class NodeRepair(
         }
     }
 
-    /// <summary>
-    /// Resumes from the result of <see cref="Save"/>. Without saved state, every blob is checked when the next epoch is entered.
-    /// </summary>
+    /// <summary>Resumes from a saved cursor. Without one, every blob is checked when the next epoch is entered.</summary>
     public void Resume(byte[]? saved)
     {
         RepairCursor? cursor = RepairCursor.FromBytes(saved);
         Replace(_ => cursor ?? new RepairCursor());
         (_isKnown, _wasAbsent) = (cursor is not null, true);
-    }
-
-    /// <summary>Serializes the cursor and the healer's queue. Flush the store after this call, and only then persist the result.</summary>
-    public byte[]? Save()
-    {
-        // Read the cursor first, because it moves past a blob only after that blob has been queued.
-        RepairCursor cursor = _cursor;
-        return _isKnown ? healer.ListQueued().Aggregate(cursor, static (saved, blob) => saved.Postpone(blob)).ToBytes() : null;
     }
 
     /// <summary>Applies the node's shard assignment for an epoch.</summary>
@@ -156,21 +147,16 @@ internal sealed partial class NodeRepair(
         EnsureRunning();
     }
 
-    /// <summary>Processes the blobs that were certified since the last call.</summary>
-    public async Task FollowAsync()
-    {
-        if (node.Stopped)
-            return;
-        if (Interlocked.Exchange(ref _wasAbsent, false))
-            await Task.Run(() => CoverAbsence(owes: false));
-        foreach (CertifiedBlob blob in replica.ListCertified(_cursor.Followed, ulong.MaxValue))
-        {
-            // A quorum certifies a blob while the other nodes are still receiving it. The healer checks later that it has arrived.
-            if (!node.Store.HoldsAll(replica, blob.BlobId, _cursor.Shards))
-                healer.AddByAge(blob.BlobId);
-            Update(cursor => cursor with { Followed = blob.Position + 1 });
-        }
+    /// <summary>If the node was absent, leaves the blobs that were certified in the meantime to a pass.</summary>
+    public Task EndAbsenceAsync() =>
+        Interlocked.Exchange(ref _wasAbsent, false) ? Task.Run(() => CoverAbsence(owes: false)) : Task.CompletedTask;
 
+    /// <summary>Moves the cursor past a new blob that the node holds or has queued.</summary>
+    public void MovePast(CertifiedBlob blob) => Update(cursor => cursor with { Followed = blob.Position + 1 });
+
+    /// <summary>Records that the node has seen every certified blob, and starts any pass that is waiting.</summary>
+    public void RecordCaughtUp()
+    {
         _hasFollowed = true;
         EnsureRunning();
     }

@@ -3,7 +3,6 @@ using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
 using Walrus.Node.Expiry;
-using Walrus.Node.Healing;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Lifecycle;
@@ -14,7 +13,7 @@ namespace Walrus.Node.Lifecycle;
 /// roll them back.
 /// </summary>
 internal sealed class NodeCursors(
-    LocalNode node, IPersistentState<NodeMemory> memory, NodeRepair repair, NodeMaintenance maintenance,
+    LocalNode node, IPersistentState<NodeMemory> memory, NodeHealer healer, NodeMaintenance maintenance,
     LedgerReplica replica, NetworkClock clock)
 {
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
@@ -34,7 +33,7 @@ internal sealed class NodeCursors(
 
     // A disk that has failed cannot be flushed.
     private bool HasMoved =>
-        (maintenance.Cursor != _saved.Maintenance || !repair.Save().SequenceEqual(_saved.Repair)) && node.DiskFailure is null;
+        (maintenance.Cursor != _saved.Maintenance || !healer.Save().SequenceEqual(_saved.Repair)) && node.DiskFailure is null;
 
     /// <summary>
     /// Resumes from the saved cursors. They are discarded after a ledger restore, because other blobs are then at the saved positions.
@@ -46,11 +45,11 @@ internal sealed class NodeCursors(
         {
             memory.State.Restored = replica.Read(static machine => machine.Epoch);
             memory.State.GraceEndMs = FindGraceEnd();
-            repair.Resume(saved: null);
+            healer.Repair.Resume(saved: null);
             saved = null;
         }
 
-        repair.Restored = memory.State.Restored;
+        healer.Repair.Restored = memory.State.Restored;
         Stores.Resume(saved?.Stores);
         await maintenance.ResumeAsync(saved?.Maintenance, memory.State.Restored, memory.State.GraceEndMs);
         IsResumed = true;
@@ -61,7 +60,7 @@ internal sealed class NodeCursors(
     public async Task SaveAsync(Guid? store = null)
     {
         StoreMark[] before = Stores.TakeMarks();
-        (byte[]? Repair, MaintenanceCursor Maintenance) cursors = (repair.Save(), maintenance.Cursor!);
+        (byte[]? Repair, MaintenanceCursor Maintenance) cursors = (healer.Save(), maintenance.Cursor!);
         await node.Store.FlushAsync();
         BlockHeader head = replica.Read(static machine => machine.Head.Header);
         memory.State.Cursors = new CursorRecord(head, Stores.Advance(before), cursors.Maintenance).ToBytes();

@@ -25,7 +25,7 @@ internal sealed partial class NodeFollower(
 {
     private static readonly TimeSpan ReleaseRetry = TimeSpan.FromMinutes(1);
 
-    private readonly NodeCursors _cursors = new(node, memory, healer.Repair, maintenance, replica, clock);
+    private readonly NodeCursors _cursors = new(node, memory, healer, maintenance, replica, clock);
     private readonly NodeRepair _repair = healer.Repair;
     private readonly NodeAttester _attester = new(node, replica, committees, submitters, logger);
     private readonly NodeStanding _standing = new(() => memory.State);
@@ -77,7 +77,7 @@ internal sealed partial class NodeFollower(
         await FollowRetentionAsync();
         if (_releaseAt is null && (healer.Handover.TakeNewlyConfirmed() || IsReleaseDue))
             await ReleaseOldShardsAsync();
-        await _repair.FollowAsync();
+        await healer.FollowAsync();
         if (IsHere())
             await AnnounceCompletionAsync();
         else if (MayAttestWithoutGainedShards())

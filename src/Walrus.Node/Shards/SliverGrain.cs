@@ -34,8 +34,7 @@ internal interface IOwnShard : IGrainWithStringKey
 
 /// <summary>
 /// One shard at one node. It queues damaged slivers for healing, answers storage challenges, and deletes the shard once a later owner has
-/// it. The grain is the only writer of the shard's row in the <see cref="ShardTable"/>, and persists nothing. Slivers are read and written
-/// outside its turns.
+/// it. Its state is the shard's row in the <see cref="ShardTable"/>, and is not persisted. Slivers are read and written outside its turns.
 /// </summary>
 [NodePinned, Immovable, KeepAlive]
 internal sealed class SliverGrain(
@@ -63,36 +62,14 @@ internal sealed class SliverGrain(
 
     public Task MarkMissingAsync(BlobId blob)
     {
-        // The row is updated first, because the healer reads it when it finishes.
-        if (Recheck(blob) && !healers.For(_node).TryQueue(blob))
-            _row.RemoveMissing(blob);
+        healers.For(_node).Recheck(_shard, blob);
         return Task.CompletedTask;
     }
 
-    public Task MarkHeldAsync(BlobId blob)
-    {
-        if (!Lacks(blob))
-            _row.RemoveMissing(blob);
-        return Task.CompletedTask;
-    }
+    // Calls can arrive out of order, so each one checks the store and the ledger instead of trusting the caller.
+    public Task MarkHeldAsync(BlobId blob) => MarkMissingAsync(blob);
 
-    public Task ForgetAsync(BlobId blob) => MarkHeldAsync(blob);
-
-    /// <summary>Brings the row up to date for one blob, and returns whether the shard lacks it.</summary>
-    private bool Recheck(BlobId blob)
-    {
-        bool lacks = Lacks(blob);
-        if (lacks)
-            _row.AddMissing(blob);
-        else
-            _row.RemoveMissing(blob);
-        return lacks;
-    }
-
-    // Calls can arrive out of order, so this checks the store and the ledger instead of trusting the caller.
-    private bool Lacks(BlobId blob) => IsAssigned
-        && _node.Store.ListIncompleteShards(replica, blob, [_shard]).Length > 0
-        && replica.Read(machine => machine.IsCertified(blob));
+    public Task ForgetAsync(BlobId blob) => MarkMissingAsync(blob);
 
     public async Task AnswerAsync(Epoch epoch, byte round)
     {

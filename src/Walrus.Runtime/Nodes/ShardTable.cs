@@ -8,8 +8,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// The in-memory state of one node's shards. Each shard's grain writes its own row, the node's repair writes the repair counters, and all
-/// other code only reads. A shard without a row has no work in progress, so a node can start without activating any shard grains.
+/// The in-memory state of one node's shards. Each shard's grain writes its own row, but the node's healer lists the missing blobs
+/// and repair counters. A shard without a row has no work in progress, so a node can start without activating any shard grains.
 /// </summary>
 internal sealed class ShardTable(LocalNode node)
 {
@@ -36,10 +36,10 @@ internal sealed class ShardTable(LocalNode node)
     /// <summary>Returns the shards that are known to lack a sliver of the blob.</summary>
     public ShardIndex[] Lacking(BlobId blob) => [.. _rows.Where(row => row.Value.Lacks(blob)).Select(static row => row.Key)];
 
-    /// <summary>Returns the row of a shard, or null if the shard's grain has not created one.</summary>
+    /// <summary>Returns the row of a shard, or null if it has none.</summary>
     public ShardRow? Find(ShardIndex shard) => _rows.GetValueOrDefault(shard);
 
-    /// <summary>Returns the row that the shard's grain writes to. The row outlives the grain's activation.</summary>
+    /// <summary>Returns a shard's row for writing. The row outlives the activation of the shard's grain.</summary>
     public ShardRow Open(ShardIndex shard) => _rows.GetOrAdd(shard, static _ => new ShardRow());
 }
 
@@ -72,6 +72,9 @@ internal sealed class ShardRow
     private readonly HashSet<BlobId> _missing = [];
     private readonly List<ShardResponse> _responses = [];
     private volatile ShardPhase _phase;
+
+    /// <summary>Held from checking the store for a blob until the row has the result. Readers of the row do not wait for it.</summary>
+    public Lock CheckLock { get; } = new();
 
     public ShardPhase Phase
     {

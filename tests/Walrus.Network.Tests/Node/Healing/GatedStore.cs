@@ -13,6 +13,9 @@ public class GatedStore : DispatchProxy
     /// <summary>Runs before metadata is stored separately, which is the first write of a repair.</summary>
     internal Func<BlobId, Task> Gate { get; set; } = static _ => Task.CompletedTask;
 
+    /// <summary>Runs before the slivers of a blob are listed.</summary>
+    internal Action BeforeListing { get; set; } = static () => { };
+
     internal ConcurrentQueue<(string Method, BlobId Blob)> Calls { get; } = new();
 
     internal static ISliverStore CreateStore() => Wrap(new MemorySliverStore());
@@ -33,6 +36,8 @@ public class GatedStore : DispatchProxy
             Calls.Enqueue((targetMethod!.Name, args[0] is SliverKey key ? key.Blob : (BlobId)args[0]!));
         if (targetMethod!.Name == nameof(ISliverStore.PutMetadataAsync) && args is [BlobId blob, ReadOnlyMemory<byte> bytes, _])
             return new ValueTask<bool>(PutMetadataAsync(blob, bytes));
+        if (targetMethod.Name == nameof(ISliverStore.ListSlivers) && args is [BlobId])
+            BeforeListing();
         return targetMethod.Invoke(_inner, BindingFlags.DoNotWrapExceptions, binder: null, args, culture: null);
     }
 

@@ -65,7 +65,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
         Assert.Equal(0, lookups.Min());
         Assert.Equal(started, Disk.Count(nameof(ISliverStore.PutMetadataAsync)));
         Assert.Empty(Healer.ListQueued());
-        Assert.InRange(Healer.Repair.Save()!.Length, 1, 100);
+        Assert.InRange(Healer.Save()!.Length, 1, 100);
         _open.SetResult();
         await Until("the node has healed", () => Healer.Backlog == 0);
         Assert.Equal(count * 2 * 3, Node.Store.GetStatistics().Slivers);
@@ -80,7 +80,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
         Assert.Matches(@"^60% done, 4 blobs to go; about \d+ seconds? left\.$", Assert.Single(await ReadOutlookAsync()).State);
 
         NodeRepair resumed = ActivatorUtilities.CreateInstance<NodeHealer>(Node.Services, Local).Repair;
-        resumed.Resume(Healer.Repair.Save());
+        resumed.Resume(Healer.Save());
         Assert.False(resumed.IsComplete);
         Disk.Gate = static _ => Task.CompletedTask;
         Disk.Calls.Clear();
@@ -139,7 +139,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
         {
             healer.Repair.Restored = new Epoch(1);
             healer.Repair.Recheck();
-            await healer.Repair.FollowAsync();
+            await healer.FollowAsync();
         }
 
         await Until("one entry names the loss", async () =>
@@ -189,7 +189,7 @@ public sealed class NodeRepairTests : IAsyncDisposable
         Assert.False(Healer.TryQueue(blobs[1]));
         Assert.Equal(NodeHealer.Capacity + 1, Healer.Backlog);
         IEnumerable<BlobId> saved =
-            from range in RepairCursor.FromBytes(Healer.Repair.Save())!.Later
+            from range in RepairCursor.FromBytes(Healer.Save())!.Later
             from blob in _network.Ledger.ListCertified(range.From, range.Until)
             select blob.BlobId;
         Assert.Equal(blobs.ToHashSet(), saved.ToHashSet());
