@@ -32,12 +32,11 @@ internal static class S3Services
         services.AddSingleton<LockTerms>().AddSingleton<PermanentBlobs>().AddSingleton<BlobSizes>().AddSingleton<CompactStores>();
         services.AddSingleton<Traffic>();
 
-        services.AddSingleton<MovePause>();
+        services.AddSingleton<MovePause>().AddSingleton<MoveWriter>().AddSingleton<BlobWriter, UploadWriter>();
         services.AddSingleton<ExtentMover>().AddSingleton<BucketConverter>().AddSingleton<SharingCheck>().AddSingleton<BlobMerger>();
-        services.AddSingleton<IBlobMerger>(static provider => provider.GetRequiredService<BlobMerger>());
         services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();
         services.AddSingleton<ProgressTable>().AddSingleton<AccountEvents>().AddSingleton<BlobComparison>().AddSingleton<BackupHolds>();
-        services.AddSingleton<ISpaceReclaimer, SpaceReclaimer>().AddSingleton<S3Health>();
+        services.AddSingleton<SnapshotReader>().AddSingleton<BlobDeleter>().AddSingleton<S3Health>();
         services.AddTransient<Verifier>().AddTransient<ContentAudit>().AddTransient<SliverCensus>();
         services.AddSingleton<ObjectMaintenance>().AddSingleton<RecordWriter>().AddSingleton<VersionLocker>().AddSingleton<LockedRestore>();
         services.AddSingleton<S3Outlook>().AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<S3Outlook>());
@@ -47,8 +46,7 @@ internal static class S3Services
         if (setup.Settings.Buckets.Count > 0)
             services.AddJob<DeclaredBuckets>();
 
-        services.AddSingleton<WebhookClient>().AddSingleton<WebhookDriver>();
-        services.AddHostedService(static provider => provider.GetRequiredService<WebhookDriver>());
+        services.AddSingleton<WebhookClient>().AddJob<WebhookDriver>();
         services.AddJob<WebhookMonitor>().AddJob<EventFeed>();
         services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<WebhookMonitor>());
 

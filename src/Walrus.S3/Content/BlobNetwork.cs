@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Quilts;
 using Walrus.Client.Reading;
 using Walrus.Core.Encoding;
@@ -11,36 +10,19 @@ using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Gateway.Publishing;
-using Walrus.Grains.Ledger;
-using Walrus.Ledger.Blobs;
-using Walrus.Ledger.Errors;
 using Walrus.Ledger.Objects;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
-/// <summary>Frees space when the network is full. Maintenance implements this, because it knows which blobs can be deleted.</summary>
-internal interface ISpaceReclaimer
-{
-    /// <summary>Returns false if there is nothing left to free.</summary>
-    Task<bool> ReclaimAsync(bool forSnapshot, CancellationToken cancellationToken);
-}
-
-/// <summary>Merges small blobs before uploads take the space that merging itself needs.</summary>
-internal interface IBlobMerger
-{
-    Task MergeIfSpaceIsShortAsync(long encodedBytes, BucketEncoding encoding, CancellationToken cancellationToken);
-}
-
-/// <summary>Stores and reads the blobs of S3.</summary>
-internal sealed class BlobNetwork
+/// <summary>Stores and reads the blobs of S3. Every store comes from a <see cref="BlobWriter"/>, which has admitted it.</summary>
+internal sealed class BlobNetwork(
+    S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, BlobSizes sizes, CatalogDatabase catalog, CompactStores compact,
+    BlobServices blobs)
 {
     /// <summary>How long an unreferenced blob is kept for reads and uploads that are in progress.</summary>
     public static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(30);
-
-    // Several attempts may be needed, because other uploads can take the space that was freed for this one.
-    private const int MaxAttempts = 8;
 
     private const int NameLength = 12;
 
@@ -49,85 +31,53 @@ internal sealed class BlobNetwork
 
     private const int MaxNamedFileBytes = 256 << 20;
 
-    private readonly BlobAccount _account;
-    private readonly LockTerms _terms;
-    private readonly BlobSizes _sizes;
-    private readonly CatalogDatabase _catalog;
-    private readonly CompactStores _compact;
-    private readonly Blocklist? _blocked;
-    private readonly Publisher _publisher, _serialPublisher;
-    private readonly Aggregator _aggregator;
-    private readonly Lazy<ISpaceReclaimer> _reclaimer;
-    private readonly Lazy<IBlobMerger> _merger;
-    private readonly StoreRequest _request;
-    private long _refusedBytes;
+    private readonly Blocklist? _blocked = blobs.Blocklist;
+    private readonly Aggregator _aggregator = blobs.Aggregator.WithoutSizeLimit();
+    private readonly Publisher _publisher = blobs.Publishers.For(setup.Key.Account);
+    private readonly Publisher _serialPublisher = blobs.Publishers.SerialFor(setup.Key.Account);
 
-    public BlobNetwork(
-        IServiceProvider services, S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, BlobSizes sizes,
-        CatalogDatabase catalog, CompactStores compact, BlobServices blobs)
+    public long MaxBlobBytes => sizes.Parameters.MaxBlobSize;
+
+    /// <summary>Makes a blob of one file, or a pack or a quilt of several.</summary>
+    public NewBlob Combine(IReadOnlyList<IBlobSource> files, StorePlan plan)
     {
-        (_account, _terms, _sizes, _catalog, _compact) = (account, terms, sizes, catalog, compact);
-        _blocked = blobs.Blocklist;
-        _aggregator = blobs.Aggregator.WithoutSizeLimit();
-        _publisher = blobs.Publishers.For(setup.Key.Account);
-        _serialPublisher = blobs.Publishers.SerialFor(setup.Key.Account);
-        _reclaimer = new(services.GetRequiredService<ISpaceReclaimer>);
-        _merger = new(services.GetRequiredService<IBlobMerger>);
-        _request = new StoreRequest
+        if (files is [var only])
+            return new NewBlob(only, plan);
+        if (plan.MakesPack)
+            return new NewBlob(new FilePack(files), plan);
+
+        QuiltInput[] named = [.. files.Select(static file => new QuiltInput(RandomNumberGenerator.GetHexString(NameLength), file))];
+        return BuildQuilt(named, plan);
+    }
+
+    public NewBlob BuildQuilt(QuiltInput[] files, StorePlan plan) => new(Quilt.Build(sizes.Parameters, files), plan) { QuiltFiles = files };
+
+    /// <summary>Makes one attempt to store a blob, and returns the places of its files. Returns null if a compact store gave up.</summary>
+    public async Task<Placement[]?> TryStoreAsync(NewBlob blob, bool isRetry, CancellationToken cancellationToken)
+    {
+        uint lifetime = terms.LifetimeFor(blob.Plan.LockedEpoch);
+        Epoch end = account.Epoch.Plus(lifetime);
+
+        // Spare space is reserved for the maximum lifetime, which a permanent blob may not need. On a full network it has no choice.
+        bool usesSpare = blob.Plan.LockedEpoch is null || isRetry;
+        StoreRequest request = new()
         {
-            Epochs = account.MaxEpochs,
-            Permanent = false,
+            Epochs = usesSpare ? account.MaxEpochs : lifetime,
+            Permanent = blob.Plan.LockedEpoch is not null,
             Receiver = null,
             Share = false,
             Force = true,
             ReuseResources = false,
-            Space = spare,
+            Space = usesSpare ? spare : null,
+            Attributes = blob.Attributes,
         };
+        if (await PublishAsync(blob, request, cancellationToken) is not { } outcome)
+            return null;
+
+        BlobObject stored = (outcome is PublishOutcome.NewlyCreated created ? account.Find(created.Blob.Id) : null)
+            ?? throw S3Exception.SlowDown($"The ledger does not have the new blob {outcome.BlobId}.");
+        return PlaceFiles(blob, stored.End < end ? await ExtendAsync(stored, end, cancellationToken) : stored);
     }
-
-    public long MaxBlobBytes => _sizes.Parameters.MaxBlobSize;
-
-    /// <summary>Whether an upload was rejected for lack of space and would be rejected again.</summary>
-    public bool LacksSpace => Volatile.Read(ref _refusedBytes) is > 0 and var bytes && !_account.HasSpaceFor(bytes);
-
-    /// <summary>
-    /// Stores one file as a blob, or several as a pack or a quilt, and returns when it is certified. Unless the files are locked, the blob
-    /// is deletable and has the maximum lifetime.
-    /// </summary>
-    public async Task<Placement[]> StoreAsync(IReadOnlyList<IBlobSource> files, StorePlan plan, CancellationToken cancellationToken)
-    {
-        if (files is [var only])
-            return [await StoreBlobAsync(_publisher, only, plan, cancellationToken)];
-        if (plan.MakesPack)
-            return await StorePackAsync(new FilePack(files), plan, cancellationToken);
-
-        QuiltInput[] inputs = [.. files.Select(static file => new QuiltInput(RandomNumberGenerator.GetHexString(NameLength), file))];
-        return await StoreQuiltAsync(inputs, plan, BlobAttributes.Empty, cancellationToken);
-    }
-
-    /// <summary>Stores lock records in a permanent quilt that <see cref="RecordHistory"/> can find.</summary>
-    public Task<Placement[]> StoreRecordsAsync(QuiltInput[] files, long lockedEpoch, CancellationToken cancellationToken)
-    {
-        StorePlan plan = new(StorePurpose.Upload) { LockedEpoch = lockedEpoch };
-        return StoreQuiltAsync(files, plan, BlobAttributes.Empty.With(RecordHistory.Attribute, "1"), cancellationToken);
-    }
-
-    /// <summary>Registers an existing blob again as permanent. The source is read only if some nodes are missing the blob.</summary>
-    public async Task<BlobObject> StoreAgainAsync(
-        VerifiedBlobMetadata metadata, IBlobSource source, long lockedEpoch, CancellationToken cancellationToken)
-    {
-        return (await TryPublishAsync(SendAsync, source.Length, RequestFor(lockedEpoch), new(StorePurpose.Move), cancellationToken))!;
-
-        async Task<PublishOutcome?> SendAsync(StoreRequest request) =>
-            await _publisher.StoreAgainAsync(metadata, source, request, cancellationToken);
-    }
-
-    /// <summary>Stores one of a series of blobs, and frees its slivers before the next blob starts.</summary>
-    public Task<Placement> StoreInSeriesAsync(IBlobSource blob, StorePlan plan, CancellationToken cancellationToken) =>
-        StoreBlobAsync(_serialPublisher, blob, plan, cancellationToken);
-
-    public Task<Placement> StoreSnapshotAsync(IBlobSource blob, CancellationToken cancellationToken) =>
-        StoreBlobAsync(_publisher, blob, new StorePlan(StorePurpose.Snapshot), cancellationToken);
 
     /// <summary>Describes a blob whose files total the given number of bytes.</summary>
     public static Placement Place(BlobObject blob, long bytes)
@@ -165,7 +115,7 @@ internal sealed class BlobNetwork
         return (index, bytes);
     }
 
-    public bool IsBlocked(BlobId blob) => _blocked?.Contains(blob) == true || _account.IsDenied(blob);
+    public bool IsBlocked(BlobId blob) => _blocked?.Contains(blob) == true || account.IsDenied(blob);
 
     private static async Task ReadAsync(
         Aggregator aggregator, Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)
@@ -189,102 +139,36 @@ internal sealed class BlobNetwork
         await file.CopyToAsync(destination, cancellationToken);
     }
 
-    /// <summary>
-    /// Builds the store request. Permanent blobs do not use spare space, because spare space is reserved for the maximum lifetime, which
-    /// they may not need.
-    /// </summary>
-    private StoreRequest RequestFor(long? lockedEpoch) =>
-        lockedEpoch is { } epoch ? _request with { Permanent = true, Epochs = _terms.LifetimeFor(epoch), Space = null } : _request;
-
-    private async Task<Placement> StoreBlobAsync(
-        Publisher publisher, IBlobSource source, StorePlan plan, CancellationToken cancellationToken)
+    private async Task<PublishOutcome?> PublishAsync(NewBlob blob, StoreRequest request, CancellationToken cancellationToken)
     {
-        BlobObject blob = await PublishAsync(publisher, source, RequestFor(plan.LockedEpoch), plan, cancellationToken);
-        return Describe(blob, source.Length, plan, mayMerge: plan.IsEncrypted);
+        Publisher publisher = blob.IsInSeries ? _serialPublisher : _publisher;
+        if (blob.Existing is { } metadata)
+            return await publisher.StoreAgainAsync(metadata, blob.Source, request, cancellationToken);
+        return blob.Plan.Encoding == BucketEncoding.Compact
+            ? await compact.TryStoreAsync(publisher, blob.Source, request, cancellationToken)
+            : await publisher.StoreAsync(blob.Source, request, publisher.Now(), cancellationToken);
     }
 
-    private async Task<Placement[]> StorePackAsync(FilePack pack, StorePlan plan, CancellationToken cancellationToken)
+    private Placement[] PlaceFiles(NewBlob blob, BlobObject stored)
     {
-        BlobObject blob = await PublishAsync(_publisher, pack, RequestFor(plan.LockedEpoch), plan, cancellationToken);
-        Placement whole = Describe(blob, pack.Length, plan, mayMerge: pack.Offsets.Length < MaxMergedFiles);
-        return Array.ConvertAll(pack.Offsets, offset => whole with { Location = whole.Location with { Offset = offset } });
-    }
-
-    private async Task<Placement[]> StoreQuiltAsync(
-        QuiltInput[] files, StorePlan plan, BlobAttributes attributes, CancellationToken cancellationToken)
-    {
-        Quilt quilt = Quilt.Build(_sizes.Parameters, files);
-        StoreRequest request = RequestFor(plan.LockedEpoch) with { Attributes = attributes };
-        BlobObject blob = await PublishAsync(_publisher, quilt, request, plan, cancellationToken);
-        Placement whole = Describe(blob, files.Sum(static file => file.Contents.Length), plan, mayMerge: plan.IsEncrypted);
-        return Array.ConvertAll(files, file => whole.At(quilt.Index.Find(file.Identifier)!.Columns));
+        long bytes = blob.QuiltFiles?.Sum(static file => file.Contents.Length) ?? blob.Source.Length;
+        bool mayMerge = blob.Source is FilePack { Offsets.Length: var files } ? files < MaxMergedFiles : blob.Plan.IsEncrypted;
+        Placement whole = Describe(stored, bytes, blob.Plan, mayMerge);
+        return blob.Source switch
+        {
+            FilePack pack => Array.ConvertAll(pack.Offsets, offset => whole with { Location = whole.Location with { Offset = offset } }),
+            Quilt quilt => Array.ConvertAll(blob.QuiltFiles!, file => whole.At(quilt.Index.Find(file.Identifier)!.Columns)),
+            _ => [whole],
+        };
     }
 
     /// <summary>Describes a new blob. A small one is marked now, so that every backup knows that its files may move.</summary>
     private Placement Describe(BlobObject blob, long bytes, StorePlan plan, bool mayMerge)
     {
         Placement placement = Place(blob, bytes);
-        bool isMergeable = mayMerge && _catalog.IsUpgraded && bytes < _sizes.SmallBytes(placement.Encoding)
+        bool isMergeable = mayMerge && catalog.IsUpgraded && bytes < sizes.SmallBytes(placement.Encoding)
             && plan is { LockedEpoch: null, Merges: < StorePlan.MaxMerges };
         return placement with { LockedEpoch = plan.LockedEpoch, IsMergeable = isMergeable, Merges = plan.Merges };
-    }
-
-    /// <summary>Stores a blob in the planned encoding, or falls back to a full blob, which reuses the spare reservation.</summary>
-    private async Task<BlobObject> PublishAsync(
-        Publisher publisher, IBlobSource source, StoreRequest request, StorePlan plan, CancellationToken cancellationToken)
-    {
-        if (plan.Encoding == BucketEncoding.Compact)
-        {
-            if (await _compact.FindObstacleAsync(cancellationToken) is null
-                && await TryPublishAsync(StoreCompactAsync, source.Length, request, plan, cancellationToken) is { } compact)
-                return compact;
-            if (plan.Purpose == StorePurpose.Optimization)
-                throw S3Exception.ServiceUnavailable($"A compact blob could not be stored: {_compact.FallbackCause}");
-            plan = plan with { Encoding = BucketEncoding.Full };
-        }
-
-        return (await TryPublishAsync(StoreFullAsync, source.Length, request, plan, cancellationToken))!;
-
-        Task<PublishOutcome?> StoreCompactAsync(StoreRequest next) => _compact.TryStoreAsync(publisher, source, next, cancellationToken);
-
-        async Task<PublishOutcome?> StoreFullAsync(StoreRequest next) =>
-            await publisher.StoreAsync(source, next, publisher.Now(), cancellationToken);
-    }
-
-    /// <summary>Provides the funds and the space for a store, and runs it. The result is null only if the store returns null.</summary>
-    private async Task<BlobObject?> TryPublishAsync(
-        Func<StoreRequest, Task<PublishOutcome?>> store, long length, StoreRequest request, StorePlan plan,
-        CancellationToken cancellationToken)
-    {
-        long bytes = _sizes.EncodedLength(length, plan.Encoding);
-        ulong cost = _account.CostOfStoring(RedStuffParameters.StorageUnits(bytes), request.Epochs);
-        await _account.RequireFundsAsync(cost, "that is the cost of this store");
-        if (plan.Purpose == StorePurpose.Upload)
-            await _merger.Value.MergeIfSpaceIsShortAsync(bytes, plan.Encoding, cancellationToken);
-
-        Epoch end = _account.Epoch.Plus(request.Epochs);
-        for (int attempt = 1; ; attempt++)
-        {
-            try
-            {
-                if (await store(request) is not { } outcome)
-                    return null;
-                BlobObject blob = (outcome is PublishOutcome.NewlyCreated created ? _account.Find(created.Blob.Id) : null)
-                    ?? throw S3Exception.SlowDown($"The ledger does not have the new blob {outcome.BlobId}.");
-                return blob.End < end ? await ExtendAsync(blob, end, cancellationToken) : blob;
-            }
-            catch (LedgerRefusedException full) when (full.Reason == Reason.EStorageExceeded)
-            {
-                bool isSnapshot = plan.Purpose == StorePurpose.Snapshot;
-                bool retries = attempt < MaxAttempts && await MakeSpaceAsync(bytes, isSnapshot, cancellationToken);
-                Volatile.Write(ref _refusedBytes, retries ? 0 : bytes);
-                if (!retries)
-                    throw S3Exception.QuotaExceeded($"The network has no free space left. {_account.CapacityRemedy}");
-
-                // Retry with the default request, because only spare space or only the earliest epochs may be available.
-                request = request with { Epochs = _request.Epochs, Space = _request.Space };
-            }
-        }
     }
 
     /// <summary>
@@ -292,16 +176,8 @@ internal sealed class BlobNetwork
     /// </summary>
     private async Task<BlobObject> ExtendAsync(BlobObject blob, Epoch end, CancellationToken cancellationToken)
     {
-        await _account.ExtendNowAsync([new DueBlob(blob.Id, end)], cancellationToken);
-        return _account.Find(blob.Id) ?? throw S3Exception.SlowDown($"The S3 account has just lost the blob object {blob.Id}.");
-    }
-
-    private async Task<bool> MakeSpaceAsync(long bytes, bool forSnapshot, CancellationToken cancellationToken)
-    {
-        bool hasFreed = false;
-        while (!_account.HasSpaceFor(bytes) && await _reclaimer.Value.ReclaimAsync(forSnapshot, cancellationToken))
-            hasFreed = true;
-        return hasFreed || _account.HasSpaceFor(bytes);
+        await account.ExtendNowAsync([new DueBlob(blob.Id, end)], cancellationToken);
+        return account.Find(blob.Id) ?? throw S3Exception.SlowDown($"The S3 account has just lost the blob object {blob.Id}.");
     }
 
     private sealed class SinkStream(ByteSink sink) : Stream

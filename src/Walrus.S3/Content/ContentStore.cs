@@ -13,7 +13,7 @@ namespace Walrus.S3.Content;
 /// concurrent uploads. A large body is split into blobs, each of which is stored while the next is received.
 /// </summary>
 internal sealed class ContentStore(
-    S3Setup setup, CatalogDatabase catalog, StoreBudget budget, BlobAccount account, BlobNetwork network, QuiltBatcher quilts,
+    S3Setup setup, CatalogDatabase catalog, StoreBudget budget, BlobAccount account, BlobWriter writer, QuiltBatcher quilts,
     BlobSizes sizes, Traffic traffic, LockTerms terms, SpoolSpace space, NetworkClock clock)
 {
     private const long MaxQuiltFileBytes = 16 << 20, MaxPackFileBytes = 4 << 20, MaxBodyBytes = 1L << 40;
@@ -77,8 +77,8 @@ internal sealed class ContentStore(
         await using (buffer)
         {
             Extent extent = await buffer.CloseAsync();
-            NewExtent stored = new(
-                extent, buffer.Length, await network.StoreInSeriesAsync(buffer.Bytes, target.Plan, cancellationToken));
+            NewBlob blob = new(buffer.Bytes, target.Plan) { IsInSeries = true };
+            NewExtent stored = new(extent, buffer.Length, (await writer.StoreAsync(blob, cancellationToken))[0]);
             await ProtectAsync(target.Bucket, [stored], cancellationToken);
             return stored;
         }
@@ -96,7 +96,7 @@ internal sealed class ContentStore(
 
         return new NewExtent(extent, buffer.Length, buffer.Length <= (target.IsCompact ? MaxPackFileBytes : MaxQuiltFileBytes)
             ? await quilts.StoreAsync(new QuiltBatcher.File(target.Bucket.Id, buffer.Bytes, target.Plan))
-            : (await network.StoreAsync([buffer.Bytes], target.Plan, cancellationToken))[0]);
+            : (await writer.StoreAsync([buffer.Bytes], target.Plan, cancellationToken))[0]);
     }
 
     private void RequireHeld(NewExtent[] extents)

@@ -22,8 +22,9 @@ internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
     /// </summary>
     public long EpochAfter(DateTimeOffset until) => account.Epoch.Value + EpochsIn(until - clock.Underlying.GetUtcNow()) + 1;
 
-    /// <summary>Returns the number of epochs to buy now for a blob whose locks end in the given epoch.</summary>
-    public uint LifetimeFor(long lockedEpoch) => (uint)Math.Min(Math.Max(lockedEpoch - account.Epoch.Value, 2 * Margin), account.MaxEpochs);
+    /// <summary>Returns the epochs to buy now for a blob whose locks end in the given epoch. An unlocked blob gets the maximum.</summary>
+    public uint LifetimeFor(long? lockedEpoch) =>
+        lockedEpoch is { } epoch ? (uint)Math.Min(Math.Max(epoch - account.Epoch.Value, 2 * Margin), account.MaxEpochs) : account.MaxEpochs;
 
     /// <summary>Returns the end epoch that a blob should have now if its locks end in the given epoch.</summary>
     public Epoch EndFor(long lockedEpoch) => account.Epoch.Plus(LifetimeFor(lockedEpoch));

@@ -15,7 +15,8 @@ using Walrus.Storage.Spooling;
 namespace Walrus.S3.Content;
 
 /// <summary>Makes existing blobs permanent, and pays for them until a lock expires.</summary>
-internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, BlobSizes sizes, LockTerms terms, SpoolSpace space)
+internal sealed class PermanentBlobs(
+    BlobAccount account, BlobNetwork network, BlobWriter writer, BlobSizes sizes, LockTerms terms, SpoolSpace space)
 {
     // Versions that share a quilt are often locked at the same time. These limiters ensure that the quilt is paid for only once.
     private readonly ConcurrencyLimiter[] _registering = [.. Enumerable.Range(0, 8).Select(static _ => Limiters.Create(1, int.MaxValue))];
@@ -46,9 +47,9 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, B
     public async Task<Placement> AdoptAsync(BlobId blob, long lockedEpoch, CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await _registering[(uint)blob.GetHashCode() % _registering.Length].AcquireAsync(1, cancellationToken);
-        BlobObject? owned = Find(blob) is { } known ? account.FindHeld(known.Id) : null;
-        owned ??= await RegisterAsync(blob, lockedEpoch, cancellationToken);
-        return BlobNetwork.Place(owned, (long)owned.Size) with { LockedEpoch = lockedEpoch };
+        return Find(blob) is { } known && account.FindHeld(known.Id) is { } owned
+            ? BlobNetwork.Place(owned, (long)owned.Size) with { LockedEpoch = lockedEpoch }
+            : (await RegisterAsync(blob, lockedEpoch, cancellationToken))[0];
     }
 
     /// <summary>Extends each of the account's blob objects until its locks end, or as far as the ledger allows.</summary>
@@ -80,13 +81,14 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, B
         return epochs * account.CostPerEpoch(RedStuffParameters.StorageUnits((long)blob.Storage.Size));
     }
 
-    private async Task<BlobObject> RegisterAsync(BlobId blob, long lockedEpoch, CancellationToken cancellationToken)
+    private async Task<Placement[]> RegisterAsync(BlobId blob, long lockedEpoch, CancellationToken cancellationToken)
     {
         VerifiedBlobMetadata metadata = await network.FindMetadataAsync(blob, cancellationToken);
         AbsentBytes absent = new(metadata.UnencodedLength);
+        NewBlob again = new(absent, new StorePlan(StorePurpose.Move) { LockedEpoch = lockedEpoch }) { Existing = metadata };
         try
         {
-            return await network.StoreAgainAsync(metadata, absent, lockedEpoch, cancellationToken);
+            return await writer.StoreAsync(again, cancellationToken);
         }
         catch (Exception lacking) when (absent.WasNeeded && lacking is IOException or InsufficientConfirmationsException)
         {
@@ -95,7 +97,7 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, B
             Extent whole = new(Id: 0, absent.Length, SealedKey: null, Data: null, new(blob, Object: default, Columns: null, EndEpoch: 0));
             await network.ReadAsync(
                 whole, new ByteRange(0, whole.Length), part => bytes.WriteAsync(part, cancellationToken), cancellationToken);
-            return await network.StoreAgainAsync(metadata, bytes, lockedEpoch, cancellationToken);
+            return await writer.StoreAsync(again with { Source = bytes }, cancellationToken);
         }
     }
 

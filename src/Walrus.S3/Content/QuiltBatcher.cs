@@ -5,7 +5,7 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Content;
 
 /// <summary>Stores files that arrive together as one quilt or pack. Locked files share a quilt only with each other.</summary>
-internal sealed class QuiltBatcher(BlobNetwork network, BlobSizes sizes, IHostApplicationLifetime lifetime)
+internal sealed class QuiltBatcher(BlobWriter writer, BlobSizes sizes, IHostApplicationLifetime lifetime)
     : Batcher<QuiltBatcher.File, Placement>
 {
     internal sealed record File(long Bucket, IBlobSource Bytes, StorePlan Plan);
@@ -27,7 +27,7 @@ internal sealed class QuiltBatcher(BlobNetwork network, BlobSizes sizes, IHostAp
             LockedEpoch = batch.Max(static file => file.Plan.LockedEpoch),
             IsEncrypted = batch.All(static file => file.Plan.IsEncrypted),
         };
-        return network.StoreAsync(Array.ConvertAll(batch, static file => file.Bytes), plan, lifetime.ApplicationStopped);
+        return writer.StoreAsync(Array.ConvertAll(batch, static file => file.Bytes), plan, lifetime.ApplicationStopped);
     }
 }
 

@@ -1,3 +1,4 @@
+using Walrus.Core.Parameters;
 using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Content;
@@ -7,7 +8,7 @@ namespace Walrus.S3.Content;
 /// data for 14 more days, and must not fill the database. Usage is measured every few seconds, and this process's uploads are counted
 /// immediately.
 /// </summary>
-internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes)
+internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, LockTerms terms)
 {
     public static readonly TimeSpan Reserve = TimeSpan.FromDays(14);
 
@@ -17,6 +18,12 @@ internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAc
     private readonly Lock _lock = new();
     private BucketUsage? _usage;
     private long _unitsInFlight;
+    private long _refusedBytes;
+
+    /// <summary>Whether a blob was rejected for lack of space and would be rejected again.</summary>
+    public bool LacksSpace => Volatile.Read(ref _refusedBytes) is > 0 and var bytes && !Fits(bytes);
+
+    public bool Fits(long encodedBytes) => account.HasSpaceFor(encodedBytes);
 
     public async Task<BucketUsage> MeasureAsync()
     {
@@ -58,6 +65,23 @@ internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAc
             admission.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Throws unless the account can pay for a blob. Returns the encoded bytes that the blob needs.</summary>
+    public async ValueTask<long> AdmitBlobAsync(NewBlob blob)
+    {
+        long bytes = sizes.EncodedLength(blob.Source.Length, blob.Plan.Encoding);
+        ulong cost = account.CostOfStoring(RedStuffParameters.StorageUnits(bytes), terms.LifetimeFor(blob.Plan.LockedEpoch));
+        await account.RequireFundsAsync(cost, "that is the cost of this store");
+        return bytes;
+    }
+
+    /// <summary>Records whether room was found for a blob on a full network, and throws if it was not.</summary>
+    public void RefuseUnless(bool hasRoom, long encodedBytes)
+    {
+        Volatile.Write(ref _refusedBytes, hasRoom ? 0 : encodedBytes);
+        if (!hasRoom)
+            throw S3Exception.QuotaExceeded($"The network has no free space left. {account.CapacityRemedy}");
     }
 
     private Admission Add(long length, StorePlan plan)

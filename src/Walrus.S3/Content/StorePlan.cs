@@ -1,3 +1,7 @@
+using Walrus.Core.Encoding;
+using Walrus.Core.Metadata;
+using Walrus.Core.Quilts;
+using Walrus.Ledger.Blobs;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
@@ -36,4 +40,18 @@ internal sealed record StorePlan(StorePurpose Purpose, BucketEncoding Encoding =
 
     /// <inheritdoc cref="Placement.Merges"/>
     public int Merges { get; init; }
+}
+
+/// <summary>A blob that is about to be stored. Unless its files are locked, it is deletable and has the maximum lifetime.</summary>
+internal sealed record NewBlob(IBlobSource Source, StorePlan Plan)
+{
+    public QuiltInput[]? QuiltFiles { get; init; }
+
+    public BlobAttributes Attributes { get; init; } = BlobAttributes.Empty;
+
+    /// <summary>Whether more blobs follow. If so, this blob's slivers are freed before the next blob starts.</summary>
+    public bool IsInSeries { get; init; }
+
+    /// <summary>The metadata of a blob that is registered again. The source is then read only if some nodes lack the blob.</summary>
+    public VerifiedBlobMetadata? Existing { get; init; }
 }

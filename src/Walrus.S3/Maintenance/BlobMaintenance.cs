@@ -1,11 +1,6 @@
-using System.Threading.RateLimiting;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Time;
-using Walrus.Http;
-using Walrus.Ledger.Commands;
-using Walrus.Ledger.Objects;
-using Walrus.Ledger.Transactions;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance.Moving;
@@ -13,22 +8,18 @@ using Walrus.S3.Maintenance.Moving;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// The tasks that pack, rewrite and delete blobs. Each processes one bounded batch and returns its size. They use the network's clock.
+/// The tasks that pack and rewrite blobs. Each processes one bounded batch and returns its size. They use the network's clock.
 /// </summary>
 internal sealed partial class BlobMaintenance(
     CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, ExtentMover mover, S3Metrics metrics,
-    CatalogSnapshots snapshots, NetworkClock clock, ILogger<BlobMaintenance> logger)
+    NetworkClock clock, ILogger<BlobMaintenance> logger)
 {
-    public const int MaxDeletions = 1000;
-
-    private const int QuiltsPerBatch = 10, BlobsPerBatch = TransactionLimits.MaxCommands;
+    private const int QuiltsPerBatch = 10;
 
     // The delay before files are packed or quilts are rewritten. It keeps short-lived files off the network, and avoids rewriting a quilt
     // while its files are still being deleted.
     private static readonly TimeSpan SettlingTime = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxWaitForFullQuilt = TimeSpan.FromMinutes(5);
-
-    private readonly ConcurrencyLimiter _deleting = Limiters.Create(1, waiting: int.MaxValue);
 
     public Task<List<long>> FindBusyBucketsAsync() => catalog.ReadAsync<List<long>>(async db =>
     [
@@ -84,50 +75,6 @@ internal sealed partial class BlobMaintenance(
     {
         List<long> due = await catalog.QueryAsync(db => db.FindQuiltsToRewriteAsync(bucket, SettlingTime, QuiltsPerBatch));
         return await mover.EmptyAsync([.. due], StorePurpose.Move, merged: null, cancellationToken);
-    }
-
-    /// <summary>Deletes blobs that have been unreferenced for the grace period and are not referenced by the last snapshot.</summary>
-    public async Task<int> DeleteAsync(long bucket, CancellationToken cancellationToken)
-    {
-        int deleted = 0;
-        for (int batch = BlobsPerBatch; batch == BlobsPerBatch && deleted < MaxDeletions; deleted += batch)
-            batch = await DeleteAsync(FindAsync, BlobNetwork.GracePeriod, cancellationToken);
-        return deleted;
-
-        Task<List<long>> FindAsync(SqlSession db) => db.FindDeadBlobsAsync(bucket, BlobNetwork.GracePeriod, BlobsPerBatch);
-    }
-
-    /// <summary>Deletes the blobs of deleted objects without a grace period, because their space is needed now.</summary>
-    public Task<int> DeleteReleasedAsync(bool evenInSnapshot, CancellationToken cancellationToken) =>
-        DeleteAsync(db => db.FindReleasedBlobsAsync(evenInSnapshot, BlobsPerBatch), TimeSpan.Zero, cancellationToken);
-
-    /// <summary>Deletes released blobs even if the last snapshot names them, unless their files were converted or merged.</summary>
-    public Task<int> DeleteUnmovedAsync(CancellationToken cancellationToken) => catalog.IsUpgraded
-        ? DeleteAsync(static db => db.FindEmptiedBlobsAsync(haveMoved: false, BlobsPerBatch), TimeSpan.Zero, cancellationToken)
-        : DeleteReleasedAsync(evenInSnapshot: true, cancellationToken);
-
-    /// <summary>Deletes a batch of blobs. The account keeps their reservations for later uploads.</summary>
-    private async Task<int> DeleteAsync(Func<SqlSession, Task<List<long>>> find, TimeSpan grace, CancellationToken cancellationToken)
-    {
-        using RateLimitLease turn = await _deleting.AcquireAsync(1, cancellationToken);
-        if (await catalog.QueryAsync(find) is [])
-            return 0;
-
-        await snapshots.RecoverHoldsAsync(cancellationToken);
-        List<ObjectId> dead = await catalog.WriteAsync(
-            async db => await db.MarkDeletingAsync(await find(db), untouchedSince: db.Now - grace), cancellationToken);
-        await account.CatchUpAsync(cancellationToken);
-        await account.SubmitAsync([.. dead.Select(account.Find).OfType<BlobObject>().Select(Remove)], cancellationToken);
-        await catalog.WriteAsync(
-            async db =>
-            {
-                foreach (ObjectId id in dead)
-                    await db.MarkGoneAsync(id);
-            },
-            cancellationToken);
-        return dead.Count;
-
-        Command Remove(BlobObject blob) => blob.Deletable && blob.End > account.Epoch ? new DeleteBlob(blob.Id) : new BurnBlob(blob.Id);
     }
 
     private void ReportLoss(ObjectId id)

@@ -30,8 +30,8 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 internal sealed class BucketGrain(
     BlobMaintenance blobs, ObjectMaintenance objects, VersionLocker locks, Reconciler reconciler, CatalogSnapshots snapshots,
     BackupHolds holds, DiskRelief relief, S3Health health, S3Metrics metrics, LedgerReplica replica, NetworkClock clock,
-    SharingCheck sharing, BucketConverter converter, BlobMerger merger, Traffic traffic, IHostApplicationLifetime lifetime)
-    : Grain, IBucketGrain
+    SharingCheck sharing, BucketConverter converter, BlobMerger merger, BlobDeleter deleter, Traffic traffic,
+    IHostApplicationLifetime lifetime) : Grain, IBucketGrain
 {
     // Retries are delayed because an upload that fails to reach a quorum still pays for its registration. The delay doubles up to three
     // times.
@@ -63,7 +63,7 @@ internal sealed class BucketGrain(
         done += await RunAsync("rewrite", () => blobs.RewriteAsync(bucket, stopping), RetryPause);
         done += await RunAsync("convert", () => _pacer.RunAsync(() => converter.ConvertAsync(bucket, stopping)), RetryPause);
         done += await RunAsync("merge", () => _pacer.RunAsync(() => merger.MergeAsync(bucket, stopping)), RetryPause);
-        return done + await RunAsync("delete", () => blobs.DeleteAsync(bucket, stopping), TimeSpan.Zero) > 0;
+        return done + await RunAsync("delete", () => deleter.DeleteAsync(bucket, stopping), TimeSpan.Zero) > 0;
     }
 
     /// <summary>Clears the reported failures, because the next activation may be in another process, which reports its own.</summary>

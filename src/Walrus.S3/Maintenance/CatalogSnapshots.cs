@@ -1,8 +1,6 @@
 using System.Security.Cryptography;
 using System.Threading.RateLimiting;
-using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
-using Walrus.Client.Reading;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
@@ -20,9 +18,10 @@ namespace Walrus.S3.Maintenance;
 /// Saves the catalog to the network and restores it. A snapshot contains either all rows or the changes since the previous snapshot. The
 /// newest snapshot also identifies the account's authoritative database, and any other database is rejected.
 /// </summary>
-internal sealed partial class CatalogSnapshots(
-    S3Setup setup, CatalogDatabase catalog, SnapshotIndex index, BlobAccount account, BlobNetwork network, ContentReader reader,
-    BlobSizes sizes, SpoolSpace space, NetworkClock clock, HealthRegistry health, ILogger<CatalogSnapshots> logger)
+internal sealed class CatalogSnapshots(
+    S3Setup setup, CatalogDatabase catalog, SnapshotIndex index, SnapshotReader reader, BlobAccount account, BlobDeleter deleter,
+    BlobSizes sizes, SpoolSpace space, NetworkClock clock, HealthRegistry health, BlobNetwork network, StoreBudget budget,
+    CompactStores compact) : BlobWriter(network, budget, compact)
 {
     /// <summary>
     /// How long superseded snapshots are kept. A ledger that is restored from a backup knows only the snapshots from that time.
@@ -126,6 +125,25 @@ internal sealed partial class CatalogSnapshots(
             cancellationToken);
     }
 
+    public override async Task<bool> ReclaimAsync(CancellationToken cancellationToken)
+    {
+        await RequireCurrentAsync(cancellationToken);
+
+        // Blobs are normally deleted only after a snapshot, so a snapshot that waited for space would wait forever.
+        return await DeleteUnneededAsync(cancellationToken) || await deleter.DeleteUnmovedAsync(cancellationToken) > 0;
+    }
+
+    /// <summary>Deletes some blobs that neither an object nor the last snapshot needs. Returns false if there are none.</summary>
+    public async Task<bool> DeleteUnneededAsync(CancellationToken cancellationToken)
+    {
+        if (await deleter.DeleteReleasedAsync(evenInSnapshot: false, cancellationToken) > 0)
+            return true;
+
+        // Objects take precedence over superseded snapshots.
+        await KeepAsync(retention: TimeSpan.Zero, cancellationToken);
+        return await deleter.DeleteReleasedAsync(evenInSnapshot: false, cancellationToken) > 0;
+    }
+
     /// <summary>Returns the newest snapshot if it is newer than the database, and otherwise null.</summary>
     public async Task<SnapshotLabel?> FindNewerAsync(CancellationToken cancellationToken)
     {
@@ -168,11 +186,11 @@ internal sealed partial class CatalogSnapshots(
             404, "NoSuchSnapshot", $"The account {account.Address} has no snapshot. Check that the server has the original buckets.key.");
         RequireOutdated(await catalog.QueryAsync(SnapshotState.ReadAsync), newest);
         Volatile.Write(ref _restoredRows, 0);
-        await using FileStream file = CreateTemporaryFile();
+        await using FileStream file = reader.CreateTemporaryFile();
         await catalog.TryUpgradeAsync(cancellationToken);
         SnapshotLink loaded = skipsUnreadable
-            ? await DownloadNewestReadableAsync(file, cancellationToken)
-            : await DownloadAsync(newest, file, cancellationToken);
+            ? await reader.DownloadNewestReadableAsync(file, cancellationToken)
+            : await reader.DownloadAsync(newest, file, cancellationToken);
         file.Position = 0;
         await catalog.WriteAsync(
             async db =>
@@ -251,11 +269,11 @@ internal sealed partial class CatalogSnapshots(
 
         SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
         await CheckAsync(newest);
-        await RecoverHoldsAsync(cancellationToken);
+        await reader.RecoverHoldsAsync(cancellationToken);
         (long number, string token) = await catalog.WriteAsync(
             db => SnapshotState.StartAttemptAsync(db, newest?.Label.Number ?? 0, RandomNumberGenerator.GetHexString(16)),
             cancellationToken);
-        await using FileStream file = CreateTemporaryFile();
+        await using FileStream file = reader.CreateTemporaryFile();
         ObjectId? merged = await CopyIncrementsAsync(file, cancellationToken);
         (SnapshotState saved, SnapshotLabel label) = await catalog.ReadAsync(db => WriteRowsAsync(db, file, merged, cancellationToken));
         SnapshotLink head = await UploadAsync(file, label with { Number = number, Token = token }, cancellationToken);
@@ -264,42 +282,6 @@ internal sealed partial class CatalogSnapshots(
         foreach ((long, long) range in saved.ChangeRanges())
             await catalog.WriteAsync(db => SnapshotState.ForgetChanges(db, range, number), cancellationToken);
         return true;
-    }
-
-    /// <summary>
-    /// Recovers holds from snapshots. A catalog from a backup lacks the holds of later backups, and if the database was lost, only
-    /// snapshots have them. Call this before a blob is deleted or a snapshot is superseded.
-    /// </summary>
-    public async Task RecoverHoldsAsync(CancellationToken cancellationToken)
-    {
-        if (!(await catalog.QueryAsync(SnapshotState.ReadAsync)).IsRestored)
-            return;
-
-        List<SnapshotLink> heads = await index.ListHeadsAsync(cancellationToken);
-        SnapshotLink? newest = heads.FindLast(head => head.Label.LastHold > 0 && index.ChainOf(head.Blob.Id).Count > 0);
-        List<HoldState> known = await catalog.QueryAsync(HoldTable.ListHoldStatesAsync);
-        if (newest is null || known.Exists(hold => hold.Number == newest.Label.LastHold))
-            return;
-
-        await using FileStream file = CreateTemporaryFile();
-        if (!await TryAppendAsync(index.ChainOf(newest.Blob.Id), file, cancellationToken))
-        {
-            // A permanently lost snapshot must not prevent all later snapshots.
-            if (clock.GetUtcNow() - newest.Label.Taken < Retention)
-                throw S3Exception.ServiceUnavailable("A snapshot has the holds of later backups, but the nodes cannot deliver it.");
-            LogHoldsLost(newest.Label.Taken);
-            return;
-        }
-
-        file.Position = 0;
-        await catalog.WriteAsync(
-            async db =>
-            {
-                db.AllowLongStatements();
-                await db.MergeHoldsAsync(file);
-                db.ApplyHolds();
-            },
-            CancellationToken.None);
     }
 
     /// <summary>
@@ -318,7 +300,7 @@ internal sealed partial class CatalogSnapshots(
 
         try
         {
-            return await TryAppendAsync(increments, file, cancellationToken) ? state.Head : null;
+            return await reader.TryAppendAsync(increments, file, cancellationToken) ? state.Head : null;
         }
         catch (Exception busy) when (busy is MemoryBudgetException or ReadsPausedException)
         {
@@ -378,7 +360,7 @@ internal sealed partial class CatalogSnapshots(
 
             Extent extent = await buffer.CloseAsync();
             label = label with { SealedKey = extent.SealedKey, Length = buffer.Length, IsLast = file.Position == file.Length };
-            ObjectId blob = (await network.StoreSnapshotAsync(buffer.Bytes, cancellationToken)).Location.Object;
+            ObjectId blob = (await StoreAsync([buffer.Bytes], new StorePlan(StorePurpose.Snapshot), cancellationToken))[0].Location.Object;
 
             // Another database may have taken a snapshot during the upload.
             await account.CatchUpAsync(cancellationToken);
@@ -389,59 +371,4 @@ internal sealed partial class CatalogSnapshots(
             label = label with { Previous = BcsFormat.ToBytes(blob) };
         }
     }
-
-    private async Task<SnapshotLink> DownloadAsync(SnapshotLink head, FileStream file, CancellationToken cancellationToken)
-    {
-        if (index.ChainOf(head.Blob.Id) is not { Count: > 0 } chain)
-        {
-            throw new S3Exception(
-                404, "NoSuchSnapshot",
-                "A part of the newest snapshot has expired or was deleted. --discard-snapshot gives up its objects.");
-        }
-
-        return await TryAppendAsync(chain, file, cancellationToken) ? head : throw S3Exception.ServiceUnavailable(
-            "The nodes cannot deliver the newest snapshot. Start any that are down. If the ledger was restored from a backup, the snapshot "
-            + "may have been deleted since then; 'walrus s3 restore --skip-unreadable' restores an older one.");
-    }
-
-    private async Task<SnapshotLink> DownloadNewestReadableAsync(FileStream file, CancellationToken cancellationToken)
-    {
-        foreach (SnapshotLink head in Enumerable.Reverse(await index.ListHeadsAsync(cancellationToken)))
-        {
-            file.SetLength(0);
-            if (index.ChainOf(head.Blob.Id) is [_, ..] chain && await TryAppendAsync(chain, file, cancellationToken))
-                return head;
-        }
-
-        throw S3Exception.ServiceUnavailable("The nodes cannot deliver any snapshot.");
-    }
-
-    /// <summary>Appends a snapshot chain to a file. Returns false if the nodes cannot deliver one of its blobs.</summary>
-    private async Task<bool> TryAppendAsync(List<SnapshotLink> chain, FileStream file, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await AppendAsync(chain, file, cancellationToken);
-            return true;
-        }
-        catch (Exception lost) when (ContentReader.IsUnreadable(lost))
-        {
-            return false;
-        }
-    }
-
-    private async Task AppendAsync(List<SnapshotLink> chain, FileStream file, CancellationToken cancellationToken)
-    {
-        ByteSink append = bytes => file.WriteAsync(bytes, cancellationToken);
-        foreach ((var blob, SnapshotLabel label) in chain)
-        {
-            Extent extent = new(Id: 0, (long)blob.Size, label.SealedKey, Data: null, BlobNetwork.Place(blob, bytes: 0).Location);
-            await reader.CopyToAsync(extent, new ByteRange(0, label.Length), append, cancellationToken);
-        }
-    }
-
-    private FileStream CreateTemporaryFile() => TemporaryFile.Create(Directory.CreateDirectory(space.Folder).FullName, bufferSize: 4096);
-
-    [LoggerMessage(1, LogLevel.Warning, "The snapshot of {Taken:u} cannot be read, so backups after the restored one lose their holds.")]
-    private partial void LogHoldsLost(DateTimeOffset taken);
 }

@@ -28,7 +28,7 @@ internal interface ISliverDisks
 /// incomplete.
 /// </remarks>
 internal sealed class DiskRelief(
-    CatalogDatabase catalog, CatalogSnapshots snapshots, BlobMaintenance maintenance, SpoolSpace spool, CommitteeProbe probe,
+    CatalogDatabase catalog, CatalogSnapshots snapshots, BlobDeleter deleter, SpoolSpace spool, CommitteeProbe probe,
     LedgerReplica replica, HealthRegistry health, NetworkClock clock, ISliverDisks? sliverDisks = null)
 {
     private static readonly Problem Full = new("s3_disks_full");
@@ -140,8 +140,8 @@ internal sealed class DiskRelief(
         await snapshots.KeepAsync(retention: TimeSpan.Zero, cancellationToken);
         int deleted = await DeleteUnnamedAsync(cancellationToken);
         if (deleted == 0)
-            deleted = await maintenance.DeleteUnmovedAsync(cancellationToken);
-        return deleted > 0 ? deleted : await maintenance.DeleteReleasedAsync(evenInSnapshot: true, cancellationToken);
+            deleted = await deleter.DeleteUnmovedAsync(cancellationToken);
+        return deleted > 0 ? deleted : await deleter.DeleteReleasedAsync(evenInSnapshot: true, cancellationToken);
     }
 
     /// <summary>Deletes the released blobs that the last snapshot does not reference.</summary>
@@ -150,7 +150,7 @@ internal sealed class DiskRelief(
         int deleted = 0;
         long started = clock.Underlying.GetTimestamp();
         while (clock.Underlying.GetElapsedTime(started) < Pause
-            && await maintenance.DeleteReleasedAsync(evenInSnapshot: false, cancellationToken) is > 0 and var batch)
+            && await deleter.DeleteReleasedAsync(evenInSnapshot: false, cancellationToken) is > 0 and var batch)
         {
             deleted += batch;
         }

@@ -28,7 +28,7 @@ internal sealed class SweepProgress
 /// </summary>
 internal sealed partial class Reconciler(
     CatalogDatabase catalog, ProgressTable saved, BlobAccount account, AccountEvents events, BlobComparison comparison,
-    CatalogSnapshots snapshots, BlobMaintenance maintenance, SpareSpace spare, NetworkClock clock, ILogger<Reconciler> logger)
+    CatalogSnapshots snapshots, BlobDeleter deleter, SpareSpace spare, NetworkClock clock, ILogger<Reconciler> logger)
 {
     private const int MaxEventPages = 100, UrgentAuditPages = 10, MaxAuditPages = 100;
 
@@ -66,11 +66,11 @@ internal sealed partial class Reconciler(
         await saved.SaveAsync(BlobTable.NoBucket, stamp, progress, cancellationToken);
 
         int exposed = await catalog.WriteAsync(TidyRowsAsync, cancellationToken);
-        int deleted = await maintenance.DeleteAsync(BlobTable.NoBucket, cancellationToken);
+        int deleted = await deleter.DeleteAsync(BlobTable.NoBucket, cancellationToken);
         int destroyed = await spare.TidyAsync(cancellationToken);
 
         bool isBehind = progress.UrgentAudits > 0 || progress.Events!.Next < end;
-        bool hasMore = exposed == PageSize || deleted >= BlobMaintenance.MaxDeletions || destroyed > 0;
+        bool hasMore = exposed == PageSize || deleted >= BlobDeleter.MaxDeletions || destroyed > 0;
         _due = (clock.GetUtcNow() + (isBehind || hasMore ? BusyPeriod : Period), account.Epoch.Plus(SafeEpochs), failures);
         return corrected + deleted + destroyed;
     }

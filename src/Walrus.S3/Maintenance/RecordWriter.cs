@@ -22,7 +22,7 @@ internal sealed record NewRecord(long Bucket, LockRecord Record, ObjectId[] Blob
 /// record whose version's bytes were replaced in the meantime.
 /// </summary>
 internal sealed class RecordWriter(
-    S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobNetwork network, PermanentBlobs permanent, LockTerms terms,
+    S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobWriter writer, PermanentBlobs permanent, LockTerms terms,
     BlobSizes sizes, IHostApplicationLifetime lifetime) : Batcher<NewRecord, bool>
 {
     // The bytes added by encryption and by the brackets of the JSON array.
@@ -60,7 +60,7 @@ internal sealed class RecordWriter(
             new(LockRecord.FileName, new MemoryBlobSource(records)),
         ];
         long lockedEpoch = terms.EpochAfter(batch.Max(static item => item.Record.Until));
-        Placement[] placements = await network.StoreRecordsAsync(files, lockedEpoch, lifetime.ApplicationStopped);
+        Placement[] placements = await writer.StoreRecordsAsync(files, lockedEpoch, lifetime.ApplicationStopped);
         NewExtent stored = new(
             new Extent(Id: 0, records.Length, SealedKey: null, Data: null, Location: null), records.Length, placements[^1]);
 

@@ -10,7 +10,7 @@ namespace Walrus.S3.Maintenance;
 
 /// <summary>Measures the state of the buckets for metrics and for <c>/health</c>.</summary>
 internal sealed partial class S3Health(
-    CatalogDatabase catalog, StoreBudget budget, BlobAccount account, BlobNetwork network, S3Metrics metrics, NetworkClock clock,
+    CatalogDatabase catalog, StoreBudget budget, BlobAccount account, S3Metrics metrics, NetworkClock clock,
     HealthRegistry registry, S3Outlook outlook, AccountRefill refill, ILogger<S3Health> logger)
 {
     private static readonly Problem Lost = new("s3_objects_lost"), LowFunds = new("s3_funds_low"), Full = new("s3_network_full");
@@ -66,7 +66,7 @@ internal sealed partial class S3Health(
     }
 
     private async Task<bool> IsOutOfSpaceAsync() =>
-        network.LacksSpace && await catalog.QueryAsync(static db => db.FindReleasedBlobsAsync(evenInSnapshot: true, limit: 1)) is [];
+        budget.LacksSpace && await catalog.QueryAsync(static db => db.FindReleasedBlobsAsync(evenInSnapshot: true, limit: 1)) is [];
 
     private void ReportFailures() => registry.Report(
         Failing, _failures.Select(static failure => $"The S3 task '{failure.Key.Task}' failed and will be retried: {failure.Value}")

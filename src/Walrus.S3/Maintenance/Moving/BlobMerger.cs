@@ -13,8 +13,8 @@ namespace Walrus.S3.Maintenance.Moving;
 /// when space is short.
 /// </summary>
 internal sealed partial class BlobMerger(
-    CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, ExtentMover mover, CompactStores compact, ISpaceReclaimer reclaimer,
-    NetworkClock clock, ILogger<BlobMerger> logger) : IBlobMerger
+    CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, ExtentMover mover, CompactStores compact, MoveWriter writer,
+    NetworkClock clock, ILogger<BlobMerger> logger)
 {
     // Like small files, a small blob that is deleted within this time is never rewritten.
     private static readonly TimeSpan SettlingTime = TimeSpan.FromMinutes(1);
@@ -41,7 +41,7 @@ internal sealed partial class BlobMerger(
         {
             using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
             if (IsSpaceShort(0, group.Encoding))
-                await reclaimer.ReclaimAsync(forSnapshot: false, cancellationToken);
+                await writer.ReclaimAsync(cancellationToken);
             moved += await MergeBatchAsync(group, IsSpaceShort(0, group.Encoding), cancellationToken);
         }
 
@@ -63,7 +63,7 @@ internal sealed partial class BlobMerger(
 
             // Only a snapshot frees the blobs whose files have moved, so it is taken while it still fits.
             if (await catalog.QueryAsync(static db => db.FindEmptiedBlobsAsync(haveMoved: true, limit: 1)) is [_])
-                await reclaimer.ReclaimAsync(forSnapshot: false, cancellationToken);
+                await writer.ReclaimAsync(cancellationToken);
         }
         catch (Exception failure) when (failure is S3Exception || ContentReader.IsUnreadable(failure))
         {
@@ -77,7 +77,7 @@ internal sealed partial class BlobMerger(
         bool hasProgress = true;
         while (hasProgress && IsSpaceShort(encodedBytes, encoding) && await IsDueAsync(group, isUrgent: true))
         {
-            hasProgress = await reclaimer.ReclaimAsync(forSnapshot: false, cancellationToken)
+            hasProgress = await writer.ReclaimAsync(cancellationToken)
                 || await MergeBatchAsync(group, isUrgent: true, cancellationToken) > 0;
         }
     }

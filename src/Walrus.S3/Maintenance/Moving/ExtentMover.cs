@@ -13,7 +13,8 @@ namespace Walrus.S3.Maintenance.Moving;
 /// other that has no live bytes, and after a crash the sweep deletes the copy.
 /// </summary>
 internal sealed class ExtentMover(
-    CatalogDatabase catalog, BlobNetwork network, BlobSizes sizes, ContentReader reader, SpoolSpace space, MovePause pause)
+    CatalogDatabase catalog, BlobNetwork network, MoveWriter writer, BlobSizes sizes, ContentReader reader, SpoolSpace space,
+    MovePause pause)
 {
     // Uploads wait for at most this many rows.
     private const int FilesPerWrite = 250;
@@ -123,7 +124,7 @@ internal sealed class ExtentMover(
             return 0;
 
         plan = plan with { IsEncrypted = download.Extents.All(IsEncrypted) };
-        Placement[] placements = await network.StoreAsync(download.Contents, plan, cancellationToken);
+        Placement[] placements = await writer.StoreAsync(download.Contents, plan, cancellationToken);
         foreach ((Extent, Placement)[] copies in download.Extents.Zip(placements).Chunk(FilesPerWrite))
             await catalog.WriteAsync(db => SwitchAsync(db, bucket, copies, plan), cancellationToken);
         return placements.Length;

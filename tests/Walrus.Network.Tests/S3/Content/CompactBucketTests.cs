@@ -1,6 +1,10 @@
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Tests.Publishing;
 using Walrus.Hosting.Transport;
+using Walrus.Ledger.Commands;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
@@ -11,6 +15,8 @@ namespace Walrus.S3.Tests.Content;
 
 public sealed class CompactBucketTests(Networks networks)
 {
+    private static readonly StorePlan CompactUpload = new(StorePurpose.Upload, BucketEncoding.Compact);
+
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
     public async Task Objects_of_every_size_are_compact_and_survive_the_loss_of_the_database_and_of_a_node(Database database)
     {
@@ -54,6 +60,46 @@ public sealed class CompactBucketTests(Networks networks)
         await WaitForAllNodesAsync(bucket);
         await bucket.AssertSizesAsync("compact", 100_000, 100_001, 100_002);
         Assert.Null((await bucket.GetStatusAsync()).Fallback);
+    }
+
+    [Fact]
+    public async Task A_put_falls_back_even_if_its_compact_registration_cannot_be_deleted()
+    {
+        FreezingTransport transport = new();
+        await using WalrusNetwork network =
+            await WalrusNetwork.StartAsync(new() { Nodes = 4, Epoch = TimeSpan.FromDays(30), Transport = transport });
+        TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
+        BlobAccount account = bucket.Service<BlobAccount>();
+        MemoryBlobSource file = new(TestBucket.Bytes(100));
+        BlobEncoder encoder = new(bucket.Service<BlobSizes>().Parameters) { EncodingType = EncodingType.Compact };
+        BlobId compact = encoder.ComputeMetadata(file).BlobId;
+        Lazy<Task> deletion = new(() => account.SubmitAsync([new DeleteBlob(Assert.Single(bucket.OwnedBlobs()).Id)], default));
+        transport.Refuses = async request =>
+        {
+            bool isCompact = request.RequestUri!.AbsolutePath.Contains($"{compact}", StringComparison.Ordinal);
+            if (isCompact)
+                await deletion.Value;
+            return isCompact;
+        };
+
+        Placement[] stored = await bucket.Service<BlobWriter>().StoreAsync([file], CompactUpload, default);
+
+        Assert.True(deletion is { IsValueCreated: true, Value.IsCompletedSuccessfully: true });
+        Assert.Equal(BucketEncoding.Full, stored[0].Encoding);
+        Assert.Equal(TestBucket.Bytes(100), await network.Client.ReadAsync(stored[0].Location.Blob));
+    }
+
+    [Fact]
+    public async Task Equal_files_in_a_compact_bucket_never_share_a_registration()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
+        NewBlob blob = new(new MemoryBlobSource(TestBucket.Bytes(100)), CompactUpload);
+        BlobWriter writer = bucket.Service<BlobWriter>();
+
+        Placement[][] stores = await Task.WhenAll(writer.StoreAsync(blob, default), writer.StoreAsync(blob, default));
+
+        Assert.NotEqual(stores[0][0].Location.Object, stores[1][0].Location.Object);
     }
 
     [Fact]
@@ -161,10 +207,12 @@ public sealed class CompactBucketTests(Networks networks)
         await bucket.WaitAsync(minutes: 5);
     }
 
-    /// <summary>Holds all requests to one node.</summary>
+    /// <summary>Holds all requests to one node, or refuses the requests that a test chooses.</summary>
     private sealed class FreezingTransport : INodeTransport
     {
         private readonly MemoryTransport _inner = new();
+
+        public Func<HttpRequestMessage, Task<bool>> Refuses { get; set; } = static _ => Task.FromResult(false);
 
         public Uri? Frozen { get; set; }
 
@@ -182,6 +230,8 @@ public sealed class CompactBucketTests(Networks networks)
         {
             protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
             {
+                if (await transport.Refuses(request))
+                    return WatchedConnector.Unwritable();
                 if (transport.Frozen?.Authority == request.RequestUri!.Authority)
                     await transport.Thaw.Task.WaitAsync(cancellationToken);
                 return await base.SendAsync(request, cancellationToken);

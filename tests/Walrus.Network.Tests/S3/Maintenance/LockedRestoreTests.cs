@@ -79,7 +79,7 @@ public sealed class LockedRestoreTests(Networks networks)
         foreach (byte[] file in new[] { LockRecord.Seal(key, forged), key.Seal("lock records", "[{}]"u8),
             RandomNumberGenerator.GetBytes(99) })
         {
-            await bucket.Service<BlobNetwork>().StoreRecordsAsync(
+            await bucket.Service<BlobWriter>().StoreRecordsAsync(
                 [new QuiltInput(LockRecord.FileName, new MemoryBlobSource(file))], lockedEpoch: 0, CancellationToken.None);
         }
 

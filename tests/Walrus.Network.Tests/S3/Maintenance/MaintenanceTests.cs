@@ -83,7 +83,7 @@ public sealed class MaintenanceTests(Networks networks)
         string upload = await bucket.StartUploadAsync("open");
         string etag = (await bucket.PutAsync($"open?uploadId={upload}&partNumber=1", TestBucket.Bytes(100_000))).Headers["ETag"];
         (await bucket.SendAsync("PUT damaged", TestBucket.Bytes(2_000_000), "x-amz-checksum-crc32: AAAAAA==")).Is("400 BadDigest");
-        await bucket.Service<BlobNetwork>()
+        await bucket.Service<BlobWriter>()
             .StoreAsync([new MemoryBlobSource(TestBucket.Bytes(100))], new StorePlan(StorePurpose.Upload), CancellationToken.None);
         await network.Client.StoreAsync("a gift".ToUtf8(), permanent: true, owner: bucket.Service<BlobAccount>().Address);
         StoredBlob foreign = await network.Client.StoreAsync("not of S3".ToUtf8());

@@ -25,7 +25,7 @@ public sealed class PacingTests(Networks networks)
         CatalogDatabase catalog = bucket.Service<CatalogDatabase>();
         ObjectId lost = (await ReadRowsAsync(bucket)).Last(static row => row.EndEpoch == 500).Object;
         await bucket.Service<BlobAccount>().SubmitAsync([new DeleteBlob(lost)], CancellationToken.None);
-        Placement[] stray = await bucket.Service<BlobNetwork>()
+        Placement[] stray = await bucket.Service<BlobWriter>()
             .StoreAsync([new MemoryBlobSource(TestBucket.Bytes(100))], new StorePlan(StorePurpose.Upload), CancellationToken.None);
 
         List<int> wrong = [await SweepAsync(bucket)];

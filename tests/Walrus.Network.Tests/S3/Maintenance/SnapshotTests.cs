@@ -87,7 +87,8 @@ public sealed class SnapshotTests(Networks networks)
         TestBucket bucket = await TestBucket.CreateAsync(network);
         CatalogDatabase catalog = bucket.Service<CatalogDatabase>();
         await bucket.PutAsync("key", [1]);
-        Placement newer = await bucket.Service<BlobNetwork>().StoreSnapshotAsync(new MemoryBlobSource(TestBucket.Bytes(100)), default);
+        NewBlob blob = new(new MemoryBlobSource(TestBucket.Bytes(100)), new StorePlan(StorePurpose.Snapshot));
+        Placement newer = (await bucket.Service<CatalogSnapshots>().StoreAsync(blob, default))[0];
 
         // SQLite never yields, so the slower cleanup starts to read before this write commits.
         Task slower = Task.CompletedTask;
@@ -114,7 +115,7 @@ public sealed class SnapshotTests(Networks networks)
             await SnapshotAsync(bucket);
         }
 
-        Assert.True(await bucket.Service<ISpaceReclaimer>().ReclaimAsync(forSnapshot: false, CancellationToken.None));
+        Assert.True(await bucket.Service<BlobWriter>().ReclaimAsync(CancellationToken.None));
 
         Assert.Single(bucket.OwnedBlobs(snapshots: true));
     }
@@ -264,7 +265,8 @@ public sealed class SnapshotTests(Networks networks)
         IServiceProvider services = network.Services(0);
         CatalogDatabase catalog = ActivatorUtilities.CreateInstance<CatalogDatabase>(services, engine);
         SnapshotIndex index = ActivatorUtilities.CreateInstance<SnapshotIndex>(services);
-        return (catalog, ActivatorUtilities.CreateInstance<CatalogSnapshots>(services, catalog, index));
+        SnapshotReader reader = ActivatorUtilities.CreateInstance<SnapshotReader>(services, catalog, index);
+        return (catalog, ActivatorUtilities.CreateInstance<CatalogSnapshots>(services, catalog, index, reader));
     }
 
     /// <summary>Takes a snapshot, and returns its blobs.</summary>

@@ -6,6 +6,7 @@ using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Model;
 using Walrus.S3.Tests.Content;
@@ -145,7 +146,7 @@ public sealed class ConversionTests(Networks networks)
         await bucket.AssertSizesAsync("compact", 100_000);
 
         for (int attempt = 0; attempt < 3; attempt++)
-            await bucket.Service<ISpaceReclaimer>().ReclaimAsync(forSnapshot: true, CancellationToken.None);
+            await bucket.Service<CatalogSnapshots>().ReclaimAsync(CancellationToken.None);
 
         await SnapshotTests.LoseDatabaseAsync(bucket);
         (await bucket.SendAsync("POST /_walrus/restore")).Is("200");

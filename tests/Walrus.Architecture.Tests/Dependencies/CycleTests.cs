@@ -1,0 +1,34 @@
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Walrus.Architecture.Tests;
+
+/// <summary>Checks that calls go one way where S3 makes room and where a node heals.</summary>
+public sealed class CycleTests
+{
+    // The container rejects a cycle of constructors, so only a late lookup can hide one.
+    [Theory]
+    [InlineData("Walrus.S3/Content/")]
+    [InlineData("Walrus.S3/Maintenance/Moving/")]
+    [InlineData("Walrus.S3/Maintenance/UploadWriter.cs")]
+    [InlineData("Walrus.S3/Maintenance/CatalogSnapshots.cs")]
+    [InlineData("Walrus.S3/Maintenance/BlobDeleter.cs")]
+    public void Classes_that_store_blobs_or_make_room_look_up_no_services(string path) => AssertUnused(path, "IServiceProvider", "Lazy");
+
+    [Theory]
+    [InlineData("Walrus.S3/Content/BlobNetwork.cs", "BlobWriter")]
+    [InlineData("Walrus.Node/Healing/", "ISliverGrain", "IOwnShard")]
+    [InlineData("Walrus.Node/Healing/NodeRepair.cs", "NodeHealer", "NodeHealers")]
+    public void A_class_does_not_know_its_callers(string path, params string[] callers) => AssertUnused(path, callers);
+
+    private static void AssertUnused(string path, params string[] types)
+    {
+        string[] files = [.. Repository.ProductSources.Where(file => file.StartsWith($"src/{path}", StringComparison.Ordinal))];
+        Assert.NotEmpty(files);
+        Findings.None(
+            "Uses that allow a cycle",
+            from file in files
+            from name in SyntaxTrees.Of(file).GetRoot().DescendantNodes().OfType<SimpleNameSyntax>()
+            where types.Contains(name.Identifier.Text)
+            select $"{file}: {name}");
+    }
+}
