@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
 using Walrus.Client.Quilts;
@@ -16,6 +17,7 @@ using Walrus.Dashboard.SignIn;
 using Walrus.Dashboard.Watching;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 
@@ -41,7 +43,9 @@ public static class DashboardApp
     {
         ArgumentNullException.ThrowIfNull(services);
         services.AddParts(process, options);
-        services.AddHostedService(static viewer => viewer.GetRequiredService<NetworkTrends>());
+        services.AddSingleton(viewer =>
+            ActivatorUtilities.CreateInstance<NetworkTrends.Sampler>(process, viewer.GetRequiredService<NetworkTrends>()));
+        services.AddSingleton<IHostedService>(viewer => process.CreateRunner(viewer.GetRequiredService<NetworkTrends.Sampler>()));
         // Ephemeral keys are enough, because a browser reloads the page after the process restarts.
         services.AddDataProtection().UseEphemeralDataProtectionProvider();
         if (options.SignIn is { } signIn)
@@ -79,6 +83,7 @@ public static class DashboardApp
         if (process.GetService<INodeProbe>() is { } given)
             return given;
         NodeProbe probe = ActivatorUtilities.CreateInstance<NodeProbe>(process);
+        probe.Committee = process.GetRequiredService<CommitteeProbe>();
         probe.Outages = new OutageLog(process.GetRequiredService<ILogger<NodeProbe>>());
         return probe;
     }

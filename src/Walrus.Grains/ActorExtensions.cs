@@ -15,6 +15,7 @@ using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Placement;
@@ -127,7 +128,7 @@ public static class ActorExtensions
         services.AddConsensus(parts.Consensus);
         services.AddDrivers();
         services.AddStorageNodes(parts);
-        services.AddCheckpointWorkers();
+        services.AddJob<CheckpointKeeper>().AddJob<AvailabilityProver>();
         return services;
     }
 
@@ -200,23 +201,13 @@ public static class ActorExtensions
             services.AddHostedService(static provider => provider.GetRequiredService<LedgerCopier>());
     }
 
-    /// <summary>Registers the background services that monitor the ledger and the clock, and advance epochs and challenges.</summary>
+    /// <summary>Registers the jobs that monitor the ledger and the clock, and advance epochs and challenges.</summary>
     private static void AddDrivers(this IServiceCollection services)
     {
         services.AddHostedService<LedgerGauges>();
         services.AddSingleton<ClockDriver>();
         services.AddSingleton<ExpiryGuard>();
-        services.AddSingleton<ClockWatch>();
-        services.AddHostedService(static provider => provider.GetRequiredService<ClockWatch>());
-        services.AddHostedService<LedgerStarter>();
-        services.AddHostedService<EpochDriver>();
-        services.AddHostedService<PreimageSupplier>();
-    }
-
-    private static void AddCheckpointWorkers(this IServiceCollection services)
-    {
-        services.AddHostedService(static provider => provider.GetRequiredService<CheckpointKeeper>());
-        services.AddHostedService(static provider => provider.GetRequiredService<AvailabilityProver>());
+        services.AddJob<ClockWatch>().AddJob<LedgerStarter>().AddJob<EpochDriver>().AddJob<PreimageSupplier>();
     }
 
     private static void AddFollowing(this IServiceCollection services, FollowSettings settings)
@@ -242,7 +233,7 @@ public static class ActorExtensions
     private static void AddHealth(this IServiceCollection services, ActorParts parts)
     {
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<HealthRegistry>(provider, parts.Clock.Underlying));
-        services.AddHostedService(static provider => provider.GetRequiredService<HealthRegistry>());
+        services.AddJob<HealthRegistry>();
         services.AddPlacementDirector<SiloPinned, SiloPinnedDirector>();
         // A host that knows the process's roles replaces this default.
         services.AddSingleton(new ProcessIdentity(Environment.MachineName, Roles: [], Accounts: new Dictionary<string, Address>()));
@@ -348,8 +339,6 @@ public static class ActorExtensions
         });
         services.AddSingleton<CheckpointSigner>();
         services.AddSingleton<CheckpointGatherer>();
-        services.AddSingleton<CheckpointKeeper>();
-        services.AddSingleton<AvailabilityProver>();
         services.AddSingleton<StorageProver>();
     }
 }

@@ -54,11 +54,10 @@ public static class WalrusHostingExtensions
         // The health registry logs each problem once. The health checks would log it for every request.
         builder.Logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);
         builder.AddWalrusNodes(parts.Nodes, parts.NodeSettings);
-        if (parts.Nodes.Count > 0)
-            builder.Services.AddHostedService(services => ActivatorUtilities.CreateInstance<NodeStatements>(services, parts.StatesRelease));
+        builder.Services.AddHostedService(services => new NodeJobs<NodeStatements>(services, [parts.StatesRelease]));
         builder.Services.AddSingleton(new DevelopmentMode(parts.TakesDevelopmentControls));
         if (parts.TakesDevelopmentControls)
-            builder.Services.AddHostedService<ChallengeAdoption>();
+            builder.Services.AddJob<ChallengeAdoption>();
         if (parts is { TakesDevelopmentControls: true, StatesRelease: true })
             builder.Services.AddJob<RuleAdoption>();
         if (parts is { Scrub: { } scrub, RemoteLedger: null })
@@ -131,9 +130,12 @@ public static class WalrusHostingExtensions
         }
 
         // Update the addresses before the nodes wake, because a healing node would otherwise contact its peers at their old addresses.
-        int driver = builder.Services.IndexOf(builder.Services.Single(static service => service.ImplementationType == typeof(NodeDriver)));
-        builder.Services.Insert(driver, ServiceDescriptor.Singleton<IHostedService, NodeAddresses>(
-            services => ActivatorUtilities.CreateInstance<NodeAddresses>(services, nodes)));
+        int driver = builder.Services.Index().Single(static entry => entry.Item.ImplementationType == typeof(NodeJobs<NodeDriver>)).Index;
+        builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<NodeAddresses>(services, nodes));
+        builder.Services.Insert(driver, ServiceDescriptor.Singleton<IHostedService, JobRunner>(
+            static services => services.CreateRunner(services.GetRequiredService<NodeAddresses>())));
+        builder.Services.Insert(driver + 1, ServiceDescriptor.Singleton<IHostedService, NodeAddresses>(
+            static services => services.GetRequiredService<NodeAddresses>()));
         // One hosted service opens all listeners, because a hosted service type can be registered only once.
         builder.Services.AddHostedService<StorageNodeHosts>();
         builder.Services.AddHostedService<NodeGauges>();
@@ -161,11 +163,10 @@ public static class WalrusHostingExtensions
         builder.Services.AddReadPayments(parts.Vouchers, parts.Settlement);
         builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<TranscriptKeeper>(
             services, parts.ChallengeFolder ?? Path.Combine(parts.SpoolFolder, "challenges")));
-        builder.Services.AddHostedService(static services => services.GetRequiredService<TranscriptKeeper>());
-        builder.Services.AddJob<KeptBlobRenewer>();
+        builder.Services.AddJob<TranscriptKeeper>().AddJob<KeptBlobRenewer>();
         builder.Services.AddSingleton<GatewayDrain>();
         builder.Services.AddSingleton<GatewayHost>();
         builder.Services.AddHostedService(static services => services.GetRequiredService<GatewayHost>());
-        builder.Services.AddHostedService<NodeLiveness>();
+        builder.Services.AddJob<NodeLiveness>();
     }
 }

@@ -11,6 +11,7 @@ using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Time;
 using Walrus.Node.Expiry;
 using Walrus.Node.Healing;
+using Walrus.Node.Lifecycle;
 
 namespace Walrus.Node;
 
@@ -36,7 +37,7 @@ internal static class NodeServices
         services.AddSingleton(CreateChallengeMembers);
         services.AddSingleton<Grains.Outlook.IOutlookSource, Challenges.ChallengeOutlook>();
         services.AddSingleton<NodeMaintenanceRegistry>().AddJob<ExpiryJob>().AddJob<AuditJob>().AddJob<HandoverJob>();
-        services.AddHostedService<NodeDriver>();
+        services.AddHostedService<NodeJobs<NodeDriver>>();
     }
 
     private static RepairBudget CreateBudget(IServiceProvider services)

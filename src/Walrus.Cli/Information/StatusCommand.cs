@@ -18,7 +18,7 @@ internal static class StatusCommand
     public static Command Create(CommandConsole console)
     {
         Option<string> url = NetworkOptions.Url();
-        Option<string> jobs = Flag.Create("--jobs", "List the periodic jobs of each process instead.");
+        Option<string> jobs = Flag.Create("--jobs", "List the background jobs of each process instead.");
         Command command = new("status", Description) { url, jobs };
         command.SetAction(parsed =>
         {

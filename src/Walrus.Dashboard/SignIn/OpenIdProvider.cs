@@ -10,13 +10,13 @@ using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Walrus.Client.Http;
 using Walrus.Client.Text;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 
 namespace Walrus.Dashboard.SignIn;
 
 /// <summary>Signs viewers in through an OpenID Connect provider, using ASP.NET Core's handler and the code flow with PKCE.</summary>
 internal sealed partial class OpenIdProvider(
-    OpenIdSignIn options, IOptionsMonitor<OpenIdConnectOptions> handlers, HealthRegistry health, ILogger<OpenIdProvider> logger)
-    : BackgroundService
+    OpenIdSignIn options, IOptionsMonitor<OpenIdConnectOptions> handlers, ILogger<OpenIdProvider> logger) : IJob
 {
     private const string Scheme = OpenIdConnectDefaults.AuthenticationScheme;
 
@@ -26,13 +26,16 @@ internal sealed partial class OpenIdProvider(
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly Problem Unreachable = new("sign_in_provider_unreachable");
 
+    public JobOptions Options { get; } = new("sign_in_provider") { Problem = Unreachable, StartsAtOnce = true, MaxBackoffPeriods = 1 };
+
+    public TimeSpan Period => Timeout;
+
     public static void AddTo(AuthenticationBuilder authentication, IServiceProvider process, OpenIdSignIn options)
     {
         IServiceCollection services = authentication.AddOpenIdConnect().Services;
         services.AddOptions<OpenIdConnectOptions>(Scheme).Configure<SessionKeys>((handler, keys) => Configure(handler, keys, options));
-        HealthRegistry health = process.GetRequiredService<HealthRegistry>();
-        services.AddSingleton(viewer => ActivatorUtilities.CreateInstance<OpenIdProvider>(viewer, options, health));
-        services.AddHostedService(static viewer => viewer.GetRequiredService<OpenIdProvider>());
+        services.AddSingleton(viewer => ActivatorUtilities.CreateInstance<OpenIdProvider>(viewer, options));
+        services.AddSingleton<IHostedService>(viewer => process.CreateRunner(viewer.GetRequiredService<OpenIdProvider>()));
     }
 
     public static OpenIdProvider Of(HttpContext http) => http.RequestServices.GetRequiredService<OpenIdProvider>();
@@ -51,16 +54,9 @@ internal sealed partial class OpenIdProvider(
     }
 
     /// <summary>Fetches the provider's configuration at startup, so that a wrong URL is reported before the first sign-in.</summary>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        while (await DiscoverAsync(stoppingToken) is { } reason)
-        {
-            health.Report(Unreachable, $"The OpenID provider {options.Authority} cannot be used: {reason} Check --oidc-authority.");
-            await Task.Delay(Timeout, stoppingToken);
-        }
-
-        health.Report(Unreachable, null);
-    }
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken) => await DiscoverAsync(cancellationToken) is { } reason
+        ? StepResult.FailedIf($"The OpenID provider {options.Authority} cannot be used: {reason} Check --oidc-authority.")
+        : StepResult.Finished;
 
     private static void Configure(OpenIdConnectOptions handler, SessionKeys keys, OpenIdSignIn options)
     {

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 
@@ -86,25 +88,8 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using TrafficMeter traffic = new(meters, clock.Underlying);
-        using PeriodicTimer timer = new(Step, clock.Underlying);
-        long sampled = clock.Underlying.GetTimestamp();
-        try
-        {
-            while (await timer.WaitForNextTickAsync(stoppingToken))
-            {
-                // A busy machine may skip ticks.
-                TimeSpan length = Step * Math.Max(1, Math.Round(clock.Underlying.GetElapsedTime(sampled) / Step));
-                sampled = clock.Underlying.GetTimestamp();
-                TrendPoint point = await SampleAsync(traffic, length, stoppingToken);
-                Points = Add(Points, point);
-                Recent = [.. Recent.TakeLast((int)(RecentSpan / Step) - 1), point];
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // The cancellation is expected, because the server is stopping.
-        }
+        using Sampler sampler = new(this, clock, meters);
+        await JobRunner.RunAloneAsync(sampler, replica, clock.Underlying, NullLogger.Instance, stoppingToken);
     }
 
     private async Task<TrendPoint> SampleAsync(TrafficMeter traffic, TimeSpan length, CancellationToken cancellationToken)
@@ -121,5 +106,29 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
         return Nodes is not null && await Nodes.SampleAsync(cancellationToken) is { } nodes
             ? point with { Nodes = nodes, NodesUp = nodes.Values.Sum(static node => node.Answers) }
             : point;
+    }
+
+    /// <summary>The job that adds the points.</summary>
+    internal sealed class Sampler(NetworkTrends trends, NetworkClock clock, IMeterFactory meters) : IJob, IDisposable
+    {
+        private readonly TrafficMeter _traffic = new(meters, clock.Underlying);
+        private long _sampled = clock.Underlying.GetTimestamp();
+
+        public JobOptions Options { get; } = new("dashboard_trends") { MaxBackoffPeriods = 1 };
+
+        public TimeSpan Period => Step;
+
+        public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+        {
+            // A busy machine may skip steps.
+            TimeSpan length = Step * Math.Max(1, Math.Round(clock.Underlying.GetElapsedTime(_sampled) / Step));
+            _sampled = clock.Underlying.GetTimestamp();
+            TrendPoint point = await trends.SampleAsync(_traffic, length, cancellationToken);
+            trends.Points = Add(trends.Points, point);
+            trends.Recent = [.. trends.Recent.TakeLast((int)(RecentSpan / Step) - 1), point];
+            return StepResult.Done;
+        }
+
+        public void Dispose() => _traffic.Dispose();
     }
 }

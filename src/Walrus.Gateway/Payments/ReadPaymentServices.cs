@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 
 namespace Walrus.Gateway.Payments;
@@ -18,8 +18,7 @@ public static class ReadPaymentServices
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ReaderAccounts>(provider, AccountOf(provider), vouchers));
         services.AddSingleton(static provider => ActivatorUtilities.CreateInstance<ReadSettlement>(
             provider, provider.GetRequiredService<AccountSubmitters>().For(provider.GetRequiredService<GatewayOptions>().Account)));
-        services.AddSingleton<ReadSettler>();
-        services.AddSingleton<IHostedService>(static provider => provider.GetRequiredService<ReadSettler>());
+        services.AddJob<ReadSettler>();
         services.AddSingleton(static provider => ActivatorUtilities.CreateInstance<ReadPayments>(provider, AccountOf(provider)));
         return services;
     }

@@ -1,8 +1,7 @@
-using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 
@@ -16,11 +15,17 @@ namespace Walrus.Gateway.Payments;
 internal sealed partial class ReadSettler(
     LedgerReplica replica, ReaderAccounts accounts, ReadSettlement settlement,
     SettlementOptions options, NetworkClock clock, ILogger<ReadSettler> logger)
-    : BackgroundService
+    : IWakingJob, IHostedService, IDisposable
 {
     private readonly SemaphoreSlim _lock = new(1, 1);
-    private readonly Channel<bool> _due = System.Threading.Channels.Channel.CreateBounded<bool>(
-        new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+    private readonly WakeUpSignal _notices = new();
+    private bool _isDue;
+    private Epoch? _epoch;
+    private TimeSpan _nextSweep;
+
+    public JobOptions Options { get; } = new("read_settlement") { MaxBackoffPeriods = 32 };
+
+    public TimeSpan Period => TimeSpan.FromMilliseconds(250);
 
     /// <summary>The most recent failure since the last successful settlement, or null if there is none.</summary>
     internal string? Failure { get; private set; }
@@ -28,8 +33,10 @@ internal sealed partial class ReadSettler(
     /// <summary>Called when a read is admitted. Schedules a settlement if the unpaid amount is large enough.</summary>
     public void Notice()
     {
-        if (accounts.Unpaid.IsHalfFull || accounts.Unpaid.Readers >= options.BatchVouchers)
-            _due.Writer.TryWrite(true);
+        if (!accounts.Unpaid.IsHalfFull && accounts.Unpaid.Readers < options.BatchVouchers)
+            return;
+        _isDue = true;
+        _notices.Raise();
     }
 
     /// <summary>Settles every voucher that was accepted before this call.</summary>
@@ -54,17 +61,10 @@ internal sealed partial class ReadSettler(
         }
     }
 
-    /// <inheritdoc/>
-    public override async Task StartAsync(CancellationToken cancellationToken)
-    {
-        await accounts.LoadAsync(cancellationToken);
-        await base.StartAsync(cancellationToken);
-    }
+    public Task StartAsync(CancellationToken cancellationToken) => accounts.LoadAsync(cancellationToken);
 
-    /// <inheritdoc/>
-    public override async Task StopAsync(CancellationToken cancellationToken)
+    public async Task StopAsync(CancellationToken cancellationToken)
     {
-        await base.StopAsync(cancellationToken);
         // On a forced shutdown, settlement is left to the next start.
         if (cancellationToken.IsCancellationRequested)
             return;
@@ -72,59 +72,37 @@ internal sealed partial class ReadSettler(
         await TryAsync(_ => accounts.SaveAllAsync(), cancellationToken);
     }
 
-    /// <inheritdoc/>
-    public override void Dispose()
-    {
-        _lock.Dispose();
-        base.Dispose();
-    }
+    public void Dispose() => _lock.Dispose();
 
-    /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        await replica.WaitUntilCaughtUpAsync(stoppingToken);
-        await TryAsync(_ => accounts.AdoptAsync(), stoppingToken);
-        _due.Writer.TryWrite(true);
-        await Task.WhenAll(SettleWhenDueAsync(stoppingToken), WatchTimeAsync(stoppingToken), WatchLedgerAsync(stoppingToken));
-    }
+    public Task NextWakeUp() => Task.WhenAny(replica.NextMove(), _notices.Next());
 
-    private async Task SettleWhenDueAsync(CancellationToken stopping)
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        await foreach (bool _ in _due.Reader.ReadAllAsync(stopping))
-            await TryAsync(token => SettleAsync(whileReading: false, token), stopping);
-    }
-
-    private async Task WatchTimeAsync(CancellationToken stopping)
-    {
-        using PeriodicTimer timer = new(options.Interval, clock);
-        while (await timer.WaitForNextTickAsync(stopping))
+        if (_epoch is null)
         {
-            await TryAsync(_ => accounts.SweepAsync(), stopping);
-            _due.Writer.TryWrite(true);
+            await replica.WaitUntilCaughtUpAsync(cancellationToken);
+            await TryAsync(_ => accounts.AdoptAsync(), cancellationToken);
+            _epoch = replica.Read(static machine => machine.Epoch);
         }
-    }
 
-    private async Task WatchLedgerAsync(CancellationToken stopping)
-    {
-        Epoch seen = replica.Read(static machine => machine.Epoch);
-        Backoff backoff = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(8), clock.Underlying);
-        for (Task moved = replica.NextMove(); ; moved = replica.NextMove())
+        if (clock.Elapsed >= _nextSweep)
         {
-            Epoch now = replica.Read(static machine => machine.Epoch);
-            // Do not wait for reads to finish here, because the vouchers could expire or their channels could close.
-            if (now != seen || accounts.IsAnyClosing())
-            {
-                await TryAsync(SettleAsync, stopping);
-                // Back off after a failure. An aborted settlement creates a block, which would otherwise trigger an immediate retry.
-                if (Failure is null)
-                    backoff.Reset();
-                else
-                    await backoff.PauseAsync(stopping);
-            }
-
-            seen = now;
-            await moved.WaitAsync(stopping);
+            _nextSweep = options.Interval > TimeSpan.Zero ? clock.Elapsed + options.Interval : TimeSpan.MaxValue;
+            await TryAsync(_ => accounts.SweepAsync(), cancellationToken);
+            _isDue = true;
         }
+
+        // An urgent settlement does not wait for reads to finish, because the vouchers could expire or their channels could close.
+        Epoch epoch = replica.Read(static machine => machine.Epoch);
+        bool isUrgent = epoch != _epoch || accounts.IsAnyClosing();
+        _epoch = epoch;
+        if (Interlocked.Exchange(ref _isDue, false) || isUrgent)
+            await TryAsync(token => SettleAsync(whileReading: isUrgent, token), cancellationToken);
+
+        // Back off after an urgent failure. An aborted settlement creates a block, which would otherwise trigger an immediate retry.
+        return isUrgent && Failure is { } cause
+            ? StepResult.FailedIf($"Paid reads cannot be settled: {cause}")
+            : StepResult.DueIn(_nextSweep - clock.Elapsed, clock);
     }
 
     /// <summary>Runs a step and logs any failure without stopping the settler. Stored vouchers are retried later.</summary>

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
@@ -20,31 +21,55 @@ namespace Walrus.Grains.Epochs;
 /// </summary>
 internal sealed partial class PreimageSupplier(
     LedgerReplica replica, ProcessAccount process, IGrainFactory grains, ClusterRelease release, AccountSubmitters submitters,
-    ChallengePace pace, NetworkClock clock, ILogger<PreimageSupplier> logger) : BackgroundService
+    ChallengePace pace, NetworkClock clock, ILogger<PreimageSupplier> logger) : IWakingJob, IHostedService
 {
     private static readonly TimeSpan GrainTimeout = TimeSpan.FromSeconds(1);
 
     private readonly RefusalBackoff<PendingRound> _backoff = new(clock, TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(1));
+    private ChallengeChain? _chain;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public JobOptions Options { get; } = new("challenge_rounds");
+
+    public Task NextWakeUp() => replica.NextMove();
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken)
     {
-        await replica.WaitForPositionAsync(1, stoppingToken);
-        if (FindChain(replica.Read(static machine => machine.Genesis)) is not { } chain)
-            return;
+        pace.OpensHere = false;
+        return Task.CompletedTask;
+    }
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        _chain ??= FindChain(replica.Read(static machine => machine.Genesis));
+        if (_chain is not { } chain)
+            return StepResult.Finished;
+        if (replica.Read(PendingRound.Find) is not { } round)
+        {
+            pace.OpensHere = true;
+            return StepResult.Done;
+        }
+
+        if (_backoff.FindWait(round) is { } wait)
+            return StepResult.DueIn(wait, clock.Underlying);
+        Bytes32? element = round.UsesChain ? chain.Preimage(round.Epoch, round.Number) : null;
+        pace.OpensHere = element is not null;
+        if (element is not { } preimage)
+            return StepResult.Done;
         try
         {
-            while (!stoppingToken.IsCancellationRequested)
-            {
-                Task moved = replica.NextMove();
-                if (await SupplyAsync(chain, stoppingToken) is { } retryDelay)
-                    await Task.WhenAny(moved, Task.Delay(retryDelay, clock.Underlying, stoppingToken));
-                else
-                    await moved.WaitAsync(stoppingToken);
-            }
+            if (!await TrySendToGrainAsync(round, preimage, cancellationToken))
+                await OpenWithoutGrainAsync(round, preimage, cancellationToken);
+            return StepResult.Done;
         }
-        finally
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
+            // Another process has opened the round, or the round has ended. The next attempt finds out which.
+            Log.NotOpened(logger, round.Number, round.Epoch, failure.Message);
             pace.OpensHere = false;
+            _backoff.RecordRefusal();
+            return StepResult.More;
         }
     }
 
@@ -55,37 +80,6 @@ internal sealed partial class PreimageSupplier(
             return null;
         ChallengeChain chain = ChallengeChain.Of(process.Account, genesis.Name);
         return chain.End == genesis.ChallengeChainEnd ? chain : null;
-    }
-
-    /// <summary>Serves the pending round, if any. Returns the delay before the next attempt, or null to wait for the next block.</summary>
-    private async Task<TimeSpan?> SupplyAsync(ChallengeChain chain, CancellationToken cancellationToken)
-    {
-        if (replica.Read(PendingRound.Find) is not { } round)
-        {
-            pace.OpensHere = true;
-            return null;
-        }
-
-        if (_backoff.FindWait(round) is { } wait)
-            return wait;
-        Bytes32? element = round.UsesChain ? chain.Preimage(round.Epoch, round.Number) : null;
-        pace.OpensHere = element is not null;
-        if (element is not { } preimage)
-            return null;
-        try
-        {
-            if (!await TrySendToGrainAsync(round, preimage, cancellationToken))
-                await OpenWithoutGrainAsync(round, preimage, cancellationToken);
-            return null;
-        }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
-        {
-            // Another process has opened the round, or the round has ended. The next attempt finds out which.
-            Log.NotOpened(logger, round.Number, round.Epoch, failure.Message);
-            pace.OpensHere = false;
-            _backoff.RecordRefusal();
-            return TimeSpan.Zero;
-        }
     }
 
     private async Task<bool> TrySendToGrainAsync(PendingRound round, Bytes32 preimage, CancellationToken cancellationToken)

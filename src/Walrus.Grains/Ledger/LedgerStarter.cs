@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Hosting;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Time;
 
 namespace Walrus.Grains.Ledger;
@@ -8,31 +9,32 @@ namespace Walrus.Grains.Ledger;
 /// again when blocks stop arriving, so that an idle network replaces a dead or frozen orderer.
 /// </summary>
 internal sealed class LedgerStarter(
-    ILedgerOrderer orderer, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options) : BackgroundService
+    ILedgerOrderer orderer, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options) : IWakingJob, IHostedService
 {
-    public override async Task StartAsync(CancellationToken cancellationToken)
-    {
-        await orderer.StartAsync(cancellationToken);
-        await base.StartAsync(cancellationToken);
-    }
+    private Task _moved = Task.CompletedTask;
+    private long _waitingSince;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public JobOptions Options { get; } = new("orderer_watch") { NeedsLedger = false };
+
+    public Task NextWakeUp() => replica.NextMove();
+
+    public Task StartAsync(CancellationToken cancellationToken) => orderer.StartAsync(cancellationToken);
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         TimeSpan silence = 1.5 * options.IdleBlock;
-        while (!stoppingToken.IsCancellationRequested)
+        // A much shorter wait means that a block arrived during the last step. A much longer one means that this process was paused.
+        if (!_moved.IsCompleted && clock.Underlying.GetElapsedTime(_waitingSince) / silence is > 0.5 and <= 1.5)
         {
-            long begin = clock.Underlying.GetTimestamp();
-            using CancellationTokenSource limit = new(silence, clock.Underlying);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stoppingToken);
-            await replica.NextMove().WaitAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            // If the wait took much longer than its timeout, this process itself was paused.
-            if (!limit.IsCancellationRequested || stoppingToken.IsCancellationRequested
-                || clock.Underlying.GetElapsedTime(begin) > 1.5 * silence)
-                continue;
             replica.RecordSilence(new TimeoutException($"no block came for {silence.TotalSeconds:0} s."));
-            using CancellationTokenSource start = new(silence, clock.Underlying);
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(start.Token, stoppingToken);
-            await orderer.StartAsync(stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            using CancellationTokenSource limit = new(silence, clock.Underlying);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+            await orderer.StartAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+
+        (_moved, _waitingSince) = (replica.NextMove(), clock.Underlying.GetTimestamp());
+        return StepResult.DueIn(silence, clock.Underlying);
     }
 }

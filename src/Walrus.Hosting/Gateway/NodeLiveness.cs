@@ -3,6 +3,7 @@ using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
 using Walrus.Client.Watching;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Errors;
 
@@ -12,15 +13,17 @@ namespace Walrus.Hosting.Gateway;
 /// Exports which of the committee's storage nodes respond to this gateway, and the <see cref="Margin"/> that they leave. Each metrics
 /// scrape starts a survey, whose result the next scrape reports. No probes are sent without scrapes.
 /// </summary>
-internal sealed class NodeLiveness(NetworkSurvey survey, NetworkClock clock, IMeterFactory meters) : IHostedService, IDisposable
+internal sealed class NodeLiveness(NetworkSurvey survey, NetworkClock clock, IMeterFactory meters) : IWakingJob, IHostedService
 {
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
 
-    private readonly Lock _lock = new();
-    private readonly CancellationTokenSource _stopping = new();
+    private readonly WakeUpSignal _scrapes = new();
     private volatile SurveyResult? _latest;
-    private Task _round = Task.CompletedTask;
-    private long? _started;
+    private volatile bool _isRequested;
+
+    public JobOptions Options { get; } = new("node_liveness");
+
+    public Task NextWakeUp() => _scrapes.Next();
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
@@ -39,47 +42,36 @@ internal sealed class NodeLiveness(NetworkSurvey survey, NetworkClock clock, IMe
         return Task.CompletedTask;
     }
 
-    public async Task StopAsync(CancellationToken cancellationToken)
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        await _stopping.CancelAsync();
-        Task round;
-        lock (_lock)
-            round = _round;
-        await round;
-    }
-
-    public void Dispose() => _stopping.Dispose();
-
-    private IEnumerable<Measurement<int>> MeasureNodes()
-    {
-        lock (_lock)
-        {
-            bool isRested = _started is not { } started || clock.Underlying.GetElapsedTime(started) >= Rest;
-            if (_round.IsCompleted && isRested && !_stopping.IsCancellationRequested)
-            {
-                _started = clock.Underlying.GetTimestamp();
-                _round = Task.Run(SurveyAsync, CancellationToken.None);
-            }
-        }
-
-        return from member in _latest?.Margin.Members ?? []
-               where member.Shards > 0
-               select new Measurement<int>(member.Responds ? 1 : 0, new KeyValuePair<string, object?>("node", member.Name));
-    }
-
-    private async Task SurveyAsync()
-    {
+        if (!_isRequested)
+            return StepResult.Done;
+        Task rest = Task.Delay(Rest, clock.Underlying, cancellationToken);
         // Suppress tracing for probes.
         using IDisposable quiet = SuppressInstrumentationScope.Begin();
         try
         {
-            _latest = await survey.MeasureAsync(_stopping.Token);
+            _latest = await survey.MeasureAsync(cancellationToken);
         }
         catch (Exception failure) when (failure is LedgerException or OperationCanceledException)
         {
             // No node has any stake, or the process is stopping. The missing metrics raise an alert.
             _latest = null;
         }
+
+        _isRequested = false;
+        return StepResult.Done with { Rest = rest };
+    }
+
+    private IEnumerable<Measurement<int>> MeasureNodes()
+    {
+        _isRequested = true;
+        _scrapes.Raise();
+        return from member in _latest?.Margin.Members ?? []
+               where member.Shards > 0
+               select new Measurement<int>(member.Responds ? 1 : 0, new KeyValuePair<string, object?>("node", member.Name));
     }
 
     /// <summary>Returns no value while this process catches up with the ledger, because it may be probing a former committee.</summary>

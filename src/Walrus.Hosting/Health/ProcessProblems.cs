@@ -38,11 +38,9 @@ internal sealed class ProcessProblems(
         if (parts.Nodes.Count > 0)
         {
             services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RebuildMonitor>(provider, parts));
-            services.AddJob<UnreadableProblem>();
+            services.AddJob<UnreadableProblem>().AddJob<NodeProblems>();
             services.AddSingleton(static provider => new LossReport(provider.GetRequiredService<UnreadableProblem>().ListBlobs));
         }
-
-        services.AddHostedService<NodeProblems>();
     }
 
     public Task StartAsync(CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Options;
@@ -18,43 +19,51 @@ namespace Walrus.Hosting.Nodes;
 /// </summary>
 internal sealed class NodeAddresses(
     IReadOnlyList<HostedNode> nodes, LedgerReplica replica, CommitteeDirectory committees,
-    AccountSubmitters accounts, HealthRegistry registry,
-    NetworkClock clock) : BackgroundService
+    AccountSubmitters accounts, HealthRegistry registry, NetworkClock clock) : IWakingJob, IHostedService
 {
     private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(10), RetryPause = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource _recorded = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private HostedNode[] _later = [];
 
-    public override async Task StartAsync(CancellationToken cancellationToken)
+    // The nodes that startup leaves to the steps. The runner starts first, so that startup can wait for those steps.
+    private readonly TaskCompletionSource<HostedNode[]> _later = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private HostedNode[]? _pending;
+    private bool _mustCatchUp = true;
+
+    public JobOptions Options { get; } = new("node_addresses");
+
+    public Task NextWakeUp() => replica.NextMove();
+
+    public bool IsFatal(Exception failure) => failure is OptionException;
+
+    public async Task StartAsync(CancellationToken cancellationToken)
     {
         HostedNode[] outdated = await FindOutdatedAsync(cancellationToken);
         HostedNode[] now = replica.IsRefilled ? [] : outdated;
         await Task.WhenAll(now.Select(hosted => RegisterAsync(hosted, cancellationToken)));
-        _later = [.. nodes.Except(now)];
-        await base.StartAsync(cancellationToken);
+        _later.SetResult([.. nodes.Except(now)]);
         if (outdated.Length > now.Length)
-            await Task.WhenAny(_recorded.Task, ExecuteTask!, Task.Delay(StartWait, clock.Underlying, cancellationToken));
+            await Task.WhenAny(_recorded.Task, Task.Delay(StartWait, clock.Underlying, cancellationToken));
     }
 
-    /// <summary>Checks the remaining nodes once they are registered on the ledger, which can be long after they start.</summary>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        if (_later.Length == 0)
-            return;
-        await replica.WaitForPositionAsync(1, stoppingToken);
-        await replica.WaitUntilCurrentAsync(stoppingToken);
-        HostedNode[] unknown = [.. _later.Where(hosted => Find(hosted) is null)];
-        await Task.WhenAll(_later.Except(unknown).Select(hosted => KeepTryingAsync(hosted, stoppingToken)));
-        _recorded.SetResult();
-        await Task.WhenAll(unknown.Select(async hosted =>
-        {
-            for (Task moved = replica.NextMove(); Find(hosted) is null; moved = replica.NextMove())
-                await moved.WaitAsync(stoppingToken);
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-            // The node registered after this process started, so the registered URL takes precedence.
-            await KeepTryingAsync(hosted with { IsUrlGiven = false }, stoppingToken);
-        }));
+    /// <summary>Checks the remaining nodes once they are registered on the ledger, which can be long after they start.</summary>
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        HostedNode[] later = await _later.Task.WaitAsync(cancellationToken);
+        if (_mustCatchUp && later is not [])
+            await replica.WaitUntilCurrentAsync(cancellationToken);
+        // If a node registers after this process has started, the registered URL takes precedence.
+        _pending ??= [.. later.Select(hosted => Find(hosted) is null ? hosted with { IsUrlGiven = false } : hosted)];
+        HostedNode[] known = [.. _pending.Where(hosted => Find(hosted) is not null)];
+        bool[] isRecorded = await Task.WhenAll(known.Select(hosted => TryRegisterAsync(hosted, cancellationToken)));
+        _pending = [.. _pending.Except(known.Where((_, index) => isRecorded[index]))];
+        _mustCatchUp = isRecorded.Contains(false);
+        if (_mustCatchUp)
+            return StepResult.More with { Rest = Task.Delay(RetryPause, clock.Underlying, cancellationToken) };
+        _recorded.TrySetResult();
+        return _pending is [] ? StepResult.Finished : StepResult.Done;
     }
 
     /// <summary>
@@ -77,24 +86,19 @@ internal sealed class NodeAddresses(
         replica.Read(machine => machine.Nodes().FirstOrDefault(
             node => node.Account == hosted.Node.Account.Address && node.Name == hosted.Node.Name));
 
-    private async Task KeepTryingAsync(HostedNode hosted, CancellationToken stopping)
+    private async Task<bool> TryRegisterAsync(HostedNode hosted, CancellationToken stopping)
     {
         Problem outdated = new("node_address_outdated") { Node = hosted.Node.Name };
-        while (true)
+        try
         {
-            try
-            {
-                await RegisterAsync(hosted, stopping);
-                registry.Report(outdated, reason: null);
-                return;
-            }
-            catch (TimeoutException silent)
-            {
-                registry.Report(outdated, $"{silent.Message} It keeps trying.");
-            }
-
-            await Task.Delay(RetryPause, clock.Underlying, stopping);
-            await replica.WaitUntilCurrentAsync(stopping);
+            await RegisterAsync(hosted, stopping);
+            registry.Report(outdated, reason: null);
+            return true;
+        }
+        catch (TimeoutException silent)
+        {
+            registry.Report(outdated, $"{silent.Message} It keeps trying.");
+            return false;
         }
     }
 

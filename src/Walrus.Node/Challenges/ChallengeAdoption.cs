@@ -1,6 +1,6 @@
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Ledger;
@@ -15,23 +15,24 @@ namespace Walrus.Node.Challenges;
 /// epochs are too short for the usual schedule. On other networks, the operators vote themselves (docs/run/governance.md).
 /// </summary>
 internal sealed partial class ChallengeAdoption(
-    LocalNodes nodes, LedgerReplica replica, AccountSubmitters accounts, ILogger<ChallengeAdoption> logger) : BackgroundService
+    LocalNodes nodes, LedgerReplica replica, AccountSubmitters accounts, ILogger<ChallengeAdoption> logger) : IWakingJob
 {
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public JobOptions Options { get; } = new("challenge_adoption");
+
+    public Task NextWakeUp() => replica.NextMove();
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        await replica.WaitForPositionAsync(1, stoppingToken);
-        for (Task moved = replica.NextMove();
-            !replica.Read(static machine => machine.EpochStatus.StartMs is not null);
-            moved = replica.NextMove())
-            await moved.WaitAsync(stoppingToken);
+        if (replica.Read(static machine => machine.EpochStatus.StartMs is null))
+            return StepResult.Done;
         if (replica.Read(FindVoters) is not { Count: > 0 } voters)
-            return;
+            return StepResult.Finished;
         try
         {
             foreach (GovernedChange change in replica.Read(FindChanges))
             {
                 await JointVote.AdoptAsync([.. voters.Keys], change, (node, command) =>
-                    accounts.For(voters[node].Account).SubmitAsync(new TransactionBuilder().Add(command), stoppingToken));
+                    accounts.For(voters[node].Account).SubmitAsync(new TransactionBuilder().Add(command), cancellationToken));
                 Log.Adopted(logger);
             }
         }
@@ -40,6 +41,8 @@ internal sealed partial class ChallengeAdoption(
             // The network continues without challenges; the next start tries again.
             Log.NotAdopted(logger, refused.Message);
         }
+
+        return StepResult.Finished;
     }
 
     /// <summary>Returns the committee's nodes if all of them run in this process, and null otherwise.</summary>

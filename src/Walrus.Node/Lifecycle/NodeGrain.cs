@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Placement;
 using Walrus.Client.Committees;
@@ -9,6 +8,7 @@ using Walrus.Grains.Challenges;
 using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Contracts.Slivers;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Placement;
@@ -184,18 +184,25 @@ internal sealed class NodeGrain : Grain, INodeGrain
     }
 }
 
-/// <summary>Wakes the grains of this process's storage nodes at startup and whenever the ledger advances.</summary>
-internal sealed partial class NodeDriver(
-    LocalNodes nodes, LedgerReplica replica, LedgerWakeUps wakeUps, IGrainFactory grains, NetworkClock clock, ILogger<NodeDriver> logger)
-    : BackgroundService
+/// <summary>Wakes the grain of a storage node at startup and whenever the ledger advances.</summary>
+internal sealed partial class NodeDriver(LocalNode node, LedgerWakeUps wakeUps, IGrainFactory grains, ILogger<NodeDriver> logger)
+    : IWakingJob
 {
     public static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        await replica.WaitForPositionAsync(1, stoppingToken);
-        await Task.WhenAll(nodes.All.Select(node => FollowAsync(node, stoppingToken)));
-    }
+    // The reference is cached, because creating one uses reflection and costs more than the call.
+    private INodeGrain? _grain;
+
+    public JobOptions Options { get; } = new("node_following") { MaxBackoffPeriods = 1, IsReportedElsewhere = true };
+
+    public string Progress => node.Name;
+
+    public Task NextWakeUp() => wakeUps.Next();
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken) =>
+        await TryWakeAsync(() => _grain ??= grains.GetGrain<INodeGrain>(node.Name), node, logger)
+            ? StepResult.Done
+            : StepResult.FailedIf($"Node {node.Name} does not follow the ledger: {node.FollowingFailure}");
 
     /// <summary>Makes the node follow the ledger. On failure, it reports the error to the health registry and returns false.</summary>
     public static Task<bool> TryWakeAsync(IGrainFactory grains, LocalNode node, ILogger logger) =>
@@ -214,21 +221,6 @@ internal sealed partial class NodeDriver(
             node.FollowingFailure = failure.Message;
             Log.NotWoken(logger, node.Name, failure);
             return false;
-        }
-    }
-
-    private async Task FollowAsync(LocalNode node, CancellationToken cancellationToken)
-    {
-        // Cache the grain reference, because creating one uses reflection and costs more than the call.
-        INodeGrain? grain = null;
-        while (!cancellationToken.IsCancellationRequested)
-        {
-            Task moved = wakeUps.Next();
-            // Placement fails while the silo is still joining.
-            if (await TryWakeAsync(() => grain ??= grains.GetGrain<INodeGrain>(node.Name), node, logger))
-                await moved.WaitAsync(cancellationToken);
-            else
-                await Task.Delay(PauseAfterFailure, clock.Underlying, cancellationToken);
         }
     }
 

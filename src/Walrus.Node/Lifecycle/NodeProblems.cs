@@ -1,8 +1,8 @@
 using System.Globalization;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Ledger;
@@ -18,31 +18,33 @@ namespace Walrus.Node.Lifecycle;
 /// Unhealthy, because it must stay reachable to serve its remaining slivers.
 /// </summary>
 internal sealed partial class NodeProblems(
-    HealthRegistry registry, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, ILogger<NodeProblems> logger) : BackgroundService
+    HealthRegistry registry, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, ILogger<NodeProblems> logger) : IWakingJob
 {
     private const int EventsPerPage = 1000;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    private ulong? _nextEvent;
+
+    public JobOptions Options { get; } = new("node_problems");
+
+    public Task NextWakeUp() => replica.NextMove();
+
+    public Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        await replica.WaitForPositionAsync(1, stoppingToken);
-        foreach (LocalNode node in nodes.All)
-            Watch(node);
-        if (nodes.All.Count == 0)
-            return;
-
-        ulong position = replica.Read(static machine => machine.NextEventPosition);
-        while (true)
+        if (_nextEvent is null)
         {
-            Task moved = replica.NextMove();
-            while (replica.Read(machine => machine.Events(position, EventsPerPage)) is [.., var last] page)
-            {
-                foreach (ChallengeSettled settled in page.Select(static item => item.Body).OfType<ChallengeSettled>())
-                    LogLosses(settled);
-                position = last.Position + 1;
-            }
-
-            await moved.WaitAsync(stoppingToken);
+            _nextEvent = replica.Read(static machine => machine.NextEventPosition);
+            foreach (LocalNode node in nodes.All)
+                Watch(node);
         }
+
+        while (replica.Read(machine => machine.Events(_nextEvent.Value, EventsPerPage)) is [.., var last] page)
+        {
+            foreach (ChallengeSettled settled in page.Select(static item => item.Body).OfType<ChallengeSettled>())
+                LogLosses(settled);
+            _nextEvent = last.Position + 1;
+        }
+
+        return Task.FromResult(StepResult.Done);
     }
 
     private void Watch(LocalNode node)

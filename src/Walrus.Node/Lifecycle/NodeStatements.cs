@@ -1,8 +1,8 @@
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Placement;
@@ -18,82 +18,60 @@ using Walrus.Storage.Disks;
 namespace Walrus.Node.Lifecycle;
 
 /// <summary>
-/// Corrects the ledger's records of this process's nodes: the release that they run (control plane 8.5), and whether they are absent
-/// (control plane 4.9). It sends nothing while the records are correct.
+/// Corrects the ledger's record of a node in this process: the release that it runs (control plane 8.5), and whether it is absent
+/// (control plane 4.9). The job sends nothing while the record is correct.
 /// </summary>
 internal sealed partial class NodeStatements(
-    LocalNodes nodes, LedgerReplica replica, LedgerWakeUps wakeUps, ILedgerOrderer orderer, ClusterRelease cluster, bool statesRelease,
-    NetworkClock clock, ILogger<NodeStatements> logger) : BackgroundService
+    LocalNode local, LedgerReplica replica, LedgerWakeUps wakeUps, ILedgerOrderer orderer, ClusterRelease cluster, bool statesRelease,
+    NetworkClock clock, ILogger<NodeStatements> logger) : IWakingJob
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        await replica.WaitForPositionAsync(1, stoppingToken);
-        await Task.WhenAll(nodes.All.Select(node => KeepTrueAsync(node, stoppingToken)));
-    }
+    private ObjectId? _id;
 
-    private async Task KeepTrueAsync(LocalNode local, CancellationToken stopping)
+    // The epoch of the last aborted transaction. A retry in that epoch would abort again and may cost a fee.
+    private Epoch? _abortedIn;
+
+    public JobOptions Options { get; } = new("node_statements") { MaxBackoffPeriods = 1 };
+
+    public string Progress => local.Name;
+
+    public Task NextWakeUp() => wakeUps.Next();
+
+    // The orderer may be in another process, which can fail in any way.
+    public bool IsOutage(Exception failure) => true;
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        ObjectId id = await WaitForRegistrationAsync(local, stopping);
-        // Remember the epoch of an aborted transaction, because an immediate retry would abort again and may cost a fee.
-        Epoch? abortedIn = null;
-        while (true)
+        _id ??= replica.Read(machine => machine.Nodes().FirstOrDefault(IsLocal))?.Id;
+        if (_id is not { } id || replica.Read(machine => machine.Epoch == _abortedIn || FindCorrection(machine, id) is null))
+            return StepResult.Done;
+
+        await replica.WaitUntilCurrentAsync(cancellationToken);
+        if (await SendAsync(id, cancellationToken) is { Status.AbortReason: { } reason })
         {
-            Task moved = wakeUps.Next();
-            if (replica.Read(machine => machine.Epoch == abortedIn ? null : FindCorrection(machine, local, id)) is null)
-            {
-                await moved.WaitAsync(stopping);
-                continue;
-            }
-
-            await replica.WaitUntilCurrentAsync(stopping);
-            if (await SendAsync(local, id, stopping) is { Status.AbortReason: { } reason })
-            {
-                abortedIn = replica.Read(static machine => machine.Epoch);
-                Log.Aborted(logger, local.Name, reason);
-            }
-
-            await Task.Delay(Pause, clock.Underlying, stopping);
-        }
-    }
-
-    private async Task<ObjectId> WaitForRegistrationAsync(LocalNode local, CancellationToken stopping)
-    {
-        while (true)
-        {
-            Task moved = wakeUps.Next();
-            if (replica.Read(machine => machine.Nodes().FirstOrDefault(IsLocal)) is { } node)
-                return node.Id;
-            await moved.WaitAsync(stopping);
+            _abortedIn = replica.Read(static machine => machine.Epoch);
+            Log.Aborted(logger, local.Name, reason);
         }
 
-        bool IsLocal(StorageNode node) => node.Name == local.Name && node.Account == local.Account.Address;
+        return StepResult.More with { Rest = Task.Delay(Pause, clock.Underlying, cancellationToken) };
     }
 
-    /// <summary>
-    /// Returns the effects, or null if the transaction is not known to have been applied. The caller then checks the ledger again.
-    /// </summary>
-    private async Task<TransactionEffects?> SendAsync(LocalNode local, ObjectId id, CancellationToken stopping)
+    private bool IsLocal(StorageNode node) => node.Name == local.Name && node.Account == local.Account.Address;
+
+    /// <summary>Returns the effects, or null if the transaction was not applied. The next step checks the ledger again.</summary>
+    private async Task<TransactionEffects?> SendAsync(ObjectId id, CancellationToken stopping)
     {
-        if (replica.Read(machine => Draft(machine, local, id)) is not { } transaction)
+        if (replica.Read(machine => Draft(machine, id)) is not { } transaction)
             return null;
         // Any process of the cluster may become the orderer, so the stated release must apply to all of them.
         if (transaction.Commands is [ChangeNodeProfile] && !cluster.IsAtLeast(Release.Current))
             return null;
-        try
-        {
-            LedgerSubmission submission = new(local.Account.Sign(transaction).ToBytes());
-            SubmissionReply reply = await orderer.SubmitAsync(submission).WaitAsync(stopping);
-            if (reply.Refusal is null)
-                return BcsFormat.FromBytes<TransactionEffects>(reply.Effects);
-            Log.NotTold(logger, local.Name, reply.Refusal);
-        }
-        catch (Exception unknown) when (!stopping.IsCancellationRequested)
-        {
-            Log.NotTold(logger, local.Name, unknown.Message);
-        }
-
+        LedgerSubmission submission = new(local.Account.Sign(transaction).ToBytes());
+        SubmissionReply reply = await orderer.SubmitAsync(submission).WaitAsync(stopping);
+        if (reply.Refusal is null)
+            return BcsFormat.FromBytes<TransactionEffects>(reply.Effects);
+        Log.NotTold(logger, local.Name, reply.Refusal);
         return null;
     }
 
@@ -102,22 +80,22 @@ internal sealed partial class NodeStatements(
     /// profile, so the ledger rejects the transaction if the operator changes the profile in the meantime. An
     /// <see cref="AccountSubmitter"/> would instead sign it again and undo that change.
     /// </summary>
-    private Transaction? Draft(LedgerMachine machine, LocalNode local, ObjectId id)
+    private Transaction? Draft(LedgerMachine machine, ObjectId id)
     {
-        if (FindCorrection(machine, local, id) is not { } command)
+        if (FindCorrection(machine, id) is not { } command)
             return null;
         Address account = local.Account.Address;
         return new Transaction(machine.Network, account, machine.FindAccount(account)!.Nonce, machine.Epoch.Plus(1), [command]);
     }
 
-    private Command? FindCorrection(LedgerMachine machine, LocalNode local, ObjectId id)
+    private Command? FindCorrection(LedgerMachine machine, ObjectId id)
     {
         if (local.Stopped || local.HasForeignSlivers || machine.FindAccount(local.Account.Address) is not { Balance: > 0 })
             return null;
         StorageNode node = machine.FindNode(id)!;
         bool isMember = machine.CurrentCommittee.Find(id) is not null;
         // A committee member ends its absence by attesting, which shows that it has its shards.
-        if (!isMember && (machine.IsAbsent(id) || WasExpelledFromDisks(machine, local, id)))
+        if (!isMember && (machine.IsAbsent(id) || WasExpelledFromDisks(machine, id)))
             return local is { DiskFailure: null, FollowingFailure: null } && !node.IsRetired ? new TryJoinActiveSet(id) : null;
 
         // Let the node's attestation go first, because the epoch is waiting for it and it needs the same nonce.
@@ -131,8 +109,7 @@ internal sealed partial class NodeStatements(
     /// Whether failed challenges have removed a node with <c>--disks</c> from the candidates. Without <see cref="Feature.OpenNetwork"/>, it
     /// is not marked as absent, but must still return when its disk is replaced. Other nodes of such a network stay out, as tests expect.
     /// </summary>
-    private static bool WasExpelledFromDisks(LedgerMachine machine, LocalNode local, ObjectId id) =>
-        local.Store is MultiDiskStore && machine.CouldRejoin(id);
+    private bool WasExpelledFromDisks(LedgerMachine machine, ObjectId id) => local.Store is MultiDiskStore && machine.CouldRejoin(id);
 
     private static partial class Log
     {

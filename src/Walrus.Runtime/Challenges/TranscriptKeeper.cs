@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Auditing;
 using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
@@ -17,13 +18,19 @@ namespace Walrus.Grains.Challenges;
 /// </summary>
 public sealed partial class TranscriptKeeper(
     TranscriptGatherer gatherer, LedgerReplica replica, NetworkClock clock, string folder, ILogger<TranscriptKeeper> logger)
-    : BackgroundService
+    : BackgroundService, IWakingJob
 {
-    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(5);
-
     private readonly TranscriptFiles _files = new(folder);
     private readonly SemaphoreSlim _lock = new(1, 1);
     private ChallengeTranscript? _last;
+
+    JobOptions IJob.Options { get; } = new("challenge_transcripts") { MaxBackoffPeriods = 1, RetriesOnWakeUp = true };
+
+    TimeSpan IJob.Period => TimeSpan.FromSeconds(5);
+
+    Task IWakingJob.NextWakeUp() => replica.NextMove();
+
+    Task<StepResult> IJob.StepAsync(CancellationToken cancellationToken) => TryGatherAsync(cancellationToken);
 
     /// <summary>Opens an epoch's transcript as a JSON stream, or returns null if this process does not have it.</summary>
     public async Task<Stream?> FindAsync(Epoch epoch, CancellationToken cancellation)
@@ -40,16 +47,8 @@ public sealed partial class TranscriptKeeper(
     }
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        await replica.WaitForPositionAsync(1, stoppingToken);
-        while (!stoppingToken.IsCancellationRequested)
-        {
-            Task moved = replica.NextMove();
-            TimeSpan wait = await GatherAsync(stoppingToken);
-            await Task.WhenAny(moved, Task.Delay(wait, clock, stoppingToken));
-        }
-    }
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        JobRunner.RunAloneAsync(this, replica, clock.Underlying, logger, stoppingToken);
 
     /// <summary>Returns the end time of a challenge that has opened a round, if that time is in the future.</summary>
     internal DateTimeOffset? FindNext()
@@ -59,24 +58,21 @@ public sealed partial class TranscriptKeeper(
         return endMs > clock.GetUnixMilliseconds() ? DateTimeOffset.FromUnixTimeMilliseconds((long)endMs) : null;
     }
 
-    /// <summary>Collects the transcript if it is due, and returns how long to wait before the next call. Failures are logged.</summary>
-    internal async Task<TimeSpan> GatherAsync(CancellationToken cancellationToken)
+    /// <summary>Collects the transcript for the development clock. A failure is only logged, so that the clock moves on.</summary>
+    internal async Task GatherAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return await TryGatherAsync(cancellationToken) ?? Timeout.InfiniteTimeSpan;
+            await TryGatherAsync(cancellationToken);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             Log.Failed(logger, failure);
-            return PauseAfterFailure;
         }
     }
 
-    /// <summary>
-    /// Collects the transcript if it is due. Returns the delay until the next attempt, or null to wait for the next block.
-    /// </summary>
-    private async Task<TimeSpan?> TryGatherAsync(CancellationToken cancellationToken)
+    /// <summary>Collects the transcript if it is due.</summary>
+    private async Task<StepResult> TryGatherAsync(CancellationToken cancellationToken)
     {
         await _lock.WaitAsync(cancellationToken);
         try
@@ -86,12 +82,12 @@ public sealed partial class TranscriptKeeper(
                 Settle(_last);
             ulong now = clock.GetUnixMilliseconds();
             if (endMs is not { } end || _last?.Epoch == epoch.Value || _files.Contains(epoch))
-                return null;
+                return StepResult.Done;
             if (now < end)
-                return TimeSpan.FromMilliseconds(Math.Min(end - now, int.MaxValue));
+                return StepResult.DueIn(TimeSpan.FromMilliseconds(Math.Min(end - now, int.MaxValue)), clock);
             if (await gatherer.GatherAsync(cancellationToken) is { } transcript)
                 _files.Write(_last = transcript);
-            return null;
+            return StepResult.Done;
         }
         finally
         {

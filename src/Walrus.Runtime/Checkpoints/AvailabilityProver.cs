@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
@@ -22,7 +24,7 @@ public sealed class ProofUnavailableException(string message) : Exception(messag
 /// the nodes sign at most a few times a second regardless of load. If another cluster orders the ledger, that cluster creates the proofs.
 /// </summary>
 public sealed class AvailabilityProver(
-    LedgerReplica replica, CheckpointKeeper keeper, NetworkClock clock, RemoteProofs? remote = null) : BackgroundService
+    LedgerReplica replica, CheckpointKeeper keeper, NetworkClock clock, RemoteProofs? remote = null) : BackgroundService, IWakingJob
 {
     private const int Waiting = 1024;
     private const int Together = 256;
@@ -36,6 +38,8 @@ public sealed class AvailabilityProver(
         Channel.CreateBounded<Request>(new BoundedChannelOptions(Waiting) { SingleReader = true });
 
     private sealed record Request(BlobId Blob, TaskCompletionSource<(Checkpoint Checkpoint, AvailabilityEvidence Evidence)> Done);
+
+    JobOptions IJob.Options { get; } = new("availability_proofs");
 
     /// <summary>
     /// Returns a proof for a block at or above the replica's current height. The proof includes the hand-overs starting with the committee
@@ -75,15 +79,19 @@ public sealed class AvailabilityProver(
     }
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        JobRunner.RunAloneAsync(this, replica, clock.Underlying, NullLogger.Instance, stoppingToken);
+
+    Task IWakingJob.NextWakeUp() => _requests.Reader.WaitToReadAsync().AsTask();
+
+    async Task<StepResult> IJob.StepAsync(CancellationToken cancellationToken)
     {
-        while (await _requests.Reader.WaitToReadAsync(stoppingToken))
-        {
-            Checkpoint? before = keeper.Newest;
-            await AnswerAsync();
-            if (!ReferenceEquals(before, keeper.Newest))
-                await Task.Delay(Pause, clock.Underlying, stoppingToken);
-        }
+        if (_requests.Reader.Count == 0)
+            return StepResult.Done;
+        Checkpoint? before = keeper.Newest;
+        await AnswerAsync();
+        TimeSpan pause = ReferenceEquals(before, keeper.Newest) ? TimeSpan.Zero : Pause;
+        return StepResult.More with { Rest = Task.Delay(pause, clock.Underlying, cancellationToken) };
     }
 
     /// <summary>Moves waiting requests to the batch and proves them, until the batch is full or the time is up.</summary>

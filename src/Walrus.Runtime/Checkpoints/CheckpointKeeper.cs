@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
@@ -17,7 +18,7 @@ namespace Walrus.Grains.Checkpoints;
 public sealed partial class CheckpointKeeper(
     LedgerReplica replica, LedgerFounding founding, ICheckpointStore store, CheckpointGuard guard,
     ICheckpointSource source, NetworkClock clock, ILogger<CheckpointKeeper> logger)
-    : BackgroundService
+    : BackgroundService, IWakingJob
 {
     /// <summary>The interval between checkpoints while new blocks are arriving (ledger format 5).</summary>
     internal static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(900);
@@ -27,6 +28,7 @@ public sealed partial class CheckpointKeeper(
     // Counts the failed attempts for each hand-over, so that a permanently unavailable one does not starve the others.
     private readonly Dictionary<Epoch, int> _refusals = [];
     private volatile Checkpoint? _newest;
+    private bool _isJournalVerified;
 
     /// <summary>The newest checkpoint obtained since this process started, or null if there is none yet.</summary>
     public Checkpoint? Newest => _newest;
@@ -36,6 +38,10 @@ public sealed partial class CheckpointKeeper(
 
     /// <summary>Whether the journal differs from the one that the committee signed, or is damaged at the block being compared.</summary>
     public bool HasFailed { get; private set; }
+
+    JobOptions IJob.Options { get; } = new("checkpoints") { MaxBackoffPeriods = 1 };
+
+    TimeSpan IJob.Period => Interval;
 
     /// <summary>Returns the checkpoint of a header that this process executed, or null if too few nodes sign in time.</summary>
     public async Task<Checkpoint?> CertifyAsync(BlockHeader header)
@@ -74,59 +80,41 @@ public sealed partial class CheckpointKeeper(
     }
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        JobRunner.RunAloneAsync(this, replica, clock.Underlying, logger, stoppingToken);
+
+    Task IWakingJob.NextWakeUp() => replica.NextMove();
+
+    // The signatures come from other processes, which can fail in any way.
+    bool IJob.IsOutage(Exception failure) => true;
+
+    bool IJob.IsFatal(Exception failure) => HasFailed;
+
+    async Task<StepResult> IJob.StepAsync(CancellationToken cancellationToken)
     {
-        await replica.WaitForPositionAsync(1, stoppingToken);
-        await RequireSignedJournalAsync(stoppingToken);
-        while (!stoppingToken.IsCancellationRequested)
-        {
-            Task moved = replica.NextMove();
-            Task turned = replica.Headers.NextTurn();
-            Task pause = Task.Delay(Interval, clock.Underlying, stoppingToken);
-            if (await TryKeepUpAsync(stoppingToken))
-                await moved.WaitAsync(stoppingToken);
-            // Light clients are waiting for the hand-over, so an epoch change skips the delay.
-            await Task.WhenAny(pause, turned);
-        }
+        if (!_isJournalVerified)
+            await RequireSignedJournalAsync(cancellationToken);
+        // Light clients are waiting for the hand-over, so an epoch change skips the delay.
+        Task rest = Task.WhenAny(Task.Delay(Interval, clock.Underlying, cancellationToken), replica.Headers.NextTurn());
+        bool isComplete = await TryHandOverAsync() & await TryCertifyHeadAsync();
+        return (isComplete ? StepResult.Done : StepResult.More) with { Rest = rest };
     }
 
     private async Task RequireSignedJournalAsync(CancellationToken stopping)
     {
-        while (true)
-        {
-            try
-            {
-                await guard.RequireAsync().WaitAsync(stopping);
-                if (await store.FindNewestAsync(stopping) is { } kept)
-                    Earlier = BcsFormat.FromBytes<Checkpoint>(kept);
-                return;
-            }
-            catch (IOException unreachable)
-            {
-                // The journal may become readable again, so retry.
-                Log.NotGathered(logger, unreachable);
-                await Task.Delay(Interval, clock.Underlying, stopping);
-            }
-            catch (Exception failure) when (!stopping.IsCancellationRequested)
-            {
-                HasFailed = true;
-                Log.Refused(logger, failure);
-                throw;
-            }
-        }
-    }
-
-    /// <summary>Collects missing hand-overs and the head's checkpoint. Returns false if any are still missing.</summary>
-    private async Task<bool> TryKeepUpAsync(CancellationToken stopping)
-    {
         try
         {
-            return await TryHandOverAsync() & await TryCertifyHeadAsync();
+            await guard.RequireAsync().WaitAsync(stopping);
+            if (await store.FindNewestAsync(stopping) is { } kept)
+                Earlier = BcsFormat.FromBytes<Checkpoint>(kept);
+            _isJournalVerified = true;
         }
-        catch (Exception failure) when (!stopping.IsCancellationRequested)
+        // An IOException is not fatal, because the journal may become readable again.
+        catch (Exception failure) when (failure is not IOException && !stopping.IsCancellationRequested)
         {
-            Log.NotGathered(logger, failure);
-            return false;
+            HasFailed = true;
+            Log.Refused(logger, failure);
+            throw;
         }
     }
 
@@ -196,9 +184,6 @@ public sealed partial class CheckpointKeeper(
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Information, "A checkpoint could not be gathered yet.")]
-        public static partial void NotGathered(ILogger logger, Exception failure);
-
         [LoggerMessage(
             2, LogLevel.Critical,
             "The journal cannot be verified against the committee's checkpoints, so no further blocks are signed.")]

@@ -1,29 +1,33 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Notifications;
 
 /// <summary>
-/// Calls the grain of each webhook that has events, until none are left. Each webhook has its own loop, so one that is slow delays no
-/// other. A commit starts the loop at once, and <see cref="WebhookMonitor"/> starts it for events that another process has left behind.
+/// Calls the grain of each webhook that has events, until none are left. A step only starts the calls, so a slow webhook delays no other.
+/// A commit wakes the job at once, and <see cref="WebhookMonitor"/> wakes it for events that another process has left behind.
 /// </summary>
 internal sealed partial class WebhookDriver(
-    CatalogDatabase catalog, WebhookClient client, IGrainFactory grains, HealthRegistry health, NetworkClock clock,
-    ILogger<WebhookDriver> logger) : IHostedService, IDisposable
+    CatalogDatabase catalog, WebhookClient client, IGrainFactory grains, NetworkClock clock, ILogger<WebhookDriver> logger)
+    : IWakingJob, IHostedService
 {
     private static readonly Problem Stalled = new("s3_delivery_stalled") { Grace = TimeSpan.FromMinutes(1) };
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
 
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly Lock _lock = new();
-    private readonly Dictionary<string, Task> _loops = [];
-    private readonly Dictionary<string, string> _failures = [];
+    private readonly WakeUpSignal _changes = new();
+    private readonly ConcurrentDictionary<string, string> _failures = [];
 
-    // The targets that have been woken since their last call began.
-    private readonly HashSet<string> _woken = [];
+    // The targets that have been woken since their last call began, and the targets that are in a call or in the pause after it.
+    private readonly ConcurrentDictionary<string, bool> _woken = [], _busy = [];
+
+    public JobOptions Options { get; } = new("s3_webhook_delivery") { Problem = Stalled, NeedsLedger = false, RetriesOnWakeUp = true };
+
+    public Task NextWakeUp() => _changes.Next();
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
@@ -31,78 +35,52 @@ internal sealed partial class WebhookDriver(
         return Task.CompletedTask;
     }
 
-    public async Task StopAsync(CancellationToken cancellationToken)
-    {
-        await _stopping.CancelAsync();
-        Task loops;
-        lock (_lock)
-            loops = Task.WhenAll(_loops.Values);
-
-        // The loops end by cancellation. Their events stay in the catalog.
-        await loops.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    // The source is canceled rather than disposed, because a late commit may still wake a target.
-    public void Dispose() => _stopping.Cancel();
+    // The runner has canceled the calls. Their events stay in the catalog.
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public void Wake(string target)
     {
-        if (!client.Knows(target) || _stopping.IsCancellationRequested)
-            return;
-        lock (_lock)
-        {
-            if (_woken.Add(target) && !_loops.ContainsKey(target))
-                _loops[target] = Task.Run(() => DeliverAllAsync(target, _stopping.Token));
-        }
+        if (client.Knows(target) && _woken.TryAdd(target, true))
+            _changes.Raise();
     }
 
-    private async Task DeliverAllAsync(string target, CancellationToken cancellationToken)
+    public Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        IWebhookGrain grain = grains.GetGrain<IWebhookGrain>(target);
-        TimeSpan? pause = null;
-        while (Continues(target, hasEvents: pause is not null))
+        foreach (string target in _woken.Keys)
         {
-            pause = await TryDeliverAsync(grain, target, cancellationToken);
-            await Task.Delay(pause ?? TimeSpan.Zero, clock.Underlying, cancellationToken);
+            if (_busy.TryAdd(target, true))
+                DeliverAsync(target, cancellationToken).Ignore();
         }
+
+        return Task.FromResult(StepResult.FailedIf(_failures.Values.FirstOrDefault()));
     }
 
-    /// <summary>Returns whether a loop continues. Otherwise it is removed under the same lock, so that no wake-up is lost.</summary>
-    private bool Continues(string target, bool hasEvents)
+    private async Task DeliverAsync(string target, CancellationToken cancellationToken)
     {
-        lock (_lock)
+        _woken.TryRemove(target, out _);
+        if (await TryDeliverAsync(target, cancellationToken) is { } pause)
         {
-            bool continues = _woken.Remove(target) || hasEvents;
-            if (!continues)
-                _loops.Remove(target);
-            return continues;
+            await Task.Delay(pause, clock.Underlying, cancellationToken);
+            _woken[target] = true;
         }
+
+        _busy.TryRemove(target, out _);
+        _changes.Raise();
     }
 
-    private async Task<TimeSpan?> TryDeliverAsync(IWebhookGrain grain, string target, CancellationToken cancellationToken)
+    private async Task<TimeSpan?> TryDeliverAsync(string target, CancellationToken cancellationToken)
     {
         try
         {
-            TimeSpan? pause = await grain.DeliverAsync().WaitAsync(cancellationToken);
-            Report(target, failure: null);
+            TimeSpan? pause = await grains.GetGrain<IWebhookGrain>(target).DeliverAsync().WaitAsync(cancellationToken);
+            _failures.TryRemove(target, out _);
             return pause;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            Report(target, failure);
-            return PauseAfterFailure;
-        }
-    }
-
-    private void Report(string target, Exception? failure)
-    {
-        lock (_lock)
-        {
-            if (failure is null)
-                _failures.Remove(target);
-            else if (_failures.TryAdd(target, $"The events of the webhook '{target}' cannot be sent: {failure.Message}"))
+            if (_failures.TryAdd(target, $"The events of the webhook '{target}' cannot be sent: {failure.Message}"))
                 LogFailed(target, failure);
-            health.Report(Stalled, _failures.Values.FirstOrDefault());
+            return PauseAfterFailure;
         }
     }
 

@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Watching;
+using Walrus.Grains.Jobs;
 
 namespace Walrus.Grains.Health;
 
@@ -45,10 +45,8 @@ internal sealed record ActiveProblem(Problem Problem, string Reason);
 /// Tracks the problems of this process. Each problem appears in <c>/health</c> on every listener and in the metric
 /// <c>walrus_health_problem</c>, which raises an alert. A problem is logged once when it begins and once when it ends.
 /// </summary>
-internal sealed partial class HealthRegistry : BackgroundService
+internal sealed partial class HealthRegistry : IJob
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
-
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Lock _lock = new();
@@ -62,6 +60,10 @@ internal sealed partial class HealthRegistry : BackgroundService
         meters.Create(WalrusTelemetry.Name).CreateObservableGauge(
             "walrus.health.problem", Measure, unit: null, "1 while the process has this problem, otherwise 0.");
     }
+
+    public JobOptions Options { get; } = new("health_checks") { NeedsLedger = false, MaxBackoffPeriods = 1 };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(1);
 
     /// <summary>Selects the problems that cannot currently be evaluated. They are treated as absent.</summary>
     public Func<Problem, bool> IsUnknown { get; set; } = static _ => false;
@@ -125,11 +127,10 @@ internal sealed partial class HealthRegistry : BackgroundService
         }
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        using PeriodicTimer tick = new(Period, _time);
-        while (await tick.WaitForNextTickAsync(stoppingToken))
-            Check();
+        Check();
+        return Task.FromResult(StepResult.Done);
     }
 
     private static string? Run(Func<string?> check)

@@ -3,7 +3,7 @@ using Walrus.Grains.Health;
 namespace Walrus.Grains.Jobs;
 
 /// <summary>
-/// A periodic background job. The job implements one step, and its <see cref="JobRunner"/> schedules the steps so that they never overlap.
+/// A background job. The job implements one step, and its <see cref="JobRunner"/> schedules the steps so that they never overlap.
 /// Register a job with <see cref="JobServices.AddJob"/>.
 /// </summary>
 internal interface IJob
@@ -26,6 +26,18 @@ internal interface IJob
 
     /// <summary>Returns whether a job-specific exception indicates an outage rather than a bug. Only bugs are logged as warnings.</summary>
     bool IsOutage(Exception failure) => false;
+
+    /// <summary>Returns whether an exception must stop the process, because it would be unsafe to go on.</summary>
+    bool IsFatal(Exception failure) => false;
+}
+
+/// <summary>A job that takes a step at startup and after each wake-up, such as a block. Its period only spaces out retries.</summary>
+internal interface IWakingJob : IJob
+{
+    TimeSpan IJob.Period => TimeSpan.FromSeconds(1);
+
+    /// <summary>Completes at the next wake-up. The runner calls this before a step, so a wake-up during the step is not lost.</summary>
+    Task NextWakeUp();
 }
 
 /// <summary>How a job is run.</summary>
@@ -58,6 +70,9 @@ internal sealed record JobOptions(string Name)
     /// The maximum delay between retries, in periods. The delay doubles with each consecutive failure. A value of 1 disables the backoff.
     /// </summary>
     public int MaxBackoffPeriods { get; init; } = 4;
+
+    /// <summary>Whether a wake-up ends the delay after a failure. Do not set this if a failed step can itself produce a block.</summary>
+    public bool RetriesOnWakeUp { get; init; }
 }
 
 /// <summary>The result of one step of a job.</summary>
@@ -67,10 +82,10 @@ internal sealed record StepResult
     {
     }
 
-    /// <summary>Nothing is left to do until the next period.</summary>
+    /// <summary>Nothing is left to do until the next period or wake-up.</summary>
     public static StepResult Done { get; } = new();
 
-    /// <summary>The step made progress and more work remains, so the next step runs immediately.</summary>
+    /// <summary>The step made progress and more work remains, so the next step needs no period or wake-up.</summary>
     public static StepResult More { get; } = new() { HasMore = true };
 
     /// <summary>The job never needs to run again.</summary>
@@ -81,6 +96,14 @@ internal sealed record StepResult
     public bool IsFinished { get; private init; }
 
     public string? Failure { get; private init; }
+
+    public (TimeSpan Delay, TimeProvider Clock)? Due { get; private init; }
+
+    /// <summary>The next step does not start before this task ends, even after a wake-up.</summary>
+    public Task Rest { get; init; } = Task.CompletedTask;
+
+    /// <summary>Schedules the next step after a delay on the given clock. A wake-up starts the step sooner.</summary>
+    public static StepResult DueIn(TimeSpan delay, TimeProvider clock) => new() { Due = (delay, clock) };
 
     /// <summary>
     /// Returns a failure whose cause and remedy are shown in <c>/health</c>, or <see cref="Done"/> if the reason is null.

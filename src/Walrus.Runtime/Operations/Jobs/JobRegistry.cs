@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Walrus.Grains.Health;
 
 namespace Walrus.Grains.Jobs;
@@ -40,8 +41,7 @@ internal sealed class JobRegistry
 {
     private static readonly Problem Failing = new("job_failing") { Grace = TimeSpan.FromMinutes(1) };
 
-    private readonly Lock _lock = new();
-    private volatile JobRunner[] _runners = [];
+    private ImmutableList<JobRunner> _runners = [];
 
     public JobRegistry(HealthRegistry health) => health.Watch(Failing, DescribeFailures);
 
@@ -52,11 +52,9 @@ internal sealed class JobRegistry
     /// <summary>Returns the runner of a job that has been started.</summary>
     public JobRunner RunnerOf<TJob>() where TJob : IJob => _runners.Single(static runner => runner.Job is TJob);
 
-    public void Add(JobRunner runner)
-    {
-        lock (_lock)
-            _runners = [.. _runners, runner];
-    }
+    public void Add(JobRunner runner) => ImmutableInterlocked.Update(ref _runners, runners => runners.Remove(runner).Add(runner));
+
+    public void Remove(JobRunner runner) => ImmutableInterlocked.Update(ref _runners, runners => runners.Remove(runner));
 
     private string? DescribeFailures()
     {

@@ -8,7 +8,7 @@ using Walrus.Grains.Placement;
 namespace Walrus.Grains.Jobs;
 
 /// <summary>Schedules and runs the steps of one job. It backs off after failures, logs them and reports them in <c>/health</c>.</summary>
-internal sealed partial class JobRunner(IJob job, JobRegistry registry, HealthRegistry health, TimeProvider time, ILogger logger)
+internal sealed partial class JobRunner(IJob job, JobRegistry? registry, HealthRegistry? health, TimeProvider time, ILogger logger)
     : BackgroundService
 {
     private readonly SemaphoreSlim _lock = new(1, 1);
@@ -19,44 +19,93 @@ internal sealed partial class JobRunner(IJob job, JobRegistry registry, HealthRe
 
     public IJob Job => job;
 
-    /// <summary>Completes when the job may take its first step.</summary>
-    public Func<CancellationToken, Task> WaitUntilReady { get; init; } = static _ => Task.CompletedTask;
+    /// <summary>The replica that must be readable before the first step, or null if the job does not need the ledger.</summary>
+    public LedgerReplica? Replica { get; init; }
 
     public JobStatus Status => _status with { Progress = job.Progress };
 
     public string? Failure => _status.Failure;
 
+    /// <summary>Runs a job without listing it. This serves the public jobs, which a program may start as background services.</summary>
+    public static async Task RunAloneAsync(IJob job, LedgerReplica replica, TimeProvider time, ILogger logger, CancellationToken stopping)
+    {
+        using JobRunner runner = new(job, registry: null, health: null, time, logger) { Replica = replica };
+        await runner.ExecuteAsync(stopping);
+    }
+
     /// <summary>Runs steps immediately, regardless of the schedule, until no work is left or a step fails.</summary>
-    public Task SettleAsync(CancellationToken cancellationToken) => RunStepsAsync(job.SettleAsync, cancellationToken);
+    public async Task SettleAsync(CancellationToken cancellationToken)
+    {
+        while (await RunExclusiveAsync(job.SettleAsync, cancellationToken) is { HasMore: true } result)
+            await result.Rest.WaitAsync(cancellationToken);
+    }
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        registry.Add(this);
+        registry?.Add(this);
         ReportHealth();
         return base.StartAsync(cancellationToken);
     }
 
     public override void Dispose()
     {
+        registry?.Remove(this);
         base.Dispose();
         _lock.Dispose();
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        await WaitUntilReady(stoppingToken);
-        if (!job.Options.StartsAtOnce)
-            await Task.Delay(job.Period, time, stoppingToken);
-        while (_status.State != JobState.Finished)
+        try
         {
-            long started = time.GetTimestamp();
-            await RunStepsAsync(job.StepAsync, stoppingToken);
-            await Task.Delay(FindPause(time.GetElapsedTime(started)), time, stoppingToken);
+            if (Replica is not null)
+                await Replica.WaitForPositionAsync(1, stoppingToken);
+            if (job is not IWakingJob && !job.Options.StartsAtOnce)
+                await Task.Delay(job.Period, time, stoppingToken);
+            while (_status.State != JobState.Finished)
+                await WorkAndWaitAsync(stoppingToken);
+        }
+        catch (Exception) when (stoppingToken.IsCancellationRequested)
+        {
+            // The host is stopping, or was disposed because it could not start. Neither is a failure of the job.
         }
     }
 
     private static bool IsCommonOutage(Exception failure) => LostActor.IsLost(failure)
         || failure is IOException or DbException or HttpRequestException or LedgerSilentException or LedgerRefusedException;
+
+    private static async Task WaitAsync(Task? wakeUp, TimeSpan delay, TimeProvider clock, CancellationToken stopping)
+    {
+        using CancellationTokenSource awake = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        // Timers round down to milliseconds, which would start a step before it is due. They also reject very long delays.
+        double milliseconds = Math.Clamp(Math.Ceiling(delay.TotalMilliseconds), 0, int.MaxValue);
+        Task due = Task.Delay(TimeSpan.FromMilliseconds(milliseconds), clock, awake.Token);
+        await Task.WhenAny(due, wakeUp ?? due);
+        await awake.CancelAsync();
+    }
+
+    private async Task WorkAndWaitAsync(CancellationToken stopping)
+    {
+        long started = time.GetTimestamp();
+        Task? wakeUp;
+        StepResult result;
+        do
+        {
+            wakeUp = (job as IWakingJob)?.NextWakeUp();
+            result = await RunExclusiveAsync(job.StepAsync, stopping);
+            await result.Rest.WaitAsync(stopping);
+        }
+        while (result.HasMore);
+
+        if (result.Due is { } due)
+            await WaitAsync(wakeUp, due.Delay, due.Clock, stopping);
+        else if (wakeUp is not null && result.Failure is null)
+            await wakeUp.WaitAsync(stopping);
+        else if (job.Options.RetriesOnWakeUp)
+            await WaitAsync(wakeUp, FindPause(time.GetElapsedTime(started)), time, stopping);
+        else
+            await Task.Delay(FindPause(time.GetElapsedTime(started)), time, stopping);
+    }
 
     private TimeSpan FindPause(TimeSpan elapsed)
     {
@@ -66,22 +115,17 @@ internal sealed partial class JobRunner(IJob job, JobRegistry registry, HealthRe
         return elapsed < period ? period - elapsed : TimeSpan.Zero;
     }
 
-    private async Task RunStepsAsync(Func<CancellationToken, Task<StepResult>> step, CancellationToken cancellationToken)
+    private async Task<StepResult> RunExclusiveAsync(Func<CancellationToken, Task<StepResult>> step, CancellationToken cancellationToken)
     {
-        StepResult result;
-        do
+        await _lock.WaitAsync(cancellationToken);
+        try
         {
-            await _lock.WaitAsync(cancellationToken);
-            try
-            {
-                result = _status.State == JobState.Finished ? StepResult.Finished : await RunStepAsync(step, cancellationToken);
-            }
-            finally
-            {
-                _lock.Release();
-            }
+            return _status.State == JobState.Finished ? StepResult.Finished : await RunStepAsync(step, cancellationToken);
         }
-        while (result.HasMore);
+        finally
+        {
+            _lock.Release();
+        }
     }
 
     private async Task<StepResult> RunStepAsync(Func<CancellationToken, Task<StepResult>> step, CancellationToken cancellationToken)
@@ -100,7 +144,7 @@ internal sealed partial class JobRunner(IJob job, JobRegistry registry, HealthRe
             _status = before;
             throw new OperationCanceledException($"The job {before.Name} was stopped.", failure, cancellationToken);
         }
-        catch (Exception failure)
+        catch (Exception failure) when (!job.IsFatal(failure))
         {
             LogOnce(failure);
             result = StepResult.FailedIf($"The job {before.Name} failed: {failure.Message}");
@@ -137,7 +181,7 @@ internal sealed partial class JobRunner(IJob job, JobRegistry registry, HealthRe
     private void ReportHealth()
     {
         if (job.Options.Problem is { } problem)
-            health.Report(problem, Failure);
+            health?.Report(problem, Failure);
     }
 
     [LoggerMessage(EventId = 100, Message = "The job {Job} failed and will retry. Repeats of this failure are not logged.")]

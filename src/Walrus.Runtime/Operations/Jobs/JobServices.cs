@@ -18,26 +18,20 @@ internal static class JobServices
     {
         services.TryAddSingleton<JobRegistry>();
         services.TryAddSingleton<TJob>();
-        if (typeof(TJob).IsAssignableTo(typeof(IHostedService)))
+        // Starting a public job as a background service would give it a second runner.
+        if (typeof(TJob).IsAssignableTo(typeof(IHostedService)) && !typeof(TJob).IsAssignableTo(typeof(BackgroundService)))
             services.AddSingleton(static provider => (IHostedService)provider.GetRequiredService<TJob>());
-        return services.AddSingleton<IHostedService>(CreateRunner<TJob>);
+        return services.AddSingleton<IHostedService>(static provider => provider.CreateRunner(provider.GetRequiredService<TJob>()));
     }
 
-    private static JobRunner CreateRunner<TJob>(IServiceProvider services) where TJob : class, IJob
+    /// <summary>Creates a runner that reports to the process that owns these services. The caller starts and stops the runner.</summary>
+    public static JobRunner CreateRunner<TJob>(this IServiceProvider services, TJob job) where TJob : class, IJob
     {
-        TJob job = services.GetRequiredService<TJob>();
-        JobRunner runner = new(
-            job,
-            services.GetRequiredService<JobRegistry>(),
-            services.GetRequiredService<HealthRegistry>(),
-            services.GetRequiredService<NetworkClock>().Underlying,
-            services.GetRequiredService<ILogger<TJob>>())
+        TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;
+        ILogger logger = services.GetRequiredService<ILogger<TJob>>();
+        JobRunner runner = new(job, services.GetService<JobRegistry>(), services.GetService<HealthRegistry>(), time, logger)
         {
-            WaitUntilReady = async stopping =>
-            {
-                if (job.Options.NeedsLedger)
-                    await services.GetRequiredService<LedgerReplica>().WaitForPositionAsync(1, stopping);
-            },
+            Replica = job.Options.NeedsLedger ? services.GetRequiredService<LedgerReplica>() : null,
         };
         if (job.Options.RunsBeforeClockMoves)
             services.GetRequiredService<ClockDriver>().BeforeAdvance.Enqueue(runner.SettleAsync);

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 
@@ -15,9 +16,8 @@ namespace Walrus.Grains.Time;
 public sealed partial class ClockWatch(
     NetworkClock clock, LedgerReplica replica, CommitteeDirectory committees, LocalNodes own,
     StorageNodeClients clients, ILogger<ClockWatch> logger)
-    : BackgroundService
+    : BackgroundService, IJob
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private readonly OutageLog _outages = new(logger);
@@ -35,8 +35,11 @@ public sealed partial class ClockWatch(
     /// <summary>One sentence that describes a problem with the clock; null if there is none.</summary>
     public string? Trouble { get; private set; }
 
-    /// <summary>Checks the clocks once.</summary>
-    internal async Task CheckAsync(CancellationToken cancellationToken)
+    JobOptions IJob.Options { get; } = new("clock_watch") { MaxBackoffPeriods = 1 };
+
+    TimeSpan IJob.Period => TimeSpan.FromSeconds(1);
+
+    async Task<StepResult> IJob.StepAsync(CancellationToken cancellationToken)
     {
         foreach (GuardedClock guard in (GuardedClock[])[clock.Machine, clock.Confirmed])
         {
@@ -52,16 +55,12 @@ public sealed partial class ClockWatch(
         if (clock.Confirmed.Leap == TimeSpan.Zero)
             _aheadOfOthers = TimeSpan.Zero;
         Report();
+        return StepResult.Done;
     }
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        await replica.WaitForPositionAsync(1, stoppingToken);
-        using PeriodicTimer tick = new(Period, clock.Underlying);
-        while (await tick.WaitForNextTickAsync(stoppingToken))
-            await CheckAsync(stoppingToken);
-    }
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        JobRunner.RunAloneAsync(this, replica, clock.Underlying, logger, stoppingToken);
 
     /// <summary>
     /// Returns how far this machine's clock is ahead of most nodes in other processes. Returns zero if at least half of them agree with it,

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Orleans.Runtime.Placement;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Contracts.Epochs;
 using Walrus.Grains.Epochs;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Tests.Challenges;
 using Walrus.Grains.Tests.Networks;
@@ -30,7 +30,7 @@ public sealed class ChallengeRoundTests
         await network.Clock.AdvanceEpochsAsync(1, Test);
 
         // The test takes the place of the supplier.
-        await founder.GetServices<IHostedService>().OfType<PreimageSupplier>().Single().StopAsync(Test);
+        await founder.GetRequiredService<JobRegistry>().RunnerOf<PreimageSupplier>().StopAsync(Test);
         founder.GetRequiredService<ChallengePace>().OpensHere = true;
         Task advancing = network.Clock.AdvanceEpochsAsync(1, Test);
         await Until("a round is pending", () => network.Ledger.Read(PendingRound.Find) is not null);

@@ -1,6 +1,8 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Founding;
 using Walrus.Core.Messages;
 using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Support.Ledgers;
@@ -24,8 +26,8 @@ public sealed class LedgerStarterTests
         await founding.FoundAsync(journal, Cancel);
         await replica.StartAsync(Cancel);
         CountingOrderer orderer = new();
-        using LedgerStarter starter =
-            new(orderer, replica, clock, new LedgerSequencerOptions { IdleBlock = TimeSpan.FromMilliseconds(20) });
+        LedgerStarter job = new(orderer, replica, clock, new LedgerSequencerOptions { IdleBlock = TimeSpan.FromMilliseconds(20) });
+        using JobRunner starter = new(job, registry: null, health: null, clock.Underlying, NullLogger.Instance);
         await starter.StartAsync(Cancel);
         await Until("another orderer was asked for", () => orderer.Starts > 3);
         Assert.Contains("no block came", replica.Trouble, StringComparison.Ordinal);

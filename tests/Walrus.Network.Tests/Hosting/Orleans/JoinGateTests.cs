@@ -28,7 +28,6 @@ public sealed class JoinGateTests : IDisposable
     public void Dispose()
     {
         _peer.Dispose();
-        _health.Dispose();
         _services.Dispose();
     }
 

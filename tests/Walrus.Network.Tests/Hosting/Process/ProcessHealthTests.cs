@@ -21,11 +21,7 @@ public sealed class ProcessHealthTests : IDisposable
 
     public ProcessHealthTests() => _registry = new HealthRegistry(_time, _services.GetRequiredService<IMeterFactory>(), _log);
 
-    public void Dispose()
-    {
-        _registry.Dispose();
-        _services.Dispose();
-    }
+    public void Dispose() => _services.Dispose();
 
     [Fact]
     public async Task A_problem_appears_in_health_and_metrics_until_it_is_resolved_and_is_logged_once()

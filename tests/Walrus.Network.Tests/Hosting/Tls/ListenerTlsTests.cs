@@ -57,7 +57,7 @@ public sealed class ListenerTlsTests : IDisposable
     {
         IssuedCertificate first = _authority.Issue(), second = _authority.Issue(isRsa: true, daysLeft: 90);
         ListenerTls tls = Open(first);
-        using HealthRegistry registry = new(_time, _services.GetRequiredService<IMeterFactory>(), NullLogger<HealthRegistry>.Instance);
+        HealthRegistry registry = new(_time, _services.GetRequiredService<IMeterFactory>(), NullLogger<HealthRegistry>.Instance);
         CertificateMonitor watch = new(tls, registry, _time);
 
         (second with { Key = first.Key }).Install(_folder.Path);

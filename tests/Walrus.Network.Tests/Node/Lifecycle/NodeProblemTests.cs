@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Ledger.Commands;
@@ -38,7 +39,7 @@ public sealed class NodeProblemTests : IAsyncLifetime
     public async Task A_node_reports_missing_registration_stake_or_funds()
     {
         (WalrusTestNode newcomer, HealthRegistry registry) = (_network.Nodes[4], CreateBoard());
-        using NodeProblems problems = await WatchAsync(registry, Local(4));
+        using JobRunner problems = await WatchAsync(registry, Local(4));
         Assert.StartsWith("Node node-4 is not registered", await ReportedAsync(registry, "node_idle"), StringComparison.Ordinal);
         await newcomer.RegisterAsync(new NodeVotes(100, 2000, 0, 1L << 38));
         await _network.Holder.StakeAsync(newcomer, 1_000_000_000);
@@ -68,7 +69,7 @@ public sealed class NodeProblemTests : IAsyncLifetime
             FollowingFailure = "The silo is away.",
         };
         HealthRegistry registry = CreateBoard();
-        using NodeProblems problems = await WatchAsync(registry, broken);
+        using JobRunner problems = await WatchAsync(registry, broken);
         Assert.Contains("refuses uploads: No space left on device.", await ReportedAsync(registry, "node_disk"), StringComparison.Ordinal);
         foreach (string name in (string[])["node_stopped", "node_stalled", "node_foreign_data"])
             await ReportedAsync(registry, name);
@@ -92,7 +93,7 @@ public sealed class NodeProblemTests : IAsyncLifetime
     public async Task A_stopped_node_is_unpaid_even_in_short_epochs_and_reports_why()
     {
         HealthRegistry registry = CreateBoard();
-        using NodeProblems problems = await WatchAsync(registry, Local(3));
+        using JobRunner problems = await WatchAsync(registry, Local(3));
         await _network.Client.StoreAsync(new byte[1000], epochs: 50);
         await _network.Nodes[3].StopAsync();
         // The nodes' vote for short challenges takes two epochs, and a busy machine may miss a challenge.
@@ -111,7 +112,7 @@ public sealed class NodeProblemTests : IAsyncLifetime
     public async Task A_node_reports_its_repairs_until_they_are_done()
     {
         HealthRegistry registry = CreateBoard();
-        using NodeProblems problems = await WatchAsync(registry, Local(3));
+        using JobRunner problems = await WatchAsync(registry, Local(3));
         await _network.Nodes[3].StopAsync();
         await ReportedAsync(registry, "node_stopped");
         Assert.False(Has(registry, "node_repairs"));
@@ -142,11 +143,12 @@ public sealed class NodeProblemTests : IAsyncLifetime
     private HealthRegistry CreateBoard() =>
         new(new HurriedTime(), Services.GetRequiredService<IMeterFactory>(), NullLogger<HealthRegistry>.Instance);
 
-    private async Task<NodeProblems> WatchAsync(HealthRegistry registry, LocalNode node)
+    private async Task<JobRunner> WatchAsync(HealthRegistry registry, LocalNode node)
     {
         NodeProblems problems = ActivatorUtilities.CreateInstance<NodeProblems>(Services, registry, new LocalNodes([node]), _log);
-        await problems.StartAsync(Cancel);
-        return problems;
+        JobRunner runner = Services.CreateRunner(problems);
+        await runner.StartAsync(Cancel);
+        return runner;
     }
 
     /// <summary>A store that only reports that its disk is full.</summary>

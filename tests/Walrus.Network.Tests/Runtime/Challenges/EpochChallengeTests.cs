@@ -1,12 +1,12 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Walrus.Client.Auditing;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Development;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Epochs;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Tests.Networks;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Events;
@@ -59,10 +59,11 @@ public sealed class EpochChallengeTests
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Seed = 73 });
         await NodeMonitor.StoreAsync(network, 300);
-        PreimageSupplier supplier = network.Services(0).GetServices<IHostedService>().OfType<PreimageSupplier>().Single();
+        JobRunner supplier = network.Services(0).GetRequiredService<JobRegistry>().RunnerOf<PreimageSupplier>();
         ChallengePace pace = network.Services(0).GetRequiredService<ChallengePace>();
         Assert.True(pace.OpensHere);
         await supplier.StopAsync(Test);
+        await ((PreimageSupplier)supplier.Job).StopAsync(Test);
         Assert.False(pace.OpensHere);
         pace.OpensHere = true;
 

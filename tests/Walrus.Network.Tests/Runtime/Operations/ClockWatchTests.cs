@@ -5,6 +5,7 @@ using Walrus.Client.StorageNodes;
 using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
@@ -131,7 +132,7 @@ public sealed class ClockWatchTests : IAsyncDisposable
             for (int second = 0; second < seconds; second++)
             {
                 Machine.Pass(Second);
-                await Watch.CheckAsync(Cancel);
+                await ((IJob)Watch).StepAsync(Cancel);
             }
         }
 

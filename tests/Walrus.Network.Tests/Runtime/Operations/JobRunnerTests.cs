@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
+using Walrus.Grains.Time;
 
 namespace Walrus.Grains.Tests.Jobs;
 
@@ -25,11 +26,7 @@ public sealed class JobRunnerTests : IDisposable
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    public void Dispose()
-    {
-        _health.Dispose();
-        _services.Dispose();
-    }
+    public void Dispose() => _services.Dispose();
 
     [Fact]
     public async Task A_failing_job_is_retried_with_backoff_and_reported_once_until_it_recovers()
@@ -95,9 +92,111 @@ public sealed class JobRunnerTests : IDisposable
         Assert.Empty(_log);
     }
 
-    private async Task<JobRunner> StartAsync(Func<CancellationToken, Task<StepResult>> step, Problem? problem = null)
+    [Fact]
+    public async Task Wake_ups_during_a_step_cause_one_more_step_and_start_no_timer()
     {
-        JobRunner runner = new(new Sweep(step, problem), _registry, _health, _time, _log);
+        Follower job = new();
+        using JobRunner runner = await StartAsync(job);
+        TaskCompletionSource<StepResult> first = await job.NextStepAsync();
+        job.Blocks.Raise();
+        job.Blocks.Raise();
+        first.SetResult(StepResult.Done);
+        await job.EndStepAsync(StepResult.Done);
+        await Until("the second step has ended", () => runner.Status.Steps == 2);
+
+        await runner.StopAsync(Cancel);
+        Assert.False(job.HasStep);
+        Assert.False(_time.HasPause);
+    }
+
+    [Fact]
+    public async Task A_step_runs_at_its_due_time_on_the_named_clock_or_at_an_earlier_wake_up()
+    {
+        NetworkClock clock = new(new FakeTimeProvider(), DateTimeOffset.UnixEpoch);
+        WatchedTime other = new();
+        Follower job = new();
+        using JobRunner runner = await StartAsync(job);
+        await job.EndStepAsync(StepResult.DueIn(TimeSpan.FromSeconds(7), other));
+        Assert.Equal(7, await other.NextPauseAsync());
+        other.Advance(TimeSpan.FromSeconds(7));
+
+        await job.EndStepAsync(StepResult.DueIn(TimeSpan.MaxValue, clock));
+        job.Blocks.Raise();
+        await job.NextStepAsync();
+        Assert.False(_time.HasPause);
+    }
+
+    [Fact]
+    public async Task A_due_time_is_rounded_up_so_that_the_job_does_not_spin()
+    {
+        Follower job = new();
+        using JobRunner runner = await StartAsync(job);
+        await job.EndStepAsync(StepResult.DueIn(TimeSpan.FromTicks(1), _time));
+        Assert.Equal(0.001, await _time.NextPauseAsync());
+    }
+
+    [Fact]
+    public async Task A_wake_up_during_a_rest_takes_effect_after_the_rest()
+    {
+        TaskCompletionSource rest = new();
+        Follower job = new();
+        using JobRunner runner = await StartAsync(job);
+        TaskCompletionSource<StepResult> first = await job.NextStepAsync();
+        job.Blocks.Raise();
+        first.SetResult(StepResult.Done with { Rest = rest.Task });
+        await Until("the step has ended", () => runner.Status.Steps == 1);
+        Assert.False(job.HasStep);
+
+        rest.SetResult();
+        await job.NextStepAsync();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_wake_up_ends_the_delay_after_a_failure_only_if_the_job_asks_for_that(bool retriesOnWakeUp)
+    {
+        Follower job = new(retriesOnWakeUp);
+        using JobRunner runner = await StartAsync(job);
+        TaskCompletionSource<StepResult> first = await job.NextStepAsync();
+        job.Blocks.Raise();
+        first.SetException(new IOException("No route."));
+        Assert.Equal(1, await _time.NextPauseAsync());
+        if (!retriesOnWakeUp)
+        {
+            Assert.False(job.HasStep);
+            _time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        await job.NextStepAsync();
+    }
+
+    [Fact]
+    public async Task A_fatal_exception_reaches_the_host()
+    {
+        Follower job = new();
+        using JobRunner runner = await StartAsync(job);
+        (await job.NextStepAsync()).SetException(new InvalidDataException());
+        await Assert.ThrowsAsync<InvalidDataException>(() => runner.ExecuteTask!);
+    }
+
+    [Fact]
+    public async Task A_runner_that_is_disposed_during_a_step_ends_without_an_error_and_leaves_the_list()
+    {
+        Follower job = new();
+        JobRunner runner = await StartAsync(job);
+        await job.NextStepAsync();
+        runner.Dispose();
+        await runner.ExecuteTask!;
+        Assert.Empty(_registry.List());
+    }
+
+    private Task<JobRunner> StartAsync(Func<CancellationToken, Task<StepResult>> step, Problem? problem = null) =>
+        StartAsync(new Sweep(step, problem));
+
+    private async Task<JobRunner> StartAsync(IJob job)
+    {
+        JobRunner runner = new(job, _registry, _health, _time, _log);
         await runner.StartAsync(Cancel);
         return runner;
     }
@@ -113,9 +212,38 @@ public sealed class JobRunnerTests : IDisposable
         public Task<StepResult> StepAsync(CancellationToken cancellationToken) => step(cancellationToken);
     }
 
+    /// <summary>A waking job whose steps run until the test ends them.</summary>
+    private sealed class Follower(bool retriesOnWakeUp = false) : IWakingJob
+    {
+        private readonly Channel<TaskCompletionSource<StepResult>> _steps = Channel.CreateUnbounded<TaskCompletionSource<StepResult>>();
+
+        public JobOptions Options { get; } = new("follower") { RetriesOnWakeUp = retriesOnWakeUp };
+
+        public WakeUpSignal Blocks { get; } = new();
+
+        public bool HasStep => _steps.Reader.Count > 0;
+
+        public Task NextWakeUp() => Blocks.Next();
+
+        public bool IsFatal(Exception failure) => failure is InvalidDataException;
+
+        public ValueTask<TaskCompletionSource<StepResult>> NextStepAsync() => _steps.Reader.ReadAsync(Cancel);
+
+        public async Task EndStepAsync(StepResult result) => (await NextStepAsync()).SetResult(result);
+
+        public Task<StepResult> StepAsync(CancellationToken cancellationToken)
+        {
+            TaskCompletionSource<StepResult> step = new();
+            _steps.Writer.TryWrite(step);
+            return step.Task.WaitAsync(cancellationToken);
+        }
+    }
+
     private sealed class WatchedTime : FakeTimeProvider
     {
         private readonly Channel<double> _pauses = Channel.CreateUnbounded<double>();
+
+        public bool HasPause => _pauses.Reader.Count > 0;
 
         /// <summary>Waits until the runner starts a delay, and returns its length in seconds.</summary>
         public ValueTask<double> NextPauseAsync() => _pauses.Reader.ReadAsync(Cancel);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Placement;
@@ -58,7 +59,7 @@ public sealed class NodeStatementTests
         Overtaken orderer = new(
             network.Services(0).GetRequiredService<ILedgerOrderer>(), () => node.SubmitAsync(new ChangeNodeProfile(node.Id, changed)));
 
-        using NodeStatements statements = await StartAsync(network, orderer);
+        using JobRunner statements = await StartAsync(network, orderer);
         await Until("it has stated", () => HasStated(network, 0));
         Assert.Equal("new", ProfileOf(network, 0).Metadata.Description);
         await statements.StopAsync(Cancel);
@@ -71,7 +72,7 @@ public sealed class NodeStatementTests
         OldSilos metadata = new(network.Services(0).GetRequiredService<ISiloMetadataCache>());
         ClusterRelease cluster = new(network.Services(0).GetRequiredService<ISiloStatusOracle>(), metadata);
 
-        using NodeStatements statements = await StartAsync(network, cluster);
+        using JobRunner statements = await StartAsync(network, cluster);
         await Until("it has looked twice", () => metadata.Questions >= 2);
         Assert.False(HasStated(network, 0));
         metadata.AreUpgraded = true;
@@ -114,12 +115,12 @@ public sealed class NodeStatementTests
     private static int CountProfileChanges(WalrusNetwork network) =>
         network.Ledger.Read(static machine => machine.Events(0, int.MaxValue).Count(static item => item.Body is NodeProfileChanged));
 
-    /// <summary>Starts the statement service for the first node, with one dependency replaced.</summary>
-    private static async Task<NodeStatements> StartAsync(WalrusNetwork network, object replaced)
+    /// <summary>Starts the statement job for the first node, with one dependency replaced.</summary>
+    private static async Task<JobRunner> StartAsync(WalrusNetwork network, object replaced)
     {
         IServiceProvider services = network.Services(0);
-        LocalNodes first = new([services.GetRequiredService<LocalNodes>().All[0]]);
-        NodeStatements statements = ActivatorUtilities.CreateInstance<NodeStatements>(services, first, replaced, true);
+        LocalNode first = services.GetRequiredService<LocalNodes>().All[0];
+        JobRunner statements = services.CreateRunner(ActivatorUtilities.CreateInstance<NodeStatements>(services, first, replaced, true));
         await statements.StartAsync(Cancel);
         return statements;
     }

@@ -154,7 +154,6 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
         _isOver = true;
         Done(_writer.DisposeAsync().AsTask());
         Replica.Dispose();
-        _registry.Dispose();
         _meters.Dispose();
     }
 

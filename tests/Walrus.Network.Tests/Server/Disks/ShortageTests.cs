@@ -45,7 +45,7 @@ public sealed class ShortageTests
     public async Task The_data_disk_is_reported_while_a_write_to_it_fails(int code, bool lacksInodes, string cause)
     {
         using ServiceProvider services = new ServiceCollection().AddLogging().AddMetrics().BuildServiceProvider();
-        using HealthRegistry health = ActivatorUtilities.CreateInstance<HealthRegistry>(services, TimeProvider.System);
+        HealthRegistry health = ActivatorUtilities.CreateInstance<HealthRegistry>(services, TimeProvider.System);
         bool fails = true;
         DataDiskCheck check = new([[new DiskUser("data", "/data")]], health)
         {

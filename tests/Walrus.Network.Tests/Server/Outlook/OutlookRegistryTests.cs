@@ -24,7 +24,7 @@ public sealed class OutlookRegistryTests
         FakeTimeProvider time = new();
         using ServiceProvider services = new ServiceCollection().AddMetrics().BuildServiceProvider();
         IMeterFactory meters = services.GetRequiredService<IMeterFactory>();
-        using HealthRegistry health = new(time, meters, NullLogger<HealthRegistry>.Instance);
+        HealthRegistry health = new(time, meters, NullLogger<HealthRegistry>.Instance);
         OutlookRegistry registry = new(new NetworkClock(time), health, meters);
         OutlookEntry entry = new(OutlookKind.Account, "s3", "S3's account", "1 WAL left.");
 

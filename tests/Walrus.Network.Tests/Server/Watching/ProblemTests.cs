@@ -208,7 +208,7 @@ public sealed class ProblemTests : IAsyncLifetime
     /// <summary>Returns the problems that a gateway reports when its newest block lags the network's by the given time.</summary>
     private async Task<string> FindProblemsAsync(TimeSpan behind)
     {
-        using HealthRegistry registry = CreateBoard();
+        HealthRegistry registry = CreateBoard();
         NetworkClock clock = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow() + behind);
         ActorParts own = Services.GetRequiredService<ActorParts>();
         ProcessParts parts = new()

@@ -144,7 +144,7 @@ public sealed class ReleaseProblemTests
     private static async Task<string?> FindOutdatedAsync(WalrusNetwork network, bool isDevelopment = false)
     {
         IServiceProvider services = network.Services(0);
-        using HealthRegistry registry = CreateBoard(services);
+        HealthRegistry registry = CreateBoard(services);
         NetworkProblems problems =
             ActivatorUtilities.CreateInstance<NetworkProblems>(services, registry, new LocalNodes([]), new DevelopmentMode(isDevelopment));
         await problems.ProbeAsync(Cancel);
@@ -153,7 +153,7 @@ public sealed class ReleaseProblemTests
 
     private static async Task<IReadOnlyList<ActiveProblem>> FindProblemsAsync(IServiceProvider services, LedgerReplica replica)
     {
-        using HealthRegistry registry = CreateBoard(services);
+        HealthRegistry registry = CreateBoard(services);
         ActorParts own = services.GetRequiredService<ActorParts>();
         ProcessParts parts = new()
         {

@@ -1,0 +1,27 @@
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Walrus.Architecture.Tests;
+
+/// <summary>Background work must be a job, so that the status lists it and an exception in it does not stop the process.</summary>
+public sealed class LoopTests
+{
+    private static readonly string[] PlacesWithLoops =
+        ["src/Walrus.Runtime/Operations/Jobs/JobRunner.cs", "src/Walrus.Runtime/Consensus/", "src/Walrus.Runtime/Replication/"];
+
+    // The base class of these jobs is part of the released API.
+    private static readonly string[] PublicJobs =
+        ["AvailabilityProver", "CheckpointKeeper", "ClockWatch", "NetworkTrends", "TranscriptKeeper"];
+
+    [Fact]
+    public void Only_the_job_runner_consensus_and_replication_have_background_services() =>
+        Findings.None(
+            "Background services that should be jobs",
+            from path in Repository.ProductSources
+            where !PlacesWithLoops.Any(place => path.StartsWith(place, StringComparison.Ordinal))
+            from type in SyntaxTrees.Of(path).GetRoot().DescendantNodes().OfType<ClassDeclarationSyntax>()
+            where type.BaseList?.Types[0].Type.GetLastToken().Text == "BackgroundService" && !IsPublicJob(type)
+            select $"{path}: {type.Identifier}");
+
+    private static bool IsPublicJob(ClassDeclarationSyntax type) =>
+        PublicJobs.Contains(type.Identifier.Text) && type.ToString().Contains("JobRunner.RunAloneAsync(", StringComparison.Ordinal);
+}
