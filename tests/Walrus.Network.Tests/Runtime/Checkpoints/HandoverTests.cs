@@ -110,6 +110,18 @@ public sealed class HandoverTests
         Assert.False(follower.Replica.Headers.WhenSettled(new Epoch(1)).IsCompleted);
     }
 
+    [Fact]
+    public async Task A_stored_checkpoint_that_cannot_be_verified_stops_the_process()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4 });
+        await using FollowingProcess follower =
+            await FollowingProcess.StartAsync(network, new MemoryLedgerSnapshots(), new MemoryCheckpointStore());
+        await follower.Store.PutCheckpointAsync(height: 1, new byte[3]);
+        CheckpointKeeper keeper = await follower.KeepAsync(new SilentSource());
+        await Assert.ThrowsAnyAsync<Exception>(() => keeper.ExecuteTask!);
+        Assert.True(keeper.HasFailed);
+    }
+
     private sealed class SilentSource : ICheckpointSource
     {
         public Task<Checkpoint?> CertifyAsync(ulong height) => Task.FromResult<Checkpoint?>(null);
