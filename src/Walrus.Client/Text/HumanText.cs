@@ -53,14 +53,12 @@ internal static class HumanText
     /// <summary>Formats an epoch's estimated start time and its number. A blob with this end epoch is stored until that time.</summary>
     public static string Start(NetworkDetails network, Epoch epoch) => $"{Time(network.EstimateStart(epoch))}, epoch {epoch}";
 
-    /// <summary>Formats a duration in its largest unit and the next one, such as "1 h 30 min". A negative duration is "0 s".</summary>
+    /// <summary>Formats a duration in its two largest units, such as "1 h 30 min". A negative duration is "0 s".</summary>
     public static string Duration(TimeSpan span)
     {
         (int Count, string Unit)[] parts =
             [(span.Days, "d"), (span.Hours, "h"), (span.Minutes, "min"), (span.Seconds, "s"), (span.Milliseconds, "ms")];
-        IEnumerable<string> named = parts.SkipWhile(static part => part.Count == 0).Take(2)
-            .Where(static part => part.Count > 0)
-            .Select(static part => $"{part.Count} {part.Unit}");
+        IEnumerable<string> named = parts.Where(static part => part.Count > 0).Take(2).Select(static part => $"{part.Count} {part.Unit}");
         return string.Join(' ', named.DefaultIfEmpty("0 s"));
     }
 

@@ -42,7 +42,11 @@ public static class Words
     }
 
     /// <summary>Formats a duration with at most two units, such as "45 s", "12 min 5 s" or "3 d 4 h".</summary>
-    public static string Span(TimeSpan span) => HumanText.Duration(TimeSpan.FromSeconds((long)span.TotalSeconds));
+    public static string Span(TimeSpan span)
+    {
+        long precision = span.Days > 0 ? TimeSpan.TicksPerHour : span.Hours > 0 ? TimeSpan.TicksPerMinute : TimeSpan.TicksPerSecond;
+        return HumanText.Duration(new TimeSpan(span.Ticks - span.Ticks % precision));
+    }
 
     /// <summary>Formats a short duration, such as "0.8 ms", "12 ms" or "1.2 s".</summary>
     public static string Moment(TimeSpan time) =>

@@ -23,7 +23,9 @@ internal sealed partial class ReadSettler(
     private Epoch? _epoch;
     private TimeSpan _nextSweep;
 
-    public JobOptions Options { get; } = new("read_settlement") { MaxBackoffPeriods = 32 };
+    public JobOptions Options { get; } = new("read_settlement") { MaxBackoffPeriods = 32, IsReportedElsewhere = true };
+
+    public string? Progress => Failure is null ? null : "the last settlement failed";
 
     public TimeSpan Period => TimeSpan.FromMilliseconds(250);
 

@@ -30,6 +30,8 @@ internal sealed partial class PreimageSupplier(
 
     public JobOptions Options { get; } = new("challenge_rounds");
 
+    public TimeSpan Period => TimeSpan.FromMilliseconds(200);
+
     public Task NextWakeUp() => replica.NextMove();
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -65,9 +67,11 @@ internal sealed partial class PreimageSupplier(
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
+            pace.OpensHere = false;
+            if (failure is not LedgerRefusedException)
+                throw;
             // Another process has opened the round, or the round has ended. The next attempt finds out which.
             Log.NotOpened(logger, round.Number, round.Epoch, failure.Message);
-            pace.OpensHere = false;
             _backoff.RecordRefusal();
             return StepResult.More;
         }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
@@ -125,7 +124,7 @@ internal sealed class ProcessProblems(
     {
         ulong balance = machine.FindAccount(parts.Account.Address)?.Balance ?? 0;
         return balance < ((UInt128)machine.Prices.Storage + machine.Prices.Write) * ReserveMiB
-            ? string.Create(CultureInfo.InvariantCulture, $"The gateway's account has only {balance:N0} FROST left to pay for uploads. ")
+            ? $"The gateway's account has only {HumanText.Frost(balance)} left to pay for uploads. "
                 + $"Fund it: walrus send-wal --to {parts.Account.Address} --amount 1000"
             : null;
     }

@@ -5,6 +5,7 @@ using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
@@ -37,7 +38,7 @@ public sealed partial class ChallengeMember(
     private static readonly TimeSpan StepPatience = TimeSpan.FromMinutes(1);
 
     private readonly RefusalBackoff<(Epoch, byte?, ChallengeStep)> _backoff = new(clock, RetryPause, FailurePause);
-    private int _state = State.Idle;
+    private OnDemandJob? _job;
 
     // The ledger position (which also determines the clock) at which the member began to wait for a timer, or -1 if it is not waiting.
     private long _waitingAt = -1;
@@ -48,14 +49,13 @@ public sealed partial class ChallengeMember(
     /// <summary>The node's answers in the current epoch.</summary>
     public EpochAnswers Answers => answers;
 
+    internal OnDemandJob Job =>
+        LazyInitializer.EnsureInitialized(ref _job, () => new("node_challenges", node.Name, FollowAsync, clock.Underlying, logger));
+
     private bool IsStuck => _stepStart is { } start && clock.Underlying.GetElapsedTime(start.Value) > StepPatience;
 
     /// <summary>Signals the node to check for due steps, and returns immediately.</summary>
-    public void Wake()
-    {
-        if (Interlocked.Exchange(ref _state, State.Woken) == State.Idle)
-            Task.Run(RunAsync).Ignore();
-    }
+    public void Wake() => Job.Wake();
 
     /// <summary>
     /// Runs all due steps, and completes when the node has to wait for a timer or the ledger. Returns true if it is waiting for a timer. It
@@ -68,7 +68,7 @@ public sealed partial class ChallengeMember(
     {
         long position = replica.Position;
         Wake();
-        while (Volatile.Read(ref _state) != State.Idle && !IsStuck)
+        while (!Job.IsIdle && !IsStuck)
         {
             if (Volatile.Read(ref _waitingAt) >= position)
                 return true;
@@ -76,24 +76,6 @@ public sealed partial class ChallengeMember(
         }
 
         return false;
-    }
-
-    private async Task RunAsync()
-    {
-        do
-        {
-            Interlocked.Exchange(ref _state, State.Busy);
-            try
-            {
-                await FollowAsync();
-            }
-            catch (Exception failure)
-            {
-                // Catch the failure so that the loop becomes idle. Otherwise, the next wake-up could not restart it.
-                Log.Interrupted(logger, node.Name, failure);
-            }
-        }
-        while (Interlocked.CompareExchange(ref _state, State.Idle, State.Busy) != State.Busy);
     }
 
     /// <summary>Runs the due steps until further progress depends on the ledger.</summary>
@@ -231,13 +213,6 @@ public sealed partial class ChallengeMember(
     private Task SubmitAsync(Command command) =>
         node.Stopped ? Task.CompletedTask : submitters.For(node.Account).SubmitAsync(new TransactionBuilder().Add(command));
 
-    private static class State
-    {
-        public const int Idle = 0;
-        public const int Busy = 1;
-        public const int Woken = 2;
-    }
-
     private static partial class Log
     {
         [LoggerMessage(
@@ -256,10 +231,6 @@ public sealed partial class ChallengeMember(
 
         [LoggerMessage(4, LogLevel.Warning, "Node {Node} disputes the answers of {Shards} shards in epoch {Epoch}.")]
         public static partial void Disputing(ILogger logger, string node, int shards, Epoch epoch);
-
-        [LoggerMessage(
-            5, LogLevel.Warning, "Node {Node} could not find its next step in the storage challenge, and tries again at the next block.")]
-        public static partial void Interrupted(ILogger logger, string node, Exception failure);
 
         [LoggerMessage(
             7, LogLevel.Warning,

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Time;
@@ -53,7 +54,7 @@ public sealed partial class NodeHealer(
     // Maps each blob to the timestamp at which it is due.
     private readonly Dictionary<BlobId, long> _backlog = [];
     private TaskCompletionSource _added = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private bool _running;
+    private OnDemandJob? _job;
 
     /// <summary>
     /// The number of blobs that remain to be healed. During a repair, this includes the blobs that have not been checked yet.
@@ -66,6 +67,9 @@ public sealed partial class NodeHealer(
                 return int.CreateSaturating(_backlog.Count + node.Shards.Repair.BlobsLeft);
         }
     }
+
+    internal OnDemandJob Job =>
+        LazyInitializer.EnsureInitialized(ref _job, () => new("node_healing", node.Name, RunAsync, clock.Underlying, logger));
 
     internal CompactRecovery Recovery => rebuilder.Columns.Recovery;
 
@@ -111,6 +115,8 @@ public sealed partial class NodeHealer(
     {
         if (node.Stopped)
             return;
+        if (Job.Runner.Failure is not null)
+            Job.Wake();
         await Repair.EndAbsenceAsync();
         foreach (CertifiedBlob blob in replica.ListCertified(Repair.Cursor.Followed, ulong.MaxValue))
         {
@@ -187,9 +193,7 @@ public sealed partial class NodeHealer(
                 return isQueued;
             _backlog[blob] = due;
             _added.TrySetResult();
-            if (!_running)
-                Task.Run(RunAsync).Ignore();
-            _running = true;
+            Job.Wake();
             return true;
         }
     }
@@ -226,8 +230,7 @@ public sealed partial class NodeHealer(
     {
         lock (_lock)
         {
-            _running = _backlog.Count > 0 && !rebuilder.Budget.IsStopped;
-            if (!_running)
+            if (_backlog.Count == 0 || rebuilder.Budget.IsStopped)
                 return null;
             _added = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             long now = clock.GetTimestamp();

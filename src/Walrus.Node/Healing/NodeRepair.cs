@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Ledger;
@@ -27,11 +28,13 @@ internal sealed partial class NodeRepair(
     private RepairPass? _pass;
     private TaskCompletionSource _newWork = new();
     private volatile bool _hasFollowed;
-    private bool _isRunning;
+    private OnDemandJob? _job;
     private bool _wasAbsent = true;
     private long _wokenAt;
     private long _progressAt;
     private (long Timestamp, long Done) _measuredFrom;
+
+    public OnDemandJob Job => LazyInitializer.EnsureInitialized(ref _job, () => new("node_repair", node.Name, RunAsync, time, logger));
 
     public RepairCursor Cursor => _cursor;
 
@@ -76,7 +79,7 @@ internal sealed partial class NodeRepair(
             lock (_lock)
             {
                 long done = _cursor.Done - _measuredFrom.Done;
-                if (!_isRunning || done <= 0 || IsStalled)
+                if (Job.IsIdle || done <= 0 || IsStalled)
                     return null;
                 double seconds = time.GetElapsedTime(_measuredFrom.Timestamp).TotalSeconds * _cursor.Left / done;
                 return TimeSpan.FromSeconds(Math.Min(seconds, int.MaxValue));
@@ -252,23 +255,24 @@ internal sealed partial class NodeRepair(
         }
     }
 
+    private bool HasWork => _cursor.Left > 0 && !node.Stopped && !rebuilder.Budget.IsStopped;
+
     private void EnsureRunning()
     {
         lock (_lock)
         {
             // Until the follower has read the ledger, the replica may not contain all blobs of the saved ranges.
-            if (_isRunning || _wasAbsent || _cursor.Left == 0)
+            if (_wasAbsent || (_cursor.Left == 0 && Job.Runner.Failure is null))
                 return;
-            _isRunning = true;
-            _measuredFrom = (time.GetTimestamp(), _cursor.Done);
+            if (Job.IsIdle)
+                _measuredFrom = (time.GetTimestamp(), _cursor.Done);
+            Job.Wake();
         }
-
-        Task.Run(RunAsync).Ignore();
     }
 
     private async Task RunAsync()
     {
-        if (_cursor is { Done: > 0, OwedUntil: > 0 } resumed)
+        if (HasWork && _cursor is { Done: > 0, OwedUntil: > 0 } resumed)
             Log.Resumed(logger, node.Name, resumed.Done, resumed.Left);
         Backoff backoff = RepairPass.CreateBackoff(time);
         while (BeginPass() is ({ } pass, { } newWork))
@@ -291,8 +295,7 @@ internal sealed partial class NodeRepair(
     {
         lock (_lock)
         {
-            _isRunning = _cursor.Left > 0 && !node.Stopped && !rebuilder.Budget.IsStopped;
-            if (!_isRunning)
+            if (!HasWork)
                 return null;
             Update(static cursor => cursor.BeginPass());
             _newWork = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

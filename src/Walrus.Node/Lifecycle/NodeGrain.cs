@@ -48,7 +48,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
         [PersistentState("node")] IPersistentState<NodeMemory> memory,
         LocalNodes nodes, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, NodeHealers healers,
         NodeMaintenanceRegistry maintainers, CheckpointSigner checkpoints, ChallengeMembers challenges, ShardRelease release,
-        LedgerArchive archive, NetworkClock clock, ILogger<NodeFollower> logger)
+        LedgerArchive archive, JobRegistry jobs, NetworkClock clock, ILogger<NodeFollower> logger)
     {
         _node = nodes.Get(this.GetPrimaryKeyString());
         (_replica, _committees, _checkpoints, _logger) = (replica, committees, checkpoints, logger);
@@ -58,6 +58,8 @@ internal sealed class NodeGrain : Grain, INodeGrain
         _ledger = new FollowedLedger(_node, replica, archive, clock.Underlying, logger);
         _follower = new NodeFollower(
             _node, memory, replica, committees, release, _healer, maintainers.For(_node), submitters, _ledger, clock, logger);
+        foreach (OnDemandJob job in new[] { _healer.Job, _healer.Repair.Job, _challenge.Job })
+            jobs.Add(job.Runner);
     }
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)

@@ -22,7 +22,7 @@ public sealed partial class TranscriptKeeper(
 {
     private readonly TranscriptFiles _files = new(folder);
     private readonly SemaphoreSlim _lock = new(1, 1);
-    private ChallengeTranscript? _last;
+    private ChallengeTranscript? _last, _unsaved;
 
     JobOptions IJob.Options { get; } = new("challenge_transcripts") { MaxBackoffPeriods = 1, RetriesOnWakeUp = true };
 
@@ -30,12 +30,12 @@ public sealed partial class TranscriptKeeper(
 
     Task IWakingJob.NextWakeUp() => replica.NextMove();
 
-    Task<StepResult> IJob.StepAsync(CancellationToken cancellationToken) => TryGatherAsync(cancellationToken);
+    Task<StepResult> IJob.StepAsync(CancellationToken cancellationToken) => TryGatherAsync(retriesSave: true, cancellationToken);
 
     /// <summary>Opens an epoch's transcript as a JSON stream, or returns null if this process does not have it.</summary>
     public async Task<Stream?> FindAsync(Epoch epoch, CancellationToken cancellation)
     {
-        await TryGatherAsync(cancellation);
+        await TryGatherAsync(retriesSave: false, cancellation);
         return _files.Open(epoch);
     }
 
@@ -63,7 +63,7 @@ public sealed partial class TranscriptKeeper(
     {
         try
         {
-            await TryGatherAsync(cancellationToken);
+            await TryGatherAsync(retriesSave: false, cancellationToken);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
@@ -72,11 +72,13 @@ public sealed partial class TranscriptKeeper(
     }
 
     /// <summary>Collects the transcript if it is due.</summary>
-    private async Task<StepResult> TryGatherAsync(CancellationToken cancellationToken)
+    private async Task<StepResult> TryGatherAsync(bool retriesSave, CancellationToken cancellationToken)
     {
         await _lock.WaitAsync(cancellationToken);
         try
         {
+            if (retriesSave && _unsaved is not null)
+                Save(_unsaved);
             (Epoch epoch, ulong? endMs) = replica.Read(static machine => (machine.Epoch, machine.ChallengeSchedule?.EndMs));
             if (_last?.Epoch < epoch.Value)
                 Settle(_last);
@@ -86,7 +88,7 @@ public sealed partial class TranscriptKeeper(
             if (now < end)
                 return StepResult.DueIn(TimeSpan.FromMilliseconds(Math.Min(end - now, int.MaxValue)), clock);
             if (await gatherer.GatherAsync(cancellationToken) is { } transcript)
-                _files.Write(_last = transcript);
+                Save(_last = transcript);
             return StepResult.Done;
         }
         finally
@@ -100,7 +102,14 @@ public sealed partial class TranscriptKeeper(
     {
         _last = null;
         if (replica.Read(machine => FindSettlement(machine, transcript.Epoch)) is { } settlement)
-            _files.Write(transcript with { Events = transcript.Events.Add(TranscriptGatherer.Describe(settlement)!) });
+            Save(transcript with { Events = transcript.Events.Add(TranscriptGatherer.Describe(settlement)!) });
+    }
+
+    private void Save(ChallengeTranscript transcript)
+    {
+        _unsaved = transcript;
+        _files.Write(transcript);
+        _unsaved = null;
     }
 
     private static ChallengeSettled? FindSettlement(LedgerMachine machine, uint epoch) =>

@@ -39,7 +39,7 @@ public sealed class AvailabilityProver(
 
     private sealed record Request(BlobId Blob, TaskCompletionSource<(Checkpoint Checkpoint, AvailabilityEvidence Evidence)> Done);
 
-    JobOptions IJob.Options { get; } = new("availability_proofs");
+    JobOptions IJob.Options { get; } = new("availability_proofs") { RetriesOnWakeUp = true };
 
     /// <summary>
     /// Returns a proof for a block at or above the replica's current height. The proof includes the hand-overs starting with the committee
@@ -126,6 +126,8 @@ public sealed class AvailabilityProver(
         {
             foreach (Request request in batch)
                 request.Done.TrySetException(failure as ProofUnavailableException ?? new ProofUnavailableException(failure.Message));
+            if (failure is not ProofUnavailableException)
+                throw;
         }
     }
 

@@ -28,6 +28,7 @@ public sealed partial class CheckpointKeeper(
     // Counts the failed attempts for each hand-over, so that a permanently unavailable one does not starve the others.
     private readonly Dictionary<Epoch, int> _refusals = [];
     private volatile Checkpoint? _newest;
+    private volatile Task _saving = Task.CompletedTask;
     private bool _isJournalVerified;
 
     /// <summary>The newest checkpoint obtained since this process started, or null if there is none yet.</summary>
@@ -97,6 +98,8 @@ public sealed partial class CheckpointKeeper(
         // Light clients are waiting for the hand-over, so an epoch change skips the delay.
         Task rest = Task.WhenAny(Task.Delay(Interval, clock.Underlying, cancellationToken), replica.Headers.NextTurn());
         bool isComplete = await TryHandOverAsync() & await TryCertifyHeadAsync();
+        if (_saving.IsFaulted)
+            await (_saving = SaveAsync(_newest!));
         return (isComplete ? StepResult.Done : StepResult.More) with { Rest = rest };
     }
 
@@ -175,11 +178,16 @@ public sealed partial class CheckpointKeeper(
         if (_newest is null || _newest.Header.Height < own.Height)
         {
             _newest = checkpoint;
-            await store.PutCheckpointAsync(own.Height, BcsFormat.ToBytes(checkpoint));
-            replica.RecordSigned(own.Height);
+            await (_saving = SaveAsync(checkpoint));
         }
 
         return checkpoint;
+    }
+
+    private async Task SaveAsync(Checkpoint checkpoint)
+    {
+        await store.PutCheckpointAsync(checkpoint.Header.Height, BcsFormat.ToBytes(checkpoint));
+        replica.RecordSigned(checkpoint.Header.Height);
     }
 
     private static partial class Log

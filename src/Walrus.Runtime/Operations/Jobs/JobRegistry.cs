@@ -45,9 +45,12 @@ internal sealed class JobRegistry
 
     public JobRegistry(HealthRegistry health) => health.Watch(Failing, DescribeFailures);
 
-    /// <summary>Returns all jobs that have been started, sorted by name.</summary>
+    /// <summary>Returns the jobs by name. If several nodes run a job, the most pressing one stands for them all.</summary>
     public JobStatus[] List() =>
-        [.. _runners.Select(static runner => runner.Status).OrderBy(static job => job.Name, StringComparer.Ordinal)];
+        [.. _runners.Select(static runner => runner.Status)
+            .OrderBy(static job => job.Name, StringComparer.Ordinal)
+            .ThenByDescending(static job => (job.FailuresInARow, job.State == JobState.Running, job.LastStart))
+            .DistinctBy(static job => job.Name)];
 
     /// <summary>Returns the runner of a job that has been started.</summary>
     public JobRunner RunnerOf<TJob>() where TJob : IJob => _runners.Single(static runner => runner.Job is TJob);
@@ -65,6 +68,6 @@ internal sealed class JobRegistry
                where failure is not null && runner.Job.Options is { Problem: null, IsReportedElsewhere: false }
                select failure,
         ];
-        return failures is [] ? null : string.Join(' ', failures);
+        return failures is [] ? null : string.Join(' ', failures.Distinct());
     }
 }

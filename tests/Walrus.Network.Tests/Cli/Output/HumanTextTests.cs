@@ -18,7 +18,7 @@ public sealed class HumanTextTests
     [InlineData(0, "0 s")]
     [InlineData(500, "500 ms")]
     [InlineData(90_000, "1 min 30 s")]
-    [InlineData(3_605_000, "1 h")]
+    [InlineData(3_605_000, "1 h 5 s")]
     [InlineData(14 * 86_400_000L, "14 d")]
     public void Durations_have_at_most_two_units(long milliseconds, string text) =>
         Assert.Equal(text, HumanText.Duration(TimeSpan.FromMilliseconds(milliseconds)));

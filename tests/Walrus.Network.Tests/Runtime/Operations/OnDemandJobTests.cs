@@ -1,0 +1,42 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Grains.Jobs;
+
+namespace Walrus.Grains.Tests.Jobs;
+
+public sealed class OnDemandJobTests
+{
+    private int _runs;
+
+    [Fact]
+    public async Task Wake_ups_during_the_work_cause_exactly_one_more_run()
+    {
+        TaskCompletionSource gate = new();
+        OnDemandJob job = Create(_ => gate.Task);
+        job.Wake();
+        await Until("the work has begun", () => _runs == 1);
+
+        job.Wake();
+        job.Wake();
+        gate.SetResult();
+
+        await Until("the job is idle", () => job.IsIdle);
+        Assert.Equal(2, _runs);
+    }
+
+    [Fact]
+    public async Task An_exception_is_reported_until_a_later_run_succeeds()
+    {
+        OnDemandJob job = Create(static run => run == 1 ? throw new InvalidOperationException("a bug") : Task.CompletedTask);
+
+        job.Wake();
+        await Until("the first run has ended", () => job.IsIdle);
+        Assert.Equal("The job healing failed: a bug", job.Runner.Failure);
+
+        job.Wake();
+        await Until("the second run has ended", () => job.IsIdle);
+        Assert.Null(job.Runner.Failure);
+    }
+
+    private OnDemandJob Create(Func<int, Task> work) =>
+        new("healing", "node-0", () => work(Interlocked.Increment(ref _runs)), TimeProvider.System, NullLogger.Instance);
+}
