@@ -20,13 +20,11 @@ internal sealed class OrleansScripts(string database)
     public string Membership => Read($"{database}/Membership{Extension}");
 
     /// <summary>Returns the queries with the keys by which the providers look them up.</summary>
-    public IEnumerable<KeyValuePair<string, string>> Queries()
-    {
-        string folder = $"{database}/Queries/";
-        return from name in Home.GetManifestResourceNames()
-               where name.StartsWith(folder, StringComparison.Ordinal)
-               select KeyValuePair.Create(name[folder.Length..^Extension.Length], Read(name));
-    }
+    public IEnumerable<KeyValuePair<string, string>> Queries() =>
+        from folder in new[] { "Common/Queries/", $"{database}/Queries/" }
+        from name in Home.GetManifestResourceNames()
+        where name.StartsWith(folder, StringComparison.Ordinal)
+        select KeyValuePair.Create(name[folder.Length..^Extension.Length], Read(name));
 
     private static string Read(string name)
     {
