@@ -20,33 +20,20 @@ internal sealed class QuorumProbe(StorageNodeClients clients, NodeReputation rep
         using Deadline limit = new(options.RollCallLimit, time, reputation.Answers);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
         ConcurrentQueue<StorageNodeException> failures = [];
-        Queue<CommitteeMember> others = new(InOrder(metadata, committee));
-        List<Call> asked = [];
-        Task late = Task.Delay(options.RollCallPatience, time, stop.Token);
         int needed = metadata.Parameters.PrimarySymbols, weight = 0;
-        while (weight < needed)
+        FirstWave<CommitteeMember> wave = new(() => needed - weight, static member => member.Weight, options.RollCallPatience, time);
+        var responses = QuorumRequests.AskAsync(
+            InOrder(metadata, committee), (member, token) => WeighAsync(member, metadata, failures, token), wave, stop.Token);
+        await foreach ((_, int shards) in responses.ConfigureAwait(false))
         {
-            while ((late.IsCompleted || weight + asked.Sum(static call => call.Weight) < needed)
-                && others.TryDequeue(out CommitteeMember? member))
-                asked.Add(new Call(WeighAsync(member, metadata, failures, stop.Token), member.Weight));
-            if (asked.Count == 0)
-                break;
-            Task[] awaited = [.. asked.Select(static call => call.Answer), .. others.Count > 0 ? [late] : Array.Empty<Task>()];
-            if (await Task.WhenAny(awaited).ConfigureAwait(false) == late)
-                continue;
-            Call answered = asked.Find(static call => call.Answer.IsCompleted)!;
-            asked.Remove(answered);
-            weight += await answered.Answer.ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
+            weight += shards;
+            if (weight >= needed)
+                return;
         }
 
-        await stop.CancelAsync().ConfigureAwait(false);
-        await Task.WhenAll(asked.Select(static call => call.Answer)).ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-        if (weight < needed)
-        {
-            string what = $"nodes with {weight} of {committee.Parameters.Shards} shards respond, {needed} are needed";
-            throw new BlobUnavailableException(metadata.BlobId, what, failures);
-        }
+        string what = $"nodes with {weight} of {committee.Parameters.Shards} shards respond, {needed} are needed";
+        throw new BlobUnavailableException(metadata.BlobId, what, failures);
     }
 
     /// <summary>Rotates the nodes by blob id to spread the load. Nodes that failed recently come last.</summary>
@@ -78,7 +65,4 @@ internal sealed class QuorumProbe(StorageNodeClients clients, NodeReputation rep
             return 0;
         }
     }
-
-    /// <summary>A pending probe, with the node's weight.</summary>
-    private sealed record Call(Task<int> Answer, int Weight);
 }

@@ -16,23 +16,18 @@ public sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameter
     {
         Dictionary<BlobStatus, int> votes = [];
         int answered = 0;
-        using var rest = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        Task<(int Weight, BlobStatus? Status)>[] questions = [.. committee.Select(member => AskAsync(member, blob, rest.Token))];
-        await foreach (Task<(int Weight, BlobStatus? Status)> question in Task.WhenEach(questions)
-            .WithCancellation(cancellation).ConfigureAwait(false))
+        var responses = QuorumRequests.AskAsync(committee, (member, stop) => AskAsync(member, blob, stop), wave: null, cancellation);
+        await foreach ((LedgerMember member, BlobStatus? status) in responses.ConfigureAwait(false))
         {
-            (int weight, BlobStatus? status) = await question.ConfigureAwait(false);
             if (status is null)
                 continue;
-            answered += weight;
-            votes[status] = votes.GetValueOrDefault(status) + weight;
+            answered += member.Shards.Length;
+            votes[status] = votes.GetValueOrDefault(status) + member.Shards.Length;
             // Wait for a quorum of responses, so that nodes that lag behind the ledger are outvoted.
             if (answered >= parameters.Shards - parameters.MaxFaulty && Winner(votes) is not null)
                 break;
         }
 
-        await rest.CancelAsync().ConfigureAwait(false);
-        await Task.WhenAll(questions).ConfigureAwait(false);
         cancellation.ThrowIfCancellationRequested();
         return Winner(votes);
     }
@@ -41,16 +36,16 @@ public sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameter
         votes.Where(vote => vote.Value > parameters.MaxFaulty).OrderByDescending(static vote => vote.Value)
             .Select(static vote => vote.Key).FirstOrDefault();
 
-    private async Task<(int Weight, BlobStatus? Status)> AskAsync(LedgerMember member, BlobId blob, CancellationToken cancellationToken)
+    private async Task<BlobStatus?> AskAsync(LedgerMember member, BlobId blob, CancellationToken cancellationToken)
     {
         try
         {
             StorageNodeClient node = nodes.For(member.Url, member.NetworkKey);
-            return (member.Shards.Length, await node.GetBlobStatusAsync(blob, cancellationToken).ConfigureAwait(false));
+            return await node.GetBlobStatusAsync(blob, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failed) when (failed is StorageNodeException or OperationCanceledException)
         {
-            return (member.Shards.Length, null);
+            return null;
         }
     }
 }

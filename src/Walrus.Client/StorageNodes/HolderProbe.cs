@@ -28,27 +28,19 @@ internal sealed class HolderProbe(StorageNodeClients clients)
     private static async Task<bool> IsReadableAsync(
         BlobId blob, EncodingType encoding, BlobPersistence persistence, Holder[] holders, CancellationToken cancellationToken)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         int shards = holders.Sum(static holder => holder.Shards);
         int faulty = ShardWeights.MaxFaulty(shards);
         int missing = shards - (encoding == EncodingType.Compact ? faulty : 2 * faulty);
-        Task<int>[] answers = Array.ConvertAll(holders, holder => CountHeldShardsAsync(holder, blob, persistence, stop.Token));
-        try
+        var responses = QuorumRequests.AskAsync(
+            holders, (holder, stop) => CountHeldShardsAsync(holder, blob, persistence, stop), wave: null, cancellationToken);
+        await foreach ((_, int held) in responses.ConfigureAwait(false))
         {
-            await foreach (Task<int> answer in Task.WhenEach(answers).ConfigureAwait(false))
-            {
-                missing -= await answer.ConfigureAwait(false);
-                if (missing <= 0)
-                    return true;
-            }
+            missing -= held;
+            if (missing <= 0)
+                return true;
+        }
 
-            return false;
-        }
-        finally
-        {
-            await stop.CancelAsync().ConfigureAwait(false);
-            await Task.WhenAll((Task[])answers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        return false;
     }
 
     private static async Task<int> CountHeldShardsAsync(Holder holder, BlobId blob, BlobPersistence persistence, CancellationToken stop)

@@ -68,31 +68,20 @@ public sealed partial class InconsistencyReporter(
     {
         InvalidBlobIdMessage statement = new(blob);
         ConfirmationAggregator collected = new(committee.Certifying, new ProtocolMessage(committee.Epoch, statement));
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        List<Task<SignedMessage?>> asked = [.. committee.Members.Select(member => member.Name == node.Name
-            ? SignAsync(node, committee.Epoch, statement, stop.Token)
-            : QueryAsync(member, blob, evidence, stop.Token))];
-        Dictionary<Task, ushort> indices = asked.Select((task, index) => (task, index))
-            .ToDictionary(static entry => (Task)entry.task, static entry => (ushort)entry.index);
-        try
+        IEnumerable<int> members = Enumerable.Range(0, committee.Members.Length);
+        await foreach ((int member, SignedMessage? signed) in QuorumRequests.AskAsync(members, AskAsync, wave: null, cancellationToken))
         {
-            while (asked.Count > 0)
-            {
-                Task<SignedMessage?> answer = await Task.WhenAny(asked);
-                asked.Remove(answer);
-                if (await answer is { } signed)
-                    Take(collected, indices[answer], committee, blob, signed);
-                if (await work.RunAsync(collected.TryCertify, cancellationToken) is { } certificate)
-                    return certificate.ForLedger(committee.Members.Length);
-            }
-        }
-        finally
-        {
-            await stop.CancelAsync();
-            await ((Task)Task.WhenAll(asked)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (signed is not null)
+                Take(collected, (ushort)member, committee, blob, signed);
+            if (await work.RunAsync(collected.TryCertify, cancellationToken) is { } certificate)
+                return certificate.ForLedger(committee.Members.Length);
         }
 
         return IsInvalid(blob) ? null : throw new InconsistencyNotCertifiedException(blob, collected.Weight, committee.Parameters.Shards);
+
+        Task<SignedMessage?> AskAsync(int member, CancellationToken stop) => committee.Members[member].Name == node.Name
+            ? SignAsync(node, committee.Epoch, statement, stop)
+            : QueryAsync(committee.Members[member], blob, evidence, stop);
     }
 
     private Task<SignedMessage?> SignAsync(

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.StorageNodes;
 using Walrus.Core;
 using Walrus.Core.Messages;
+using Walrus.Core.Parameters;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
@@ -20,7 +21,7 @@ public sealed partial class CheckpointGatherer(
     LedgerReplica replica, StorageNodeClients nodes, NetworkClock clock, ILogger<CheckpointGatherer> logger)
 {
     private static readonly TimeSpan HeaderTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan FirstWave = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
 
     private sealed record Signers(CommitteeRoster Roster, ImmutableArray<StorageNodeClient?> Nodes);
@@ -32,72 +33,39 @@ public sealed partial class CheckpointGatherer(
             || FindSigners(header) is not { } signers)
             return null;
         ConfirmationAggregator signatures = new(signers.Roster.Certifying, Checkpoint.MessageOf(header));
-        ConfirmationCertificate? certificate = await GatherAsync(signatures, signers, header);
-        return certificate is null ? null : new Checkpoint(header, certificate.ForLedger(signers.Roster.Members.Length));
-    }
-
-    private async Task<ConfirmationCertificate?> GatherAsync(ConfirmationAggregator signatures, Signers signers, BlockHeader header)
-    {
-        int count = signers.Nodes.Length;
-        Queue<int> others = new(Enumerable.Range(0, count).Select(i => (int)(((ulong)i + header.Height) % (ulong)count)));
-        List<Task<Response>> asked = QueryEnough(others, signers, header.Height);
-        Task expired = Task.Delay(Limit, clock.Underlying);
-        Task firstWave = Task.Delay(FirstWave, clock.Underlying);
-        while (asked.Count > 0)
+        int count = signers.Nodes.Length, quorum = ShardWeights.MinCorrect(signers.Roster.Certifying.Shards);
+        IEnumerable<int> order = Enumerable.Range(0, count).Select(i => (int)(((ulong)i + height) % (ulong)count));
+        FirstWave<int> wave = new(() => quorum - signatures.Weight, i => signers.Roster.Members[i].Weight, Patience, clock.Underlying);
+        using CancellationTokenSource limit = new(Limit, clock.Underlying);
+        var responses = QuorumRequests.AskAsync(order, (i, stop) => QueryAsync(signers.Nodes[i], height, stop), wave, limit.Token);
+        await foreach ((int member, SignedMessage? signed) in responses)
         {
-            Task next = await Task.WhenAny([.. asked, expired, .. others.Count > 0 ? [firstWave] : Array.Empty<Task>()]);
-            if (next == expired)
-                return null;
-            if (next is Task<Response> done)
-            {
-                asked.Remove(done);
-                if (Take(signatures, await done) && await Task.Run(signatures.TryCertify) is { } certificate)
-                    return certificate;
-            }
-
-            if (next != firstWave && asked.Count > 0)
-                continue;
-            while (others.TryDequeue(out int member))
-                asked.Add(QueryAsync(member, signers, header.Height));
+            if (Take(signatures, member, signed) && await Task.Run(signatures.TryCertify) is { } certificate)
+                return new Checkpoint(header, certificate.ForLedger(count));
         }
 
         return null;
     }
 
-    private List<Task<Response>> QueryEnough(Queue<int> order, Signers signers, ulong height)
-    {
-        List<Task<Response>> asked = [];
-        int weight = 0;
-        while (!CertificateStrength.Quorum.IsReachedBy(weight, signers.Roster.Certifying.Shards) && order.TryDequeue(out int member))
-        {
-            weight += signers.Roster.Members[member].Weight;
-            asked.Add(QueryAsync(member, signers, height));
-        }
-
-        return asked;
-    }
-
-    private async Task<Response> QueryAsync(int member, Signers signers, ulong height)
+    private async Task<SignedMessage?> QueryAsync(StorageNodeClient? node, ulong height, CancellationToken cancellationToken)
     {
         try
         {
-            using CancellationTokenSource limit = new(Limit, clock.Underlying);
-            SignedMessage? signed = signers.Nodes[member] is { } node ? await node.GetCheckpointSignatureAsync(height, limit.Token) : null;
-            return new Response((ushort)member, signed);
+            return node is null ? null : await node.GetCheckpointSignatureAsync(height, cancellationToken);
         }
         catch (Exception failure)
         {
             // A node that is down or sends an invalid response is treated as not having signed.
-            Log.NotSigned(logger, signers.Nodes[member]?.Url, height, failure);
-            return new Response((ushort)member, null);
+            Log.NotSigned(logger, node?.Url, height, failure);
+            return null;
         }
     }
 
-    private static bool Take(ConfirmationAggregator signatures, Response response)
+    private static bool Take(ConfirmationAggregator signatures, int member, SignedMessage? signed)
     {
         try
         {
-            return response.Signed is { } signed && signatures.Add(response.Member, signed) && signatures.IsEnough;
+            return signed is not null && signatures.Add((ushort)member, signed) && signatures.IsEnough;
         }
         catch (ProtocolException)
         {
@@ -122,8 +90,6 @@ public sealed partial class CheckpointGatherer(
         Committee? committee = machine.CurrentCommittee.Epoch == header.Epoch ? machine.CurrentCommittee : machine.PreviousCommittee;
         return committee?.Epoch == header.Epoch && committee.Members.Count > 0 ? CommitteeRoster.Of(committee) : null;
     }
-
-    private readonly record struct Response(ushort Member, SignedMessage? Signed);
 
     private static partial class Log
     {
