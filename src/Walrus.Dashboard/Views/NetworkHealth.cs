@@ -64,8 +64,7 @@ public sealed record NetworkHealth(
         ArgumentNullException.ThrowIfNull(moment);
         int shards = moment.Ledger.Genesis.Shards;
         IReadOnlyList<CommitteeMember> members = moment.Ledger.Current.Members;
-        // Use the ledger's own quorum predicate, whose threshold is never less than n - f.
-        int toWrite = Enumerable.Range(0, shards + 1).First(weight => ShardWeights.IsQuorum(weight, shards));
+        int toWrite = ShardWeights.MinCorrect(shards);
         int toRead = StoredEncodings.ShardsToRead(shards, moment.Ledger.HasCompactBlobs);
         NetworkHealth health =
             new(Level.Unknown, "Checking the nodes", "This takes a few seconds.", shards, shards, toRead, toWrite, members.Count);
@@ -74,19 +73,19 @@ public sealed record NetworkHealth(
         if (moment.Nodes is null)
             return health;
         Margin margin = new([.. members.Select(member => Describe(member, moment))], shards, moment.Ledger.HasCompactBlobs, moment.Layout);
-        MemberState[] away = Array.FindAll(margin.Members, static member => !member.Responds);
-        int answering = shards - away.Sum(static member => member.Shards);
+        int away = margin.Members.Count(static member => !member.Responds);
+        int answering = margin.CountShards(static member => member.Responds);
         health = health with
         {
             IsProbed = true,
             Answering = answering,
             Incomplete = answering - margin.Held,
-            Impaired = Math.Max(CountShards(moment, NodeHandicaps.StopsVotes), CountShards(moment, NodeHandicaps.StopsUploads)),
+            Impaired = answering - margin.Writable,
         };
-        string nodes = away.Length == 0
+        string nodes = away == 0
             ? $"All {members.Count} nodes {(health.Impaired == 0 ? "are up" : "respond")}."
-            : $"{away.Length} of {members.Count} nodes {(away.Length == 1 ? "is" : "are")} down.";
-        string sentence = $"{nodes} {DescribeIncomplete(moment)}{DescribeImpaired(moment)}{Describe(health)}";
+            : $"{away} of {members.Count} nodes {(away == 1 ? "is" : "are")} down.";
+        string sentence = $"{nodes} {DescribeIncomplete(margin)}{DescribeImpaired(margin)}{Describe(health)}";
         (Level level, string headline) = Judge(health, margin, moment);
         if (level != Level.Alarm && health.WritesAreSafe && moment.MissedChallenge is { } missed)
             return health with { Level = Level.Warning, Headline = "Storage is not proven", Sentence = $"{sentence} {missed}" };
@@ -110,25 +109,21 @@ public sealed record NetworkHealth(
     private static MemberState Describe(CommitteeMember member, NetworkMoment moment)
     {
         NodeSign sign = moment.SignOf(member.Node) ?? new NodeSign(Answers: true);
-        return new MemberState(moment.Ledger.NameOf(member.Node), member.Weight, sign.Answers) { Incomplete = sign.IncompleteShards };
+        string name = moment.Ledger.NameOf(member.Node);
+        return new MemberState(name, member.Weight, sign.Answers) { Incomplete = sign.IncompleteShards, Problems = sign.Problems };
     }
 
-    private static string DescribeIncomplete(NetworkMoment moment) =>
-        moment.Ledger.Current.Members.Count(member => moment.SignOf(member.Node)?.IncompleteShards > 0) switch
-        {
-            0 => "",
-            1 => "1 node is missing data. ",
-            int nodes => $"{nodes} nodes are missing data. ",
-        };
+    private static string DescribeIncomplete(Margin margin) => margin.Members.Count(static member => member.Incomplete > 0) switch
+    {
+        0 => "",
+        1 => "1 node is missing data. ",
+        int nodes => $"{nodes} nodes are missing data. ",
+    };
 
-    private static int CountShards(NetworkMoment moment, Func<string, bool> stops) => moment.Ledger.Current.Members
-        .Where(member => moment.SignOf(member.Node)?.Problems.Any(stops) == true).Sum(static member => member.Weight);
-
-    private static string DescribeImpaired(NetworkMoment moment) => string.Concat(
-        from member in moment.Ledger.Current.Members
-        let problems = moment.SignOf(member.Node)?.Problems ?? []
-        where problems.Length > 0
-        select $"{moment.Ledger.NameOf(member.Node)} counts as failed ({NodeHandicaps.Describe(problems)}). ");
+    private static string DescribeImpaired(Margin margin) => string.Concat(
+        from member in margin.Members
+        where member.Problems.Length > 0
+        select $"{member.Name} counts as failed ({NodeHandicaps.Describe(member.Problems)}). ");
 
     private static string Describe(NetworkHealth health) => (health.ReadsAreSafe, health.WritesAreSafe) switch
     {

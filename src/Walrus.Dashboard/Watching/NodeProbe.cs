@@ -18,8 +18,7 @@ public interface INodeProbe
 }
 
 /// <summary>
-/// Probes the committee's storage nodes over HTTP, as readers would reach them. It also fetches detailed reports from the nodes in this
-/// cluster.
+/// Probes the committee's storage nodes as the status does. It adds response times, and detailed reports from the nodes in this cluster.
 /// </summary>
 public sealed class NodeProbe(
     CommitteeDirectory committees, ClusterNodes nodes, StorageNodeClients clients, IGrainFactory grains, NetworkClock clock) : INodeProbe
@@ -32,6 +31,9 @@ public sealed class NodeProbe(
     private ImmutableDictionary<ObjectId, NodeSign> _last = ImmutableDictionary<ObjectId, NodeSign>.Empty;
     private long _reported;
     private ImmutableDictionary<ObjectId, AnswerTimes> _times = ImmutableDictionary<ObjectId, AnswerTimes>.Empty;
+
+    /// <summary>The dashboard sets this to the process's probe, which also knows the addresses that the operator has configured.</summary>
+    internal CommitteeProbe Committee { get; set; } = new(committees.Replica, clients, parts: new(), clock);
 
     /// <summary>Logs why a node counts as down.</summary>
     internal OutageLog? Outages { get; set; }
@@ -60,27 +62,23 @@ public sealed class NodeProbe(
 
     private async Task<NodeSign> AskAsync(CommitteeMember member, CancellationToken deadline, CancellationToken caller)
     {
-        AnswerTimes times = _times.GetValueOrDefault(member.NodeId, AnswerTimes.None);
-        NodeHealth health;
+        var (node, height) = committees.Replica.Read(machine => (machine.FindNode(member.NodeId)!, machine.Head.Height));
         long start = clock.Underlying.GetTimestamp();
-        try
-        {
-            health = await clients.For(member).GetHealthAsync(detailed: false, deadline);
-            times = times.With(clock.Underlying.GetElapsedTime(start));
-            Outages?.Answered(member.Name);
-        }
-        // A node without a valid response counts as down, regardless of the cause.
-        catch (Exception failure)
+        ProbeResult result = await Committee.QueryAsync(node, deadline);
+        if (result.Health is not { } health)
         {
             if (!caller.IsCancellationRequested)
-                Outages?.Failed(member.Name, failure);
+                Outages?.Failed(member.Name, result.Cause ?? new IOException(result.Failure));
             return new NodeSign(Answers: false);
         }
 
+        AnswerTimes times = _times.GetValueOrDefault(member.NodeId, AnswerTimes.None).With(clock.Underlying.GetElapsedTime(start));
+        Outages?.Answered(member.Name);
+        string[] problems = committees.Replica.Read(machine => result.ListProblems(machine, height));
         int incomplete = health.CountIncomplete(member.Weight);
         if (incomplete > 0 || _last.GetValueOrDefault(member.NodeId) is not { Report.Backlog: 0 } sign)
             sign = nodes.Hosts(member.Name) ? await RequestReportAsync(member, deadline) : new NodeSign(Answers: true);
-        return sign with { Times = times, Problems = health.Problems, IncompleteShards = incomplete };
+        return sign with { Times = times, Problems = problems, IncompleteShards = incomplete };
     }
 
     private async Task<NodeSign> RequestReportAsync(CommitteeMember member, CancellationToken cancellationToken)

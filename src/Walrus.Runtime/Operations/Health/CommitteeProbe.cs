@@ -17,6 +17,8 @@ internal sealed record ProbeResult(StorageNode Node, NodeHealth? Health, string?
     // Followers can lag further than members, because a sole orderer does not wait for them.
     private const ulong UsualLagOfFollower = 100;
 
+    public Exception? Cause { get; init; }
+
     /// <summary>
     /// Returns the node's <see cref="NodeHandicaps"/>. This also checks the node's lag behind the prober's height, because the node may not
     /// know that it is far behind.
@@ -51,7 +53,7 @@ internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients c
         return await QueryAsync(node, limit.Token);
     }
 
-    private async Task<ProbeResult> QueryAsync(StorageNode node, CancellationToken cancellationToken)
+    public async Task<ProbeResult> QueryAsync(StorageNode node, CancellationToken cancellationToken)
     {
         try
         {
@@ -67,7 +69,8 @@ internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients c
             string why = cancellationToken.IsCancellationRequested
                 ? $"silent for {Timeout.TotalSeconds:0} s"
                 : failure.Message.Replace($"{node.Url}/: ", "", StringComparison.Ordinal);
-            return new ProbeResult(node, Health: null, why.TrimEnd('.'), IsReachable: failure is StorageNodeRefusedException);
+            bool isReachable = failure is StorageNodeRefusedException;
+            return new ProbeResult(node, Health: null, why.TrimEnd('.'), isReachable) { Cause = failure };
         }
     }
 

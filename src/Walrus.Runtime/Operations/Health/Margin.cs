@@ -19,6 +19,9 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     /// <summary>The number of shards that are reachable and hold their data.</summary>
     public int Held => Members.Sum(static member => member.Held);
 
+    /// <summary>The number of shards that count toward a store, which needs both votes and uploads.</summary>
+    public int Writable => Math.Min(CountShards(static member => member.Votes), CountShards(static member => member.AcceptsUploads));
+
     /// <summary>The number of shards that the weakest stored blob needs.</summary>
     public int ToRead => StoredEncodings.ShardsToRead(Shards, HasCompactBlobs);
 
@@ -36,6 +39,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
 
     /// <summary>Whether the margin is exhausted, or fewer shards hold their data than a store needs.</summary>
     public bool IsLow => IsExhausted || Held < ShardWeights.MinCorrect(Shards);
+
+    public int CountShards(Func<MemberState, bool> counts) => Members.Where(counts).Sum(static member => member.Shards);
 
     public ToleranceBody OfNodes() => Tolerate(GroupByDisk([]));
 

@@ -27,6 +27,8 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
     /// <summary>The committee of the current epoch, with the URLs and network keys that its members have now.</summary>
     public CommitteeSnapshot Current => replica.Read(Follow);
 
+    internal LedgerReplica Replica => replica;
+
     /// <summary>Forces the next read to take a new snapshot. Changes on the ledger do this automatically.</summary>
     public void Renew() => replica.Read(_ => _current = null);
 
