@@ -8,7 +8,7 @@ namespace Walrus.AppHost.Tests;
 /// <summary>Tests the cases in which the AppHost process exits by itself.</summary>
 public sealed class ProgramTests
 {
-    [Fact]
+    [Fact, Scenario]
     public async Task The_committed_manifest_matches_the_published_manifest()
     {
         string committed = Path.Combine(Projects.AppHost.ProjectPath, "..", "aspire-manifest.json");
@@ -25,7 +25,7 @@ public sealed class ProgramTests
         }
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task The_manifest_exposes_S3_and_requires_a_cluster_secret_and_tokens_by_default()
     {
         JsonNode resources = JsonNode.Parse(Repository.Read("aspire-manifest.json"))!["resources"]!, gateway = resources["gateway"]!;
@@ -42,7 +42,7 @@ public sealed class ProgramTests
         Assert.DoesNotContain("token-secret", await File.ReadAllTextAsync(open), StringComparison.Ordinal);
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData("Target", "swarm")]
     [InlineData("Registry", "https://registry.example")]
     [InlineData("Values", "missing.yaml")]
@@ -54,7 +54,7 @@ public sealed class ProgramTests
         Assert.StartsWith($"Invalid value '{value}' for Walrus:{setting}", errors, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData("Nodes", "many")]
     [InlineData("Nodes", "101")]
     [InlineData("Shards", "3")]
@@ -72,7 +72,7 @@ public sealed class ProgramTests
         Assert.DoesNotContain('\n', errors);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_port_in_use_is_reported_with_its_option_before_anything_starts()
     {
         using TemporaryFolder folder = new();

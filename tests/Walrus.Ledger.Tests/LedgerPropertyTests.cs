@@ -22,19 +22,19 @@ public sealed class LedgerPropertyTests
         Gen.Int[0, RandomOperation.Kinds - 1], Gen.Int[0, 1000], Gen.Int[0, 1000], Gen.Int[0, 1000],
         (kind, first, second, third) => new RandomOperation(kind, first, second, third));
 
-    [Fact]
+    [Fact, Scenario]
     public void Invariants_hold_after_every_transaction() => Operations.Array[1, 120].ForAll(
         operations => Run(new TestLedger(shards: 10, capacity: 30_000_000), operations), iter: 25);
 
-    [Fact]
+    [Fact, Scenario]
     public void Invariants_hold_when_rewards_are_as_large_as_stakes() => Operations.Array[1, 120].ForAll(
         operations => Run(new TestLedger(shards: 10, capacity: 30_000_000, stake: 2_000_000_000), operations), iter: 25);
 
-    [Fact]
+    [Fact, Scenario]
     public void Invariants_hold_in_an_open_network() => Operations.Array[1, 120].ForAll(
         operations => Run(new TestLedger(Make.Genesis(shards: 10, capacity: 30_000_000).With(Feature.OpenNetwork)), operations), iter: 25);
 
-    [Fact]
+    [Fact, Scenario]
     public void Invariants_hold_with_assured_renewals() => Operations.Array[1, 120].ForAll(
         operations => Run(new TestLedger(Make.Genesis(shards: 10, capacity: 30_000_000).WithNewRules()), operations), iter: 25);
 

@@ -22,7 +22,7 @@ public sealed class LedgerScaleTests
         Gen.Int[0, RandomOperation.Kinds - 1], Gen.Int[0, 1000], Gen.Int[0, 1000], Gen.Int[0, 1000],
         (kind, first, second, third) => new RandomOperation(kind, first, second, third));
 
-    [Fact]
+    [Fact, Scenario]
     public void WAL_is_conserved_and_replicas_agree() => Sample(runs: 5);
 
     [Fact]

@@ -1,3 +1,5 @@
-using Walrus.Support.Servers;
+using Walrus.Cli.Tests.Support;
+using Walrus.S3.Tests;
 
-[assembly: AssemblyFixture(typeof(PostgresServer))]
+[assembly: AssemblyFixture(typeof(LiveNetwork))]
+[assembly: AssemblyFixture(typeof(Networks))]

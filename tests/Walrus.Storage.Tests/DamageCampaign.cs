@@ -25,7 +25,7 @@ public sealed class DamageCampaign : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(1, 100)]
     public Task Store_corruption_is_always_detected(int seed, int rounds) => RunAsync(seed, rounds, FillStoreAsync, CheckStoreAsync);
 

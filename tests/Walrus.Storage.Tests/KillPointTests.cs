@@ -61,7 +61,7 @@ public sealed class KillPointTests : IDisposable
         { "name synced, oldest not dropped", "snapshots", DeviceOperationKind.Delete, 4 },
     };
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Points))]
     public async Task Acknowledged_data_survives_a_kill_at_each_point(string point, string subject, DeviceOperationKind kind, int count)
     {

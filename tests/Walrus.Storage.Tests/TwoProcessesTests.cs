@@ -17,7 +17,7 @@ public sealed class TwoProcessesTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_second_process_is_locked_out_until_the_first_is_killed()
     {
         await using (SecondProcess other = await SecondProcess.StartAsync(_folder.Path, Cancel))
@@ -49,7 +49,7 @@ public sealed class TwoProcessesTests : IDisposable
         await using EmbeddedSliverStore again = await EmbeddedSliverStore.OpenAsync(Store, cancellationToken: Cancel);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_reader_follows_a_writer_in_another_process()
     {
         await using SecondProcess other = await SecondProcess.StartAsync(_folder.Path, Cancel);
@@ -64,7 +64,7 @@ public sealed class TwoProcessesTests : IDisposable
         }
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Durable_data_survives_when_its_process_is_killed()
     {
         await using (SecondProcess other = await SecondProcess.StartAsync(_folder.Path, Cancel))

@@ -3,12 +3,16 @@
 
 processors=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
 hang_timeout=5m
-# This project is not in the solution, so that `dotnet test` does not build it.
+scenario_tests=Walrus.Scenario.Tests
 system_tests=Walrus.System.Tests
-# The namespaces of its tests with clusters of processes. They have deadlines, so they run last.
+# These projects are not in the solution, so that `dotnet test` does not build them.
+outside_solution=("$scenario_tests" "$system_tests")
+# The namespaces of the system tests with clusters of processes. They have deadlines, so they run last.
 clusters='Walrus.Cluster.*'
 # The projects whose selected tests need root.
 privileged=
+# The command through which test programs are started, if any.
+launcher=()
 # Hundreds of short-lived programs share few processors. Remapping compiled code and spinning for work are a tenth of their time.
 export DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 export AWS_EC2_METADATA_DISABLED=true
@@ -16,6 +20,10 @@ export AWS_EC2_METADATA_DISABLED=true
 fail() {
   echo "$1" >&2
   exit 2
+}
+
+sdk_folder() {
+  dirname "$(readlink -f "$(command -v dotnet)")"
 }
 
 all_projects() {
@@ -37,10 +45,14 @@ compile() {
   DOTNET_TieredPGO=0 dotnet build "$@" --no-restore --verbosity quiet
 }
 
-# build TARGET OPTION...
-build() {
+restore() {
   # A package source may fail for a moment; a second failure is real.
   dotnet restore "$1" --verbosity quiet || dotnet restore "$1"
+}
+
+# build TARGET OPTION...
+build() {
+  restore "$1"
   compile "$@"
 }
 
@@ -48,7 +60,11 @@ build() {
 build_projects() {
   local project list=
   for project; do
-    if [ "$project" = $system_tests ]; then build "tests/$project"; else list+="${list:+, }\"tests/$project/$project.csproj\""; fi
+    if [[ " ${outside_solution[*]} " == *" $project "* ]]; then
+      build "tests/$project"
+    else
+      list+="${list:+, }\"tests/$project/$project.csproj\""
+    fi
   done
   [ -n "$list" ] || return 0
   echo "{ \"solution\": { \"path\": \"$PWD/Walrus.Cloud.sln\", \"projects\": [$list] } }" >"$results/projects.slnf"
@@ -70,6 +86,11 @@ program_of() {
   echo "tests/$1/bin/Release/net10.0/$1"
 }
 
+# list_tests PROJECT FILTER...: the full names of the methods. Fails if there are none.
+list_tests() {
+  TESTINGPLATFORM_EXITCODE_IGNORE=8 "$(program_of "$1")" --xunit-list methods "${@:2}" | grep -E '^\w+(\.[^ .]+)+$'
+}
+
 # install_for PROJECT... -- FILTER...: asks the built programs what these tests need, and installs it.
 install_for() {
   local project needs tools all='' projects=()
@@ -89,7 +110,7 @@ install_for() {
 
 # run REPORT PROJECT OPTION...: one test program. Its log is printed if it fails.
 run() {
-  local report=$1 project=$2 program=("$(program_of "$2")")
+  local report=$1 project=$2 program=("${launcher[@]}" "$(program_of "$2")")
   shift 2
   [[ $privileged != *" $project "* ]] || program=(as_root "${program[@]}")
   run_reporting "$report" 2 "${program[@]}" --results-directory "$results" --report-trx --report-trx-filename "$report.trx" \

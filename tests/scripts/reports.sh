@@ -25,6 +25,11 @@ list_times() {
     sort -nr | awk 'NR <= 20 { printf "%5d s  %9s  %s\n", $1, "", $2 }'
 }
 
+# The full names of the methods that ran.
+list_reported_tests() {
+  find "$results" -name '*.trx' -exec sed -n 's/.*<TestMethod .* className="\([^"]*\)" name="\([^"]*\)".*/\1.\2/p' {} +
+}
+
 # What tests have measured with Timing.Report.
 list_timings() {
   find "$results" -name '*.trx' -exec sed -n 's/.*Timing: \([^<]*\).*/  \1/p' {} +

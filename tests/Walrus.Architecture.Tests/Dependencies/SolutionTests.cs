@@ -5,12 +5,13 @@ namespace Walrus.Architecture.Tests;
 public sealed partial class SolutionTests
 {
     private static readonly string Solution = Repository.Read("Walrus.Cloud.sln");
+    private static readonly string[] BuiltByTheGate = ["Walrus.Scenario.Tests", "Walrus.System.Tests"];
 
     [Fact]
-    public void The_solution_lists_every_project_except_the_system_tests()
+    public void The_solution_lists_every_project_except_the_scenarios_and_system_tests()
     {
         string[] listed = [.. ProjectLines().Matches(Solution).Select(line => line.Groups["path"].Value.Replace('\\', '/')).Order()];
-        IEnumerable<ProjectFile> expected = ProjectFile.All.Where(static project => project.Name != "Walrus.System.Tests");
+        IEnumerable<ProjectFile> expected = ProjectFile.All.Where(static project => !BuiltByTheGate.Contains(project.Name));
         Assert.Equal(expected.Select(project => project.Path).Order(), listed);
     }
 

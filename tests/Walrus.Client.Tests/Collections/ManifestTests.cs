@@ -93,7 +93,7 @@ public sealed class ManifestTests
         }
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Finding_or_changing_one_of_100000_files_transfers_little_of_the_manifest()
     {
         HashedFile[] files = [.. Enumerable.Range(0, 100_000).Select(static i => Hashed($"images/{i % 100}/{i}.png", length: 10_000))];
@@ -124,7 +124,7 @@ public sealed class ManifestTests
         Assert.Equal([3u * MiB], network.Publish(files[..3], version).Root.Blobs.Select(static blob => blob.Size));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Packs_contain_no_unused_bytes_after_random_updates()
     {
         Random random = new(TestSeed.Value);

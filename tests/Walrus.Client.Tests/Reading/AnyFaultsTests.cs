@@ -13,7 +13,7 @@ public sealed class AnyFaultsTests : ReadingNetwork
 
     private static readonly Gen<ConsistencyCheck> Checks = Gen.Enum<ConsistencyCheck>();
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Read_returns_the_correct_bytes_unless_too_few_shards_are_healthy() =>
         await Gen.Select(FaultsOfNodes, Gen.Int[0, 4000], Checks, Gen.Double.Unit, Gen.Double.Unit, Gen.Bool).ForAllAsync(
             async drawn =>

@@ -90,7 +90,7 @@ public sealed class BlobReaderTests : ReadingNetwork
         }
     }
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Faults))]
     public async Task Read_succeeds_with_the_maximum_number_of_faulty_nodes(int fault, int firstRow)
     {
@@ -101,7 +101,7 @@ public sealed class BlobReaderTests : ReadingNetwork
         Assert.Equal(blob.Bytes, await Network.PumpAsync(ReadAsync(blob, check: ConsistencyCheck.Strict)));
     }
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Faults))]
     public async Task Read_needs_at_least_four_healthy_shards_out_of_ten(int fault, int firstRow)
     {

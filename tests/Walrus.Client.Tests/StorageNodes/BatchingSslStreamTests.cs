@@ -35,7 +35,7 @@ public sealed class BatchingSslStreamTests : IAsyncLifetime
         await _server.DisposeAsync();
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(1, 1)]
     [InlineData(200_000, 1)]
     [InlineData(1_000_000, 5)]

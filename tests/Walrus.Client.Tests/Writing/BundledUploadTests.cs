@@ -157,7 +157,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
         Assert.InRange(Holders(result).Count(), 3, 4);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task The_data_queued_for_a_hung_node_is_bounded()
     {
         RefusingNode[] nodes = [new(), new(), new(), new()];

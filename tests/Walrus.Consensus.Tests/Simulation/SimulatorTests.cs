@@ -6,7 +6,7 @@ public sealed class SimulatorTests(ITestOutputHelper output)
 {
     private const int GateSeeds = 1000;
 
-    [Fact]
+    [Fact, Scenario]
     public void The_ledger_neither_forks_nor_stalls_in_a_thousand_simulated_runs() => RunSeeds(0, GateSeeds);
 
     /// <summary>Set WALRUS_SEEDS=FIRST+COUNT to run a different range of seeds, such as a single seed that failed.</summary>
@@ -19,7 +19,7 @@ public sealed class SimulatorTests(ITestOutputHelper output)
         RunSeeds(int.Parse(range[0], CultureInfo.InvariantCulture), int.Parse(range[1], CultureInfo.InvariantCulture));
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(Weakening.Lock)]
     [InlineData(Weakening.Sync)]
     [InlineData(Weakening.Quorum)]

@@ -16,7 +16,7 @@ public sealed class AllocationTests
     private static readonly RedStuffParameters Parameters = new(1000);
     private static readonly BlobEncoder Encoder = new(Parameters);
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(1_000)]
     [InlineData(600_000)]
     [InlineData(3_000_000)]
@@ -37,7 +37,7 @@ public sealed class AllocationTests
         AssertAllocates(Metadata + 2048, () => encoder.Encode(source, sink));
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(Axis.Primary, 666)]
     [InlineData(Axis.Primary, 0)]
     [InlineData(Axis.Secondary, 333)]

@@ -27,7 +27,7 @@ public sealed class BlobDecoderTests
         },
         iter: 60);
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(Axis.Primary, 1)]
     [InlineData(Axis.Primary, 667)]
     [InlineData(Axis.Secondary, 300)]

@@ -25,7 +25,7 @@ public sealed class BlobEncoderTests
         Assert.Equal("RcU82Mwf-CFkv1LaI_2qcpANwpGUuG3TMwnVzZxD2kY", id.ToString());
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Slivers_and_roots_match_the_reference_implementation() => Blobs.ForAll(
         blob =>
         {

@@ -20,7 +20,7 @@ public sealed class BlobVectorTests
     public void Blobs_of_hundreds_of_shards_encode_to_the_known_slivers_and_id() =>
         CheckAll("blobs.json", blob => blob.NShards is > 31 and < 1000);
 
-    [Fact]
+    [Fact, Scenario]
     public void Blobs_of_a_thousand_shards_encode_to_the_known_slivers_and_id() => CheckAll("blobs.json", blob => blob.NShards >= 1000);
 
     private static void CheckAll(string file, Func<BlobCase, bool> among)

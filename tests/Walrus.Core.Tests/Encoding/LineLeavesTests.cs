@@ -13,7 +13,7 @@ public sealed class LineLeavesTests
     /// <summary>Splits each symbol into three slices. The last slice is not a whole number of blocks.</summary>
     private static readonly LinePacking Packing = new(SymbolSize, maxLines: 1, targetBytes: 128);
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(1)]
     [InlineData(6)]
     [InlineData(16)]

@@ -17,7 +17,7 @@ public sealed class SliverMemoryTests
         { 31, 2 }, { 31, 66 }, { 31, 512 }, { 200, 110 }, { 31, 514 }, { 31, 1024 }, { 31, 1026 }, { 31, 3000 }, { 31, 8780 },
     };
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Blobs))]
     public void Encoding_all_slivers_gives_the_same_result_with_either_kind_of_sink(int shards, int symbolSize)
     {

@@ -20,7 +20,7 @@ public sealed class CodeTests
         int sources, int recoveries, int recovery, int source, int expected) =>
         Assert.Equal(expected, ClosedForm.Coefficient(sources, recoveries, recovery, source));
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Tiers))]
     public void Recovery_symbols_match_the_closed_form_for_every_symbol_size(string tier)
     {
@@ -45,7 +45,7 @@ public sealed class CodeTests
         }
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Encoding_matches_the_closed_form_and_round_trips_for_every_shard_count()
     {
         Random random = new(7);

@@ -11,7 +11,7 @@ public sealed unsafe class TransformEdgeTests
 
     public static TheoryData<string> Tiers => CodeTests.Tiers;
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Tiers))]
     public void Truncated_evaluation_matches_the_full_result(string tier) => ForEveryEnd(tier, (engine, size, end, delta, planes) =>
     {
@@ -23,7 +23,7 @@ public sealed unsafe class TransformEdgeTests
         AssertSame(all.Address, planes, end);
     });
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Tiers))]
     public void Truncated_interpolation_matches_zero_padded_input(string tier) => ForEveryEnd(tier, (engine, size, end, delta, planes) =>
     {

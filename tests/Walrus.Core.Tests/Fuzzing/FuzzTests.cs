@@ -32,7 +32,7 @@ public sealed class FuzzTests
 
     public static TheoryData<string> TextNames => [.. Text.Keys];
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(BinaryNames))]
     public void Corrupted_bytes_are_either_rejected_or_round_trip_exactly(string name)
     {

@@ -6,7 +6,7 @@ namespace Walrus.Core.Tests.Quilts;
 
 public sealed class QuiltPackingTests
 {
-    [Fact]
+    [Fact, Scenario]
     public void Packing_chooses_the_smallest_symbol_size_that_fits_all_files() =>
         Gen.Select(Gen.Int[4, 31], Gen.Int[6, 3000], Gen.Long[7, 20_000].Array[0, 21]).ForAll(
             (shards, indexSize, sizes) =>

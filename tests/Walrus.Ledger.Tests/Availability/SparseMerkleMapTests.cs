@@ -14,7 +14,7 @@ public sealed class SparseMerkleMapTests
         Gen.OneOf(Keys, Gen.Byte.Array[32].Select(bytes => new Bytes32(bytes)), Gen.ULong[0, 7].Select(Make.Bytes)),
         Gen.Byte[0, 3]).Array[0, 40];
 
-    [Fact]
+    [Fact, Scenario]
     public void The_root_depends_only_on_the_contents() => Changes.ForAll(changes =>
     {
         SortedDictionary<Bytes32, AvailabilityValue> contents = [];
@@ -36,7 +36,7 @@ public sealed class SparseMerkleMapTests
         }
     }, iter: 300);
 
-    [Fact]
+    [Fact, Scenario]
     public void Paths_prove_the_presence_and_absence_of_keys() => Gen.Select(Changes, Keys).ForAll((changes, stranger) =>
     {
         Dictionary<Bytes32, AvailabilityValue> contents = [];

@@ -80,7 +80,7 @@ public sealed class GradualExpiryTests
         Assert.Equal(0, Records);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void The_sweep_of_pools_survives_burns_snapshots_and_restarts()
     {
         _ledger.StoreAll(Roots(1100), epochs: 1);

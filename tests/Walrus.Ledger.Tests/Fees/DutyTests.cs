@@ -15,7 +15,7 @@ namespace Walrus.Ledger.Tests.Fees;
 
 public sealed class DutyTests
 {
-    [Fact]
+    [Fact, Scenario]
     public void Accounts_without_WAL_can_send_duty_transactions_while_an_attacker_raises_fees()
     {
         ChallengeBench bench = Challenged();

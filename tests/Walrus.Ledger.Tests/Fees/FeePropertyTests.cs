@@ -14,7 +14,7 @@ public sealed class FeePropertyTests
         Gen.Int[0, RandomOperation.Kinds - 1], Gen.Int[0, 1000], Gen.Int[0, 1000], Gen.Int[0, 1000],
         (kind, first, second, third) => new RandomOperation(kind, first, second, third));
 
-    [Fact]
+    [Fact, Scenario]
     public void Random_transactions_pay_their_fees_and_preserve_the_invariants() => Operations.Array[120].ForAll(Run, iter: 10);
 
     private static void Run(RandomOperation[] operations)

@@ -69,7 +69,7 @@ public sealed class FeeTests
         Assert.InRange(ledger.Machine.Fees.StoreFee, fees, fees + fees / 10);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Storing_two_thousand_blobs_in_a_burst_does_not_raise_the_fee_prices()
     {
         TestLedger ledger = FeeBench.Open();

@@ -29,7 +29,7 @@ public sealed class GrowthTests
         Mixed,
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(Flood.Junk)]
     [InlineData(Flood.Attributes)]
     [InlineData(Flood.Nodes)]

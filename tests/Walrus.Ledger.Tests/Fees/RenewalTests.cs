@@ -15,7 +15,7 @@ namespace Walrus.Ledger.Tests.Fees;
 
 public sealed class RenewalTests
 {
-    [Fact]
+    [Fact, Scenario]
     public void A_due_extension_is_included_in_a_full_block_at_the_floor_price() =>
         Gen.Select(Gen.UInt[1, 20], Gen.UInt[1, 30], Gen.Bool).ForAll(
             (life, epochs, namesFee) =>
@@ -87,7 +87,7 @@ public sealed class RenewalTests
         Assert.Equal(Lane.Paid, LaneOf(ledger, ledger.Developer, new ExtendBlob(blob.Id, 1)));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Pools_buckets_and_several_blobs_can_be_renewed_in_one_transaction()
     {
         TestLedger ledger = FeeBench.Open();
@@ -104,7 +104,7 @@ public sealed class RenewalTests
         ledger.CheckReplay();
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void A_shared_blob_is_renewed_only_once_and_pays_the_fee_from_its_funds()
     {
         TestLedger ledger = FeeBench.Open();

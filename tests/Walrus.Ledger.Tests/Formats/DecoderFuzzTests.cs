@@ -27,7 +27,7 @@ public sealed class DecoderFuzzTests
     [Fact]
     public void Corrupt_events_round_trip_or_are_rejected() => Check<EventBody>([.. Samples.Events.Select(BcsFormat.ToBytes)]);
 
-    [Fact]
+    [Fact, Scenario]
     public void Corrupt_transactions_round_trip_or_are_rejected() => Check<SignedTransaction>([SignedBytes]);
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class DecoderFuzzTests
         Assert.Equal(entry, BcsFormat.ToBytes(BcsFormat.FromBytes<JournalEntry>(entry)));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Corrupt_blocks_round_trip_or_are_rejected()
     {
         BcsWriter writer = new();

@@ -89,7 +89,7 @@ public sealed class CapacityTests
         ledger.Ok(ledger.Treasury, Registration(bought));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Live_blobs_never_exceed_the_highest_voted_capacity() => Gen.Int.ForAll(
         seed =>
         {

@@ -124,7 +124,7 @@ public sealed class LedgerSnapshotTests
         Assert.Throws<InvalidSnapshotException>(() => Make.Restored(Machine.Genesis, []));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void A_corrupt_snapshot_is_rejected_or_restores_the_same_state()
     {
         Fill();

@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Tests.Stores;
 /// <summary>Checks that the number of store reads and writes stays nearly the same when the ledger is ten times larger.</summary>
 public sealed class StoreCostTests
 {
-    [Fact]
+    [Fact, Scenario]
     public void Store_reads_for_common_operations_barely_grow_with_the_number_of_blobs()
     {
         Dictionary<string, long> small = CountReads(blobs: 300), large = CountReads(blobs: 3000);
@@ -18,7 +18,7 @@ public sealed class StoreCostTests
         Assert.All(large, step => Assert.InRange(step.Value, 1, small[step.Key] + 6));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void A_change_in_a_pool_neither_reads_nor_writes_its_other_blobs() => Assert.Equal(ChangePool(130), ChangePool(1300));
 
     [Fact]

@@ -13,7 +13,7 @@ namespace Walrus.Ledger.Tests.Stores;
 /// <summary>Checks that a ledger in a store gives exactly the same results as a ledger in memory.</summary>
 public sealed class StoredLedgerTests
 {
-    [Fact]
+    [Fact, Scenario]
     public void A_stored_ledger_matches_the_in_memory_ledger_for_random_histories()
     {
         HashSet<Section> reached = [.. Enumerable.Range(0, 6).SelectMany(static seed => Compare(RandomHistory.Create(seed), seed))];
@@ -26,7 +26,7 @@ public sealed class StoredLedgerTests
     public void A_stored_ledger_matches_the_in_memory_ledger_for_twenty_longer_histories() =>
         Assert.All(Enumerable.Range(100, 20), static seed => Compare(RandomHistory.Create(seed, epochs: 12), seed));
 
-    [Fact]
+    [Fact, Scenario]
     public void Storage_challenges_match_the_in_memory_ledger()
     {
         ChallengeBench bench = new(Make.Genesis(epochMs: TestLedger.DayMs).With(GovernedParameter.ChallengeRounds, 3).WithNewRules());

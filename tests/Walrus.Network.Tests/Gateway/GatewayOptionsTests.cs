@@ -2,7 +2,6 @@ using System.Net;
 using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Authentication;
-using Walrus.Gateway.Tests.Aggregating;
 using Walrus.Gateway.Tests.Publishing;
 using Walrus.Testing;
 
@@ -20,7 +19,7 @@ public sealed class GatewayOptionsTests(GatewayFixture fixture)
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Contents);
         await using SocketGateway gateway = await StartAsync(new ReadingOptions { MaxBlobSize = Contents.Length - 1 });
         using HttpResponseMessage answer = await GetAsync(gateway, $"/v1/blobs/{stored.BlobId}");
-        await AggregatorTests.AssertErrorAsync(answer, HttpStatusCode.Forbidden, "BLOB_TOO_LARGE");
+        await GatewayCalls.AssertErrorAsync(answer, HttpStatusCode.Forbidden, "BLOB_TOO_LARGE");
     }
 
     [Fact]

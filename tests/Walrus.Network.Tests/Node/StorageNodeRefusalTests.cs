@@ -28,7 +28,7 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
 
     private SliverPairIndex Theirs => fixture.PairOf(fixture.Stranger, fixture.Old);
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Reasons))]
     public Task Every_error_reason_produces_the_documented_response(StorageNodeReason reason) => reason switch
     {

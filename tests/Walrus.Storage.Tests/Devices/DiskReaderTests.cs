@@ -55,7 +55,7 @@ public sealed class DiskReaderTests : IDisposable
         }
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(1023, true)]
     [InlineData(1024, false)]
     public async Task A_read_is_no_longer_tracked_after_1024_other_reads(int others, bool isRemembered)

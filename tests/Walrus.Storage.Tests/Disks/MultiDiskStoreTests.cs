@@ -250,7 +250,7 @@ public sealed class MultiDiskStoreTests
         await AssertHeldAsync(Assert.Single(store.Parts), count: 1);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Draining_a_disk_whose_index_was_emptied_still_moves_its_blobs()
     {
         using TemporaryFolder index = TemporaryFolder.InMemory();

@@ -13,7 +13,7 @@ public sealed class SharedJournalTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Instances_take_turns_as_the_writer_and_each_sees_all_records()
     {
         await using LocalLedgerJournal first = new(_folder.Path, Shared);

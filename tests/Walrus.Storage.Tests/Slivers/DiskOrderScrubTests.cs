@@ -107,7 +107,7 @@ public sealed class DiskOrderScrubTests
         Assert.Equal(whole, _disk.Read(Second));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task The_scrub_resumes_after_its_process_is_killed()
     {
         using TemporaryFolder folder = new();

@@ -152,7 +152,7 @@ public sealed class EmbeddedIndexTests : IDisposable
         Assert.Equal(PayloadOf(200), await Bytes.TakeAsync(store.ReadSliverAsync(Bytes.Key(200), Cancel)));
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(0x01)]
     [InlineData(0x02)]
     [InlineData(0x04)]
@@ -179,7 +179,7 @@ public sealed class EmbeddedIndexTests : IDisposable
         }
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

@@ -20,7 +20,7 @@ public sealed class EmbeddedStoreCrashTests
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Durable_puts_and_deletes_survive_a_crash_during_any_write()
     {
         RecordingDevice device = await RecordAsync();
@@ -32,7 +32,7 @@ public sealed class EmbeddedStoreCrashTests
         await CheckAsync(device.After(device.Count), device.Count, "the end");
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Flushed_changes_survive_a_power_failure_that_loses_unsynced_data()
     {
         RecordingDevice device = await RecordAsync();

@@ -16,7 +16,7 @@ public sealed class EmbeddedStoreDamageTests
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(1 << 20)]
     [InlineData(400)]
     public async Task A_flipped_bit_anywhere_in_a_segment_is_detected_and_loses_at_most_one_record(int segmentBytes)

@@ -99,7 +99,7 @@ public sealed class EmbeddedStoreFaultTests
         await Assert.ThrowsAsync<SliverCorruptedException>(async () => await store.ReadSliverAsync(Bytes.Key(2), Cancel));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Flushed_slivers_survive_random_device_faults()
     {
         for (int seed = 0; seed < 60; seed++)

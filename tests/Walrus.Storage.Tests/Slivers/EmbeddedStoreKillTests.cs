@@ -13,7 +13,7 @@ public sealed class EmbeddedStoreKillTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Repeated_kills_neither_lose_nor_corrupt_flushed_data()
     {
         var random = new Random(42);

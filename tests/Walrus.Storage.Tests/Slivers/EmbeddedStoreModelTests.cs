@@ -17,7 +17,7 @@ public sealed class EmbeddedStoreModelTests
         Gen.Int[0, 15], Gen.Byte[0, 3], Gen.Int[0, 2], Gen.Int[0, 1], Gen.Int[0, 200],
         (action, blob, shard, axis, length) => new Step(action, Bytes.Key(blob, shard, (Axis)axis), length));
 
-    [Fact]
+    [Fact, Scenario]
     public async Task The_store_behaves_like_a_dictionary() =>
         await Steps.Array[1, 60].ForAllAsync(RunAsync, iter: 150);
 

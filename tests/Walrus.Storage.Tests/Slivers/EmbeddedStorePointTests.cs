@@ -31,7 +31,7 @@ public sealed class EmbeddedStorePointTests : IDisposable
         { "next append not begun", DeviceOperationKind.Write, 5, 0 },
     };
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Points))]
     public async Task Acknowledged_slivers_survive_a_crash_at_each_point(string point, DeviceOperationKind kind, int count, int bytes)
     {

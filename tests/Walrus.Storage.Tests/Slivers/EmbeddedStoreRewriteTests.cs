@@ -25,7 +25,7 @@ public sealed class EmbeddedStoreRewriteTests
         { 20, 2900, 1 }, { 60, 1200, 2 }, { 20, 2900, 20 }, { 60, 1200, 60 }, { 200, 700, 200 },
     };
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Shapes))]
     public async Task Disk_usage_stays_bounded_after_waves_of_expiring_blobs(int slivers, int length, int together)
     {
@@ -113,7 +113,7 @@ public sealed class EmbeddedStoreRewriteTests
         Assert.Equal(Bytes.Of("lives on").ToArray(), await Bytes.TakeAsync(store.ReadSliverAsync(Bytes.Key(2), Cancel)));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_power_failure_during_a_rewrite_neither_loses_data_nor_restores_deleted_data()
     {
         var device = new RecordingDevice();

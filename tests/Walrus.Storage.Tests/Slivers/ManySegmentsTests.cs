@@ -18,7 +18,7 @@ public sealed class ManySegmentsTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact, LinuxOnly]
+    [Fact, Scenario, LinuxOnly]
     public Task The_stores_of_a_process_share_one_limit_of_open_files() => AssertWorksAsync(stores: 4, segments: 300, openFiles: 700);
 
     [Fact, LinuxOnly, Suite(Suite.Scale)]

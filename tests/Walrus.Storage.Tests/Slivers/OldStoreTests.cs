@@ -15,7 +15,7 @@ public sealed class OldStoreTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData("v1", "stopped")]
     [InlineData("v1", "killed")]
     [InlineData("v2", "stopped")]

@@ -16,7 +16,7 @@ public sealed class ScrubRescueTests
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_flipped_bit_in_the_header_of_a_bundle_or_a_part_loses_nothing()
     {
         for (int offset = LogFormat.HeaderLength; offset < FirstPart + LogRecords.PartHeaderLength; offset++)

@@ -13,7 +13,7 @@ public sealed class BlobSpoolTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(0, 1000)]
     [InlineData(1000, 1000)]
     [InlineData(1001, 1000)]

@@ -10,7 +10,7 @@ public class ProductLanesTests
     private static readonly Gen<Fp2> Elements =
         Gen.Select(Numbers.BelowP, Numbers.BelowP, static (c0, c1) => new Fp2(WithWords(c0), WithWords(c1)));
 
-    [Fact]
+    [Fact, Scenario]
     public void MultiplyTwo_matches_two_separate_multiplications() =>
         Gen.Select(Elements, Elements, Elements, Elements).ForAll(Check, iter: 20_000);
 
@@ -23,7 +23,7 @@ public class ProductLanesTests
         Assert.All(elements, a => Assert.All(elements, b => Check(a, b, b, a.Conjugate())));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Addition_and_subtraction_propagate_carries_across_any_number_of_words()
     {
         Gen<ulong> word = Gen.OneOf(0UL, 1UL, ulong.MaxValue, ulong.MaxValue - 1, 1UL << 63, Fp.P0, Fp.P1, Fp.P2, Fp.P3, Fp.P4);

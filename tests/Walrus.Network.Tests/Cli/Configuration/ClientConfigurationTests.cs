@@ -1,5 +1,4 @@
 using Walrus.Cli.Configuration;
-using Walrus.Cli.Tests.Support;
 
 namespace Walrus.Cli.Tests.Configuration;
 

@@ -35,7 +35,7 @@ public sealed class ConfigurationOptionsTests(LiveNetwork network) : IDisposable
         (await network.RunAsync("balance", "--config", config, "--wallet", await network.CreateWalletAsync())).AssertDone();
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task An_environment_variable_overrides_the_configuration()
     {
         string config = Write("wallet_config: missing.key\nrpc_urls: [http://gateway.test]");

@@ -30,7 +30,7 @@ public sealed class PublishCheckTests(LiveNetwork live) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory, MemberData(nameof(Accepted))]
+    [Theory, Scenario, MemberData(nameof(Accepted))]
     public async Task The_library_and_the_CLI_give_the_same_warnings(string name)
     {
         Folder folder = Write(name);

@@ -130,7 +130,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
             Task.Run(() => CliRun.Of(blocker, "collection", "delete", $"{id}", "--yes", "--wallet", _wallet!));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_dry_run_warns_if_reads_have_a_price()
     {
         await using LiveNetwork own = new(new WalrusNetworkOptions { Nodes = 1, Shards = LiveNetwork.Shards });
@@ -169,7 +169,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
         Assert.Equal((6, 6, 6), (Number(published, "blobs"), owned.Count, owned.DistinctBy(static blob => blob.BlobId).Count()));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_publish_without_an_account_can_resume_in_a_later_epoch()
     {
         Write("large.bin", Bytes(4_500_000));

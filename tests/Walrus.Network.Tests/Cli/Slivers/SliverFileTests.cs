@@ -1,11 +1,10 @@
 using Walrus.Cli.Slivers;
-using Walrus.Cli.Tests.Support;
 
 namespace Walrus.Cli.Tests.Slivers;
 
 public sealed class SliverFileTests
 {
-    [Theory]
+    [Theory, Scenario]
     [InlineData(1, 100_000)]
     [InlineData(2, 1000)]
     [InlineData(3, 17_000)]

@@ -27,7 +27,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
         Assert.Equal("hello, walrus"u8.ToArray(), (await network.RunAsync("read", id, "--out", "-")).Bytes);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_compact_blob_is_found_and_deleted_by_its_file()
     {
         string wallet = await network.CreateWalletAsync();

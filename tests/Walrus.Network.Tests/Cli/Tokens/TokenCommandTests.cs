@@ -32,7 +32,7 @@ public sealed class TokenCommandTests : IDisposable
         Assert.Equal(5, claims.GetProperty("max_epochs").GetInt32());
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Each_file_uses_its_own_token_and_tokens_are_never_leaked()
     {
         CliRun made = CliRun.Of("token", "--secret", SecretFile(), "--count", "2", "--json");

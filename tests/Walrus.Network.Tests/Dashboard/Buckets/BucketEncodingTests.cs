@@ -26,7 +26,7 @@ public sealed class BucketEncodingTests(LiveNetwork live) : PageContext(live)
         Assert.Equal("compact", Assert.Single(session.Status.Buckets, static bucket => bucket.Name == "selected").Encoding);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_conversion_starts_only_after_a_warning_and_shows_its_progress()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4 });
@@ -49,7 +49,7 @@ public sealed class BucketEncodingTests(LiveNetwork live) : PageContext(live)
         Assert.Equal("0", view.Find($"{Card} progress").GetAttribute("value"));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task The_space_card_shows_the_stored_bytes_their_size_on_disk_and_the_room_for_each_encoding()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4 });

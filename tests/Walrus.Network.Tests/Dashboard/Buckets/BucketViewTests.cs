@@ -72,7 +72,7 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
         Assert.Empty(page.FindAll("form"));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_dashboard_without_local_S3_signs_in_remotely_and_shows_the_account_to_fund()
     {
         // Use a new network, because another test may already have funded the shared network's S3 account by storing a file.

@@ -12,7 +12,7 @@ namespace Walrus.Dashboard.Tests.Buckets;
 [Collection(nameof(DashboardCollection))]
 public sealed class WebhookListTests(LiveNetwork live, Networks networks) : PageContext(live)
 {
-    [Fact]
+    [Fact, Scenario]
     public async Task A_failing_webhook_is_listed_with_its_backlog_and_last_error()
     {
         using WebhookTarget target = new();

@@ -63,7 +63,7 @@ public sealed class ConsensusPageTests : BunitContext
             static notice => notice.Link == "consensus");
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task The_consensus_and_status_pages_show_the_committee_of_a_multi_operator_network()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Operators = 4, Shards = 12 });

@@ -19,7 +19,7 @@ public sealed class StatusPageTests(LiveNetwork live) : PageContext(live)
         Assert.Matches(@"Stored: .*\s+On disk: .* on 10 nodes\.\s+There is room for about \d", page.Find("header").TextContent);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task The_page_shows_warnings_about_shards()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 2, Shards = 10, OpenNetwork = true });

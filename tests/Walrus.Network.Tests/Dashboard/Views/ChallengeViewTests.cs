@@ -44,7 +44,7 @@ public sealed class ChallengeViewTests
         Assert.Equal("not paid", See(1).Consequence);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void After_an_outage_nodes_that_did_not_answer_are_shown_as_paid()
     {
         _bench.PauseFor(0);

@@ -1,6 +1,4 @@
 using System.Net;
-using System.Text;
-using Walrus.Client.Http;
 using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Aggregating;
@@ -57,7 +55,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}", ("Range", range));
-        await AssertErrorAsync(answer, HttpStatusCode.RequestedRangeNotSatisfiable, "INVALID_BYTE_RANGE");
+        await GatewayCalls.AssertErrorAsync(answer, HttpStatusCode.RequestedRangeNotSatisfiable, "INVALID_BYTE_RANGE");
         Assert.Equal($"bytes */{Blob.Length}", answer.Content.Headers.NonValidated["Content-Range"].ToString());
     }
 
@@ -100,7 +98,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     {
         string unknown = new('A', 43);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{unknown}", ("If-None-Match", unknown));
-        await AssertErrorAsync(answer, HttpStatusCode.NotFound, "BLOB_NOT_FOUND");
+        await GatewayCalls.AssertErrorAsync(answer, HttpStatusCode.NotFound, "BLOB_NOT_FOUND");
         Assert.Equal("no-store", answer.Headers.NonValidated["Cache-Control"].ToString());
         Assert.False(answer.Headers.NonValidated.Contains("ETag"));
     }
@@ -158,7 +156,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     public async Task An_unknown_blob_returns_404()
     {
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{new string('A', 43)}");
-        await AssertErrorAsync(answer, HttpStatusCode.NotFound, "BLOB_NOT_FOUND");
+        await GatewayCalls.AssertErrorAsync(answer, HttpStatusCode.NotFound, "BLOB_NOT_FOUND");
     }
 
     [Theory]
@@ -179,7 +177,7 @@ public sealed class AggregatorTests(GatewayFixture fixture)
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer =
             await GetAsync($"/v1/blobs/{stored.BlobId}?strict_consistency_check=true&skip_consistency_check=true");
-        await AssertErrorAsync(answer, HttpStatusCode.BadRequest, "INVALID_CONSISTENCY_CHECK");
+        await GatewayCalls.AssertErrorAsync(answer, HttpStatusCode.BadRequest, "INVALID_CONSISTENCY_CHECK");
     }
 
     [Theory]
@@ -192,16 +190,6 @@ public sealed class AggregatorTests(GatewayFixture fixture)
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}?{query}");
         Assert.Equal(Blob, await answer.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
-    }
-
-    internal static async Task AssertErrorAsync(HttpResponseMessage answer, HttpStatusCode code, string reason)
-    {
-        string body = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
-        Assert.True(code == answer.StatusCode, $"{answer.StatusCode}: {body}");
-        Assert.Equal("application/json", answer.Content.Headers.ContentType?.MediaType);
-        // Clients accept an envelope only if its status and code agree.
-        Assert.True(ErrorEnvelope.TryParse(Encoding.UTF8.GetBytes(body), (int)code, out ErrorEnvelope? error), body);
-        Assert.Equal(reason, error.Reason);
     }
 
     private Task<HttpResponseMessage> GetAsync(string path, params (string Name, string? Value)[] headers) =>

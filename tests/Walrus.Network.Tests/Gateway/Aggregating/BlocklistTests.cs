@@ -126,13 +126,13 @@ public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
         {
             using HttpResponseMessage read =
                 await gateway.Http.GetAsync(new Uri(path, UriKind.Relative), TestContext.Current.CancellationToken);
-            await AggregatorTests.AssertErrorAsync(read, HttpStatusCode.UnavailableForLegalReasons, "FORBIDDEN_BLOB");
+            await GatewayCalls.AssertErrorAsync(read, HttpStatusCode.UnavailableForLegalReasons, "FORBIDDEN_BLOB");
         }
 
         using HttpContent form = StoredQuilt.Form(files);
         using HttpResponseMessage stored =
             await gateway.Http.PutAsync(new Uri("/v1/quilts?epochs=5", UriKind.Relative), form, TestContext.Current.CancellationToken);
-        await AggregatorTests.AssertErrorAsync(stored, HttpStatusCode.UnavailableForLegalReasons, "FORBIDDEN_BLOB");
+        await GatewayCalls.AssertErrorAsync(stored, HttpStatusCode.UnavailableForLegalReasons, "FORBIDDEN_BLOB");
         using ByteArrayContent body = new([1]);
         using HttpResponseMessage relayed = await gateway.Http.PostAsync($"/v1/blob-upload-relay?blob_id={quilt.Id}", body);
         Assert.Equal(HttpStatusCode.UnavailableForLegalReasons, relayed.StatusCode);

@@ -33,7 +33,7 @@ public sealed class ByteRangeTests(GatewayFixture fixture)
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}/byte-range?{query}");
-        await AggregatorTests.AssertErrorAsync(answer, HttpStatusCode.BadRequest, "INVALID_BYTE_RANGE");
+        await GatewayCalls.AssertErrorAsync(answer, HttpStatusCode.BadRequest, "INVALID_BYTE_RANGE");
     }
 
     [Theory]
@@ -64,7 +64,7 @@ public sealed class ByteRangeTests(GatewayFixture fixture)
     public async Task An_unknown_blob_returns_404(string path)
     {
         using HttpResponseMessage answer = await GetAsync(path.Replace("{0}", new string('A', 43), StringComparison.Ordinal));
-        await AggregatorTests.AssertErrorAsync(answer, HttpStatusCode.NotFound, "BLOB_NOT_FOUND");
+        await GatewayCalls.AssertErrorAsync(answer, HttpStatusCode.NotFound, "BLOB_NOT_FOUND");
     }
 
     private Task<HttpResponseMessage> GetAsync(string path) =>

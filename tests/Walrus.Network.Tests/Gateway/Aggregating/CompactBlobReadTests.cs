@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Reading;
 using Walrus.Core.Identifiers;
@@ -19,7 +18,7 @@ public sealed class CompactBlobReadTests(GatewayFixture fixture)
     public async Task Every_blob_route_reads_a_compact_blob()
     {
         byte[] bytes = GatewayFixture.Bytes(3501, 100_000);
-        (BlobId blob, string blobObject) = await StoreAsync(fixture.Network, bytes);
+        (BlobId blob, string blobObject) = await GatewayCalls.StoreCompactAsync(fixture.Network, bytes);
         BlobId full = (await fixture.Network.Client.StoreAsync(bytes, epochs: 5)).BlobId;
 
         Assert.Equal(bytes, await GetAsync($"/v1/blobs/{blob}"));
@@ -37,7 +36,7 @@ public sealed class CompactBlobReadTests(GatewayFixture fixture)
     [InlineData("/v1/collections/{id}/file")]
     public async Task Quilts_and_collections_reject_a_compact_blob_by_name(string route)
     {
-        (BlobId blob, _) = await StoreAsync(fixture.Network, GatewayFixture.Bytes(3502 + route.Length, 56));
+        (BlobId blob, _) = await GatewayCalls.StoreCompactAsync(fixture.Network, GatewayFixture.Bytes(3502 + route.Length, 56));
         Uri path = new(route.Replace("{id}", $"{blob}", StringComparison.Ordinal), UriKind.Relative);
 
         using HttpResponseMessage response = await fixture.Http.GetAsync(path, Test);
@@ -46,13 +45,13 @@ public sealed class CompactBlobReadTests(GatewayFixture fixture)
         Assert.Contains("is compact", await response.Content.ReadAsStringAsync(Test), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Reads_survive_three_faulty_nodes_and_fail_clearly_with_four()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 40, Seed = 35 });
         using WalrusClient verifying = network.CreateClient(network.CreateVerifyingOptions());
         byte[] bytes = GatewayFixture.Bytes(3503, 300_000);
-        (BlobId blob, _) = await StoreAsync(network, bytes);
+        (BlobId blob, _) = await GatewayCalls.StoreCompactAsync(network, bytes);
         Uri range = new($"/v1/blobs/{blob}/byte-range?start=100000&length=9", UriKind.Relative);
         await network.Nodes[1].StopAsync();
         await network.Nodes[4].InjectAsync(new NodeFault(NodeFaultKind.Lie));
@@ -70,15 +69,5 @@ public sealed class CompactBlobReadTests(GatewayFixture fixture)
         using HttpResponseMessage lost = await network.Gateway.GetAsync(range, Test);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, lost.StatusCode);
         Assert.Contains("node-1, node-4, node-8, node-9", await lost.Content.ReadAsStringAsync(Test), StringComparison.Ordinal);
-    }
-
-    internal static async Task<(BlobId Blob, string Object)> StoreAsync(WalrusNetwork network, byte[] bytes)
-    {
-        using ByteArrayContent content = new(bytes);
-        using HttpResponseMessage response =
-            await network.Gateway.PutAsync(new Uri("/v1/blobs?epochs=5&encoding_type=compact", UriKind.Relative), content, Test);
-        using JsonDocument json = JsonDocument.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(Test));
-        JsonElement created = json.RootElement.GetProperty("newlyCreated").GetProperty("blobObject");
-        return (BlobId.Parse(created.GetProperty("blobId").GetString()!), created.GetProperty("id").GetString()!);
     }
 }

@@ -70,7 +70,7 @@ public sealed class ConcatTests(GatewayFixture fixture)
     public async Task Invalid_or_unknown_ids_are_rejected_before_the_first_byte(string query, HttpStatusCode code, string reason)
     {
         using HttpResponseMessage answer = await GetAsync(query);
-        await AggregatorTests.AssertErrorAsync(answer, code, reason);
+        await GatewayCalls.AssertErrorAsync(answer, code, reason);
     }
 
     [Theory]

@@ -61,7 +61,7 @@ public sealed class ObjectTests(GatewayFixture fixture)
     public async Task An_unknown_object_returns_404_and_a_malformed_id_returns_400()
     {
         using HttpResponseMessage unknown = await GetAsync("/v1/blobs/by-object-id/0x1234");
-        await AggregatorTests.AssertErrorAsync(unknown, HttpStatusCode.NotFound, "BLOB_NOT_FOUND");
+        await GatewayCalls.AssertErrorAsync(unknown, HttpStatusCode.NotFound, "BLOB_NOT_FOUND");
         using HttpResponseMessage malformed = await GetAsync("/v1/blobs/by-object-id/blob");
         Assert.Equal((HttpStatusCode.BadRequest, "text/plain"), (malformed.StatusCode, malformed.Content.Headers.ContentType?.MediaType));
     }

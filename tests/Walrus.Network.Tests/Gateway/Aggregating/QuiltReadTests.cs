@@ -69,7 +69,7 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [("a", Contents)]);
         using HttpResponseMessage behind = await GetAsync($"/v1/blobs/by-quilt-id/{quilt.Id}/a", ("Range", "bytes=2000-"));
         Assert.Equal("bytes */2000", behind.Content.Headers.NonValidated["Content-Range"].ToString());
-        await AggregatorTests.AssertErrorAsync(behind, HttpStatusCode.RequestedRangeNotSatisfiable, "INVALID_BYTE_RANGE");
+        await GatewayCalls.AssertErrorAsync(behind, HttpStatusCode.RequestedRangeNotSatisfiable, "INVALID_BYTE_RANGE");
         using HttpResponseMessage several = await GetAsync($"/v1/blobs/by-quilt-id/{quilt.Id}/a", ("Range", "bytes=0-9,20-29"));
         Assert.Equal(HttpStatusCode.OK, several.StatusCode);
         Assert.Equal(Contents, await several.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
@@ -133,7 +133,7 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
         foreach ((string path, string reason) in missing)
         {
             using HttpResponseMessage answer = await GetAsync(path);
-            await AggregatorTests.AssertErrorAsync(answer, HttpStatusCode.NotFound, reason);
+            await GatewayCalls.AssertErrorAsync(answer, HttpStatusCode.NotFound, reason);
         }
     }
 
@@ -142,7 +142,7 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
     {
         StoredBlob blob = await fixture.Network.Client.StoreAsync(Encoding.UTF8.GetBytes("no quilt"));
         using HttpResponseMessage answer = await GetAsync($"/v1/quilts/{blob.BlobId}/patches");
-        await AggregatorTests.AssertErrorAsync(answer, HttpStatusCode.BadRequest, "NOT_A_QUILT");
+        await GatewayCalls.AssertErrorAsync(answer, HttpStatusCode.BadRequest, "NOT_A_QUILT");
     }
 
     [Theory]

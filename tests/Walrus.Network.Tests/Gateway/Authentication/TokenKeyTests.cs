@@ -14,7 +14,7 @@ public sealed class TokenKeyTests
 
     public static TheoryData<TokenAlgorithm> Algorithms => [.. Enum.GetValues<TokenAlgorithm>()];
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Algorithms))]
     public void A_signed_token_is_accepted_and_a_modified_token_is_rejected(TokenAlgorithm algorithm)
     {

@@ -183,7 +183,7 @@ public sealed partial class CollectionRouteTests(GatewayFixture fixture)
         Assert.Contains($"http://far.example/v1/collections/{id}/", remote.Text, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_site_update_causes_no_404s_and_the_old_files_expire_after_a_day()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 7, Epoch = TimeSpan.FromDays(2) });

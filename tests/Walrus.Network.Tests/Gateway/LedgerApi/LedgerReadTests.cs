@@ -64,7 +64,7 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
         Assert.Equal("OBJECT_NOT_FOUND", missing.Reason);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Events_are_returned_in_order_and_can_be_paged_and_filtered_by_kind()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture);
@@ -113,7 +113,7 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
         await LedgerSession.AssertRefusedAsync(session.GetAsync("/v1/ledger/blocks/last"), HttpStatusCode.BadRequest, "INVALID_REQUEST");
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Old_events_and_blocks_remain_available()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture);
@@ -131,7 +131,7 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
         Assert.Equal(0u, (await session.JsonAsync("/v1/ledger/blocks/0")).GetProperty("events")[0].GetProperty("position").GetUInt64());
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Reads_wait_for_the_minimum_height_until_a_timeout()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture);

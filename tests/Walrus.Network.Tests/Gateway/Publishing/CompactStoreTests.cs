@@ -106,7 +106,7 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
 
         CompactAttempt store = await TryStoreAsync(gateway, [6]);
 
-        Assert.Contains($"{frozen.Name} (no progress for 2 s)", store.Obstacle, StringComparison.Ordinal);
+        Assert.Contains($"{frozen.Name} (no progress for 8 s)", store.Obstacle, StringComparison.Ordinal);
         Assert.NotNull(await gateway.Publisher.FindCompactObstacleAsync(Test));
         thaw.SetResult(null);
         await Until("the node is known to be back", async () => await gateway.Publisher.FindCompactObstacleAsync(Test) is null);
@@ -195,7 +195,7 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         Assert.Contains("registered as compact", await response.Content.ReadAsStringAsync(Test), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_network_without_the_feature_says_how_to_adopt_it()
     {
         await using WalrusNetwork old = await WalrusNetwork.StartAsync(new() { Nodes = 4, WithoutNewRules = true });

@@ -4,7 +4,6 @@ using System.Text.Json;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Gateway.Tests.Aggregating;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
@@ -110,7 +109,7 @@ public sealed class PublisherTests(GatewayFixture fixture)
     {
         using HttpResponseMessage answer = await fixture.Http.PutAsync(
             new Uri($"/v1/blobs?{query}", UriKind.Relative), new ByteArrayContent([1]), TestContext.Current.CancellationToken);
-        await AggregatorTests.AssertErrorAsync(answer, HttpStatusCode.BadRequest, reason);
+        await GatewayCalls.AssertErrorAsync(answer, HttpStatusCode.BadRequest, reason);
     }
 
     [Theory]

@@ -5,7 +5,6 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Gateway.Tests.Aggregating;
 using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Tests.Publishing;
@@ -80,7 +79,7 @@ public sealed class QuiltStoreTests(GatewayFixture fixture)
         (long, long) before = (spool.MemoryInUse, spool.DiskInUse);
         using HttpContent form = StoredQuilt.Form([.. names.Select(static name => (name, new byte[100]))], metadata);
         using HttpResponseMessage answer = await PutAsync(form);
-        await AggregatorTests.AssertErrorAsync(answer, HttpStatusCode.BadRequest, "MALFORMED_REQUEST");
+        await GatewayCalls.AssertErrorAsync(answer, HttpStatusCode.BadRequest, "MALFORMED_REQUEST");
         Assert.Equal(before, (spool.MemoryInUse, spool.DiskInUse));
     }
 
@@ -89,7 +88,7 @@ public sealed class QuiltStoreTests(GatewayFixture fixture)
     {
         using HttpContent form = StoredQuilt.Form([("a", new byte[new RedStuffParameters(10).MaxBlobSize - 1000])]);
         using HttpResponseMessage answer = await PutAsync(form);
-        await AggregatorTests.AssertErrorAsync(answer, HttpStatusCode.BadRequest, "MALFORMED_REQUEST");
+        await GatewayCalls.AssertErrorAsync(answer, HttpStatusCode.BadRequest, "MALFORMED_REQUEST");
     }
 
     [Theory]
@@ -113,7 +112,7 @@ public sealed class QuiltStoreTests(GatewayFixture fixture)
     {
         using HttpContent form = StoredQuilt.Form([("a", [1])]);
         using HttpResponseMessage answer = await PutAsync(form, query);
-        await AggregatorTests.AssertErrorAsync(answer, HttpStatusCode.BadRequest, reason);
+        await GatewayCalls.AssertErrorAsync(answer, HttpStatusCode.BadRequest, reason);
     }
 
     private Task<HttpResponseMessage> PutAsync(HttpContent body, string query = "") =>

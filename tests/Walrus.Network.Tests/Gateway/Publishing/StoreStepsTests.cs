@@ -14,7 +14,7 @@ namespace Walrus.Gateway.Tests.Publishing;
 [Collection(GatewayCollection.Name)]
 public sealed class StoreStepsTests(GatewayFixture fixture)
 {
-    [Fact]
+    [Fact, Scenario]
     public async Task A_grain_in_another_silo_decides_each_step_and_the_store_survives_its_loss()
     {
         const int GrainSilo = 3;

@@ -84,7 +84,7 @@ public sealed class UploadForwarderTests(GatewayFixture fixture) : IAsyncLifetim
         Assert.Equal("0", await OffsetAsync(_second, upload));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task An_upload_is_unavailable_if_connecting_to_its_gateway_times_out()
     {
         Uri upload = await BeginAsync();

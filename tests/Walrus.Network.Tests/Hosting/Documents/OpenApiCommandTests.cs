@@ -6,7 +6,7 @@ namespace Walrus.Hosting.Tests.Documents;
 
 public sealed class OpenApiCommandTests
 {
-    [Theory]
+    [Theory, Scenario]
     [InlineData("gateway.json")]
     [InlineData("storage-node.json")]
     public async Task Each_document_is_valid_and_complete(string file)

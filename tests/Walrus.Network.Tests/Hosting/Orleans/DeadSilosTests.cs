@@ -32,7 +32,7 @@ public sealed class DeadSilosTests
     }
 
     /// <summary>Seen from a single machine, a firewall that rejects connections looks the same as a process that has exited.</summary>
-    [Fact]
+    [Fact, Scenario]
     public async Task In_a_multi_machine_cluster_two_machines_must_agree_that_a_silo_is_dead()
     {
         SiloAddress refused = Silo(FreePorts.Take()), other = SiloAddress.New(IPAddress.Parse("127.0.0.2"), 1, 1), neighbour = Silo(2);

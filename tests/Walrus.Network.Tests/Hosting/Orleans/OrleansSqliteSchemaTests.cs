@@ -26,7 +26,7 @@ public sealed class OrleansSqliteSchemaTests : IDisposable
         Assert.Equal(OrleansSqliteSchema.Version, Read("PRAGMA user_version"));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task The_schema_can_be_applied_to_a_new_file_concurrently()
     {
         // The race depends on timing, so repeat it with many files.

@@ -84,7 +84,7 @@ public sealed class ScrubScheduleTests
         Assert.False(pace.KeepAsync(bytes: 1 << 30, Test).AsTask().IsCompleted);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Nodes_on_one_disk_share_the_default_scrub_rate_but_not_a_configured_rate()
     {
         Queue<ISliverStore> stores = new([await OpenAsync(new MemoryDevice()), await OpenAsync(new MemoryDevice())]);

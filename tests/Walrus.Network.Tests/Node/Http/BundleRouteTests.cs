@@ -164,7 +164,7 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
         answer.AssertPlainText(413, "the request body exceeds the limit of 4194304 bytes");
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_storage_challenge_pauses_reads()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Silos = 1, Seed = 84 });

@@ -80,7 +80,7 @@ public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), ID
         Assert.Equal("first", (await walrus.StoreAsync(bytes, new() { IdempotencyKey = "key", Name = "second" })).Name);
     }
 
-    [Theory, InlineData(false), InlineData(true)]
+    [Theory, Scenario, InlineData(false), InlineData(true)]
     public async Task A_blob_is_available_until_its_expiration_date_and_expires_in_the_next_epoch(bool verifies)
     {
         DateTimeOffset start = new(2031, 5, 6, 7, 8, 9, TimeSpan.FromHours(2));

@@ -99,7 +99,7 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
         Assert.Equal(1ul, (await new LedgerClient(Network.Gateway).GetAccountAsync(account.Address)).Nonce);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_read_tolerates_three_dishonest_nodes_and_throws_when_all_are_dishonest()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync();
@@ -120,7 +120,7 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
         await FailsAsync(WalrusError.Unavailable, ReadAllAsync(walrus.OpenReadAsync(blob.BlobId)));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Forged_proofs_are_detected()
     {
         BlobId blob = (await Network.Walrus.StoreAsync(NewContent())).BlobId;

@@ -31,7 +31,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
         await Assert.ThrowsAsync<ArgumentException>(() => walrus.StoreQuiltAsync([new("a", content)]));
     }
 
-    [Theory, MemberData(nameof(Modes))]
+    [Theory, Scenario, MemberData(nameof(Modes))]
     public async Task Blobs_and_quilt_files_can_be_read_from_any_position(bool verifies, bool encrypts)
     {
         using WalrusClient walrus =
@@ -59,7 +59,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
         }
     }
 
-    [Theory, InlineData(false), InlineData(true)]
+    [Theory, Scenario, InlineData(false), InlineData(true)]
     public async Task An_account_can_list_extend_annotate_and_delete_its_blobs(bool verifies)
     {
         using WalrusAccount account = await Network.CreateAccountAsync();
@@ -84,7 +84,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
             .FirstAsync(item => item.Kind == "BlobDeleted" && item.Fields.GetProperty("blobId").GetString() == $"{blob.BlobId}");
     }
 
-    [Theory, MemberData(nameof(Modes))]
+    [Theory, Scenario, MemberData(nameof(Modes))]
     public async Task An_upload_is_charged_once_when_its_responses_are_lost(bool verifies, bool callerRepeats)
     {
         using WalrusAccount account = await Network.CreateAccountAsync();
@@ -122,7 +122,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
         Assert.Equal(bytes, await ReadAllAsync(walrus.OpenReadAsync(blob.BlobId)));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Large_transfers_resume_after_an_interruption()
     {
         const int Cut = 5_000_000;
@@ -157,7 +157,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
         Assert.Equal([null, Cut], reads);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_paid_read_succeeds_only_if_its_cost_is_within_MaxReadCost()
     {
         await using WalrusNetwork priced = await WalrusNetwork.StartAsync(new() { Nodes = 1 });
@@ -184,7 +184,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => walrus.FindAsync(default, new CancellationToken(canceled: true)));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task An_upload_does_not_wait_for_stopped_nodes()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync();

@@ -56,7 +56,7 @@ public sealed class FeeBudgetTests
         Assert.Null(_budget.TryOffer(Quote(ulong.MaxValue), MaxDelay));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Continuous_uploads_do_not_starve_a_more_expensive_renewal()
     {
         FeeQuote renewal = Quote(Wal) with { Priority = FeePriority.Renewal };

@@ -45,7 +45,7 @@ public sealed class AccountSubmitterTests
         Assert.True(refusals >= Payments - 1);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Delayed_transaction_loses_its_nonce_and_is_applied_later()
     {
         await using Ledger ledger = await Ledger.StartAsync();
@@ -63,7 +63,7 @@ public sealed class AccountSubmitterTests
         await ledger.PayAsync(Payments, areEqual: false);
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(1, true)]
     [InlineData(2, true)]
     [InlineData(3, false)]

@@ -7,7 +7,7 @@ public sealed class DeclaredBucketTests(Networks networks)
 {
     private const string Page = "Origin: https://app.example", AllowOrigin = "Access-Control-Allow-Origin";
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Declared_buckets_are_created_with_their_settings_at_startup()
     {
         DeclaredBucket[] declared = DeclaredBucket.TryParseList("public, photos+versioning+cors=https://app.example/+public, public")!;

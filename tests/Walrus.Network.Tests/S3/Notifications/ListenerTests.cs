@@ -108,7 +108,7 @@ public sealed class ListenerTests(Networks networks)
         Assert.Null(await listener.NextAsync());
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_watcher_returns_each_change_and_ends_with_its_bucket()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
@@ -128,7 +128,7 @@ public sealed class ListenerTests(Networks networks)
         await Assert.ThrowsAsync<ArgumentException>("bucket", () => bucket.Network.S3.WatchAsync(bucket.Name));
     }
 
-    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    [Theory, Scenario, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
     public async Task Old_events_leave_the_feed_and_a_listener_that_could_miss_them_ends(Database database)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
@@ -148,7 +148,7 @@ public sealed class ListenerTests(Networks networks)
         Assert.Equal((1, 0), (await bucket.CountRowsAsync("event_feed"), await bucket.CountRowsAsync("listened_bucket")));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Listeners_are_limited_and_one_that_does_not_read_loses_its_place()
     {
         using WebhookTarget unused = new();

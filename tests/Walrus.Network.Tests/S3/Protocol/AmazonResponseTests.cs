@@ -139,7 +139,7 @@ public sealed class AmazonResponseTests(Networks networks)
         await bucket.AssertHoldsAsync("parts", [1, 2]);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Copy_larger_than_Amazons_limit_keeps_its_multipart_ETag()
     {
         TestBucket bucket = await networks.CreateBucketAsync();

@@ -10,7 +10,7 @@ namespace Walrus.S3.Tests.Protocol;
 
 public sealed class ObjectTests(Networks networks)
 {
-    [Theory]
+    [Theory, Scenario]
     [InlineData(Database.Sqlite, false)]
     [InlineData(Database.Sqlite, true)]
     [InlineData(Database.Postgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]

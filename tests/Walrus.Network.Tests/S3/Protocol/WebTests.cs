@@ -140,7 +140,7 @@ public sealed class WebTests(Networks networks)
         static DateTimeOffset Parse(string time) => DateTimeOffset.Parse(time, CultureInfo.InvariantCulture);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Upload_with_a_failed_condition_does_not_pay_for_a_blob()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
@@ -177,7 +177,7 @@ public sealed class WebTests(Networks networks)
         }
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Slow_copy_starts_its_response_early_and_can_still_return_an_error()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);

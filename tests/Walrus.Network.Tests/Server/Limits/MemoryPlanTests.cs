@@ -43,7 +43,7 @@ public sealed class MemoryPlanTests
         Assert.Contains("needs at least 384 MiB", Assert.Single(warnings), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_start_with_too_little_memory_says_how_much_it_needs()
     {
         string[] arguments = [.. ServerProcessHandle.Arguments(ServerPorts.Find(), "memory")];

@@ -92,7 +92,7 @@ public sealed class RenewalServiceTests
         Assert.Contains("EFeeTooLow", bench.Renew(bench.Payer with { CannotWait = true }, early).Failure, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void A_low_balance_is_split_across_pages()
     {
         Bench bench = new(hasNewRules: true);
@@ -146,7 +146,7 @@ public sealed class RenewalServiceTests
         Assert.Equal(53, bench.Ledger.EpochsLeft(own));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void A_page_of_unfunded_blobs_does_not_fail_or_block_later_renewals()
     {
         Bench bench = new(hasNewRules: true);
