@@ -1,0 +1,73 @@
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Grains.Epochs;
+using Walrus.Grains.Health;
+using Walrus.Testing;
+
+namespace Walrus.Server.Tests.Watching;
+
+public sealed class JobProblemTests
+{
+    private static readonly string[] SmallNetwork = ["--nodes", "4", "--shards", "10", "--dev", "true"];
+
+    private static readonly string[] Loops =
+    [
+        "availability_proofs", "challenge_adoption", "challenge_rounds", "challenge_transcripts", "checkpoints", "clock_watch",
+        "dashboard_trends", "epochs", "health_checks", "node_addresses", "node_following", "node_liveness", "node_problems",
+        "node_statements", "orderer_watch", "read_settlement", "s3_webhook_delivery",
+    ];
+
+    [Fact]
+    public async Task An_exception_in_the_epoch_job_shows_in_health_and_status_while_the_server_keeps_working()
+    {
+        using TemporaryFolder data = new();
+        BreakableGrains grains = (BreakableGrains)DispatchProxy.Create<IGrainFactory, BreakableGrains>();
+        await using HostedServer server = await StartAsync(data, grains);
+        WalrusTestClient client = new(server.Gateway);
+
+        grains.IsBroken = true;
+        await client.StoreAsync(new byte[100], epochs: 5);
+        await Until("the failure is reported", () => ReportsAsync(server, "job_failing: The job epochs failed: Out of order."));
+        CommandRun jobs = await HostedCommand.RunAsync("status", "--jobs", "--url", $"{server.Gateway.BaseAddress}");
+        Assert.Matches(" epochs +failing.*Out of order", jobs.Out);
+        Assert.All(Loops, name => Assert.Contains($" {name} ", jobs.Out, StringComparison.Ordinal));
+        await client.StoreAsync(new byte[200], epochs: 5);
+
+        grains.IsBroken = false;
+        await DevelopmentControls.AdvanceAsync(server.Gateway, epochs: 1);
+        await Until("the failure has ended", async () => !await ReportsAsync(server, "job_failing"));
+        await server.StopAsync();
+    }
+
+    private static Task<HostedServer> StartAsync(TemporaryFolder data, BreakableGrains grains) => HostedServer.StartAsync(
+        ServerProcessHandle.Arguments(ServerPorts.Find(), data.Path, [.. SmallNetwork, "--s3-port", $"{FreePorts.Take()}"]),
+        environment: null,
+        services =>
+        {
+            // This clock ends the grace period of job_failing at once.
+            FakeTimeProvider hurried = new() { AutoAdvanceAmount = TimeSpan.FromMinutes(1) };
+            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<HealthRegistry>(provider, hurried));
+            services.AddSingleton(provider =>
+            {
+                grains.Inner = provider.GetRequiredService<IGrainFactory>();
+                return ActivatorUtilities.CreateInstance<EpochDriver>(provider, grains);
+            });
+        });
+
+    private static async Task<bool> ReportsAsync(HostedServer server, string text)
+    {
+        string health = await server.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), TestContext.Current.CancellationToken);
+        return health.Contains(text, StringComparison.Ordinal);
+    }
+
+    public class BreakableGrains : DispatchProxy
+    {
+        public IGrainFactory? Inner { get; set; }
+
+        public bool IsBroken { get; set; }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            IsBroken ? throw new InvalidOperationException("Out of order.") : targetMethod!.Invoke(Inner, args);
+    }
+}
