@@ -9,22 +9,26 @@ public sealed class TierTests
     private static readonly string[] SlowProjects = ["Walrus.Scenario.Tests", "Walrus.System.Tests", "Walrus.Benchmarks"];
 
     private static readonly string[] Starts =
-        ["WalrusNetwork.StartAsync", "WalrusServer.StartAsync", "InProcessTestCluster.DeployAsync", "Process.Start"];
+    [
+        "WalrusNetwork.StartAsync", "MemoryNetwork.StartAsync", "WalrusServer.StartAsync", "InProcessTestCluster.DeployAsync",
+        "Process.Start",
+    ];
 
     [Fact]
     public void In_the_fast_tier_only_fixtures_and_the_end_to_end_tests_start_a_network_or_a_process()
     {
-        BaseMethodDeclarationSyntax[] methods =
+        MemberDeclarationSyntax[] members =
         [
             .. from path in Repository.TestSources
                where !SlowProjects.Contains(path.Split('/')[1])
-               from method in SyntaxTrees.Of(path).GetRoot().DescendantNodes().OfType<BaseMethodDeclarationSyntax>()
-               select method,
+               from node in SyntaxTrees.Of(path).GetRoot().DescendantNodes(static node => node is not BaseMethodDeclarationSyntax)
+               where node is BaseMethodDeclarationSyntax or FieldDeclarationSyntax
+               select (MemberDeclarationSyntax)node,
         ];
-        HashSet<string> starters = FindStarters(methods);
+        HashSet<string> starters = FindStarters(members);
 
         // xUnit creates and initializes a test's class once for each test.
-        ILookup<bool, string> tests = methods.Where(IsFastTest)
+        ILookup<bool, string> tests = members.Where(IsFastTest)
             .Where(test => starters.Overlaps([NameOf(test), $"{ClassOf(test)}.new", $"{ClassOf(test)}.InitializeAsync"]))
             .ToLookup(static test => ClassOf(test) == "EndToEndTests", NameOf);
 
@@ -33,9 +37,9 @@ public sealed class TierTests
     }
 
     /// <summary>Returns the methods that start something, directly or through other methods.</summary>
-    private static HashSet<string> FindStarters(BaseMethodDeclarationSyntax[] methods)
+    private static HashSet<string> FindStarters(MemberDeclarationSyntax[] members)
     {
-        ILookup<string, string> callers = methods
+        ILookup<string, string> callers = members
             .SelectMany(CallsOf, static (method, callee) => (Caller: NameOf(method), Callee: callee))
             .ToLookup(static call => call.Callee, static call => call.Caller);
         HashSet<string> found = [.. Starts];
@@ -49,31 +53,38 @@ public sealed class TierTests
         return found;
     }
 
-    private static IEnumerable<string> CallsOf(BaseMethodDeclarationSyntax method) => method.DescendantNodes().Select(node => node switch
+    private static IEnumerable<string> CallsOf(MemberDeclarationSyntax method)
     {
-        InvocationExpressionSyntax { Expression: SimpleNameSyntax name } => $"{ClassOf(method)}.{name.Identifier}",
-        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Expression: IdentifierNameSyntax target } member } =>
-            $"{TypeOf(target.Identifier.Text, method)}.{member.Name.Identifier}",
-        ObjectCreationExpressionSyntax creation => $"{creation.Type}.new",
-        ImplicitObjectCreationExpressionSyntax { Parent.Parent.Parent: VariableDeclarationSyntax variable } => $"{variable.Type}.new",
-        _ => null,
-    }).OfType<string>();
-
-    /// <summary>Returns the declared type of a variable, parameter or field. Any other name is taken to be that of a type.</summary>
-    private static string TypeOf(string name, BaseMethodDeclarationSyntax method)
-    {
-        if (char.IsUpper(name[0]))
-            return name;
-        IEnumerable<SyntaxNode> members = method.Parent!.DescendantNodes(static node => node is not BaseMethodDeclarationSyntax);
-        return method.DescendantNodes().Concat(members).Select(node => node switch
+        SyntaxNode[] nodes = [.. method.DescendantNodes()];
+        Dictionary<string, string> types = FindVariableTypes(nodes, (TypeDeclarationSyntax)method.Parent!);
+        return nodes.Select(node => node switch
         {
-            ParameterSyntax parameter when parameter.Identifier.Text == name => $"{parameter.Type}",
-            VariableDeclaratorSyntax { Parent: VariableDeclarationSyntax all } one when one.Identifier.Text == name => $"{all.Type}",
+            InvocationExpressionSyntax { Expression: SimpleNameSyntax name } => $"{ClassOf(method)}.{name.Identifier}",
+            MemberAccessExpressionSyntax { Expression: IdentifierNameSyntax { Identifier.Text: var target } } member =>
+                $"{types.GetValueOrDefault(target, target)}.{member.Name.Identifier}",
+            ObjectCreationExpressionSyntax creation => $"{creation.Type}.new",
+            ImplicitObjectCreationExpressionSyntax { Parent.Parent.Parent: VariableDeclarationSyntax variable } => $"{variable.Type}.new",
             _ => null,
-        }).OfType<string>().FirstOrDefault(name);
+        }).OfType<string>();
     }
 
-    private static bool IsFastTest(BaseMethodDeclarationSyntax method)
+    /// <summary>Returns the declared types of the variables, parameters and fields that a method can use.</summary>
+    private static Dictionary<string, string> FindVariableTypes(SyntaxNode[] method, TypeDeclarationSyntax owner)
+    {
+        IEnumerable<SyntaxNode> fields = owner.Members.OfType<FieldDeclarationSyntax>().SelectMany(static one => one.Declaration.Variables);
+        Dictionary<string, string> types = [];
+        foreach (SyntaxNode node in method.Concat(fields).Concat(owner.ParameterList?.ChildNodes() ?? []))
+        {
+            if (node is ParameterSyntax { Type: not null } parameter)
+                types.TryAdd(parameter.Identifier.Text, $"{parameter.Type}");
+            else if (node is VariableDeclaratorSyntax { Parent: VariableDeclarationSyntax declaration } variable)
+                types.TryAdd(variable.Identifier.Text, $"{declaration.Type}");
+        }
+
+        return types;
+    }
+
+    private static bool IsFastTest(MemberDeclarationSyntax method)
     {
         HashSet<string> attributes =
         [
@@ -84,8 +95,9 @@ public sealed class TierTests
         return attributes.Overlaps(["Fact", "Theory"]) && !attributes.Overlaps(["Scenario", "Needs", "Suite"]);
     }
 
-    private static string NameOf(BaseMethodDeclarationSyntax method) =>
+    /// <summary>Constructors and the initializers of fields all have the name "new".</summary>
+    private static string NameOf(MemberDeclarationSyntax method) =>
         $"{ClassOf(method)}.{(method as MethodDeclarationSyntax)?.Identifier.Text ?? "new"}";
 
-    private static string ClassOf(BaseMethodDeclarationSyntax method) => ((TypeDeclarationSyntax)method.Parent!).Identifier.Text;
+    private static string ClassOf(MemberDeclarationSyntax method) => ((TypeDeclarationSyntax)method.Parent!).Identifier.Text;
 }

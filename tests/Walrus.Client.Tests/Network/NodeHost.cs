@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Walrus.Client.StorageNodes;
 using Walrus.Node;
 using Walrus.Node.Http;
@@ -21,10 +20,10 @@ internal sealed class NodeHost : IAsyncDisposable
 
     public static async Task<NodeHost> StartAsync(IStorageNode node, TimeProvider time, StorageNodeApiOptions? options = null)
     {
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        // The other builders watch configuration files, which is slow and puts unrelated work on the thread pool.
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseTestServer();
-        builder.Logging.ClearProviders();
-        builder.Services.AddSingleton(time);
+        builder.Services.AddRoutingCore().AddSingleton(time);
         WebApplication app = builder.Build();
         app.UseStorageNodeCrossOrigin();
         app.MapStorageNodeApi(node, options);

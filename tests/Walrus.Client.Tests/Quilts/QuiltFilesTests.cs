@@ -12,6 +12,7 @@ using Walrus.Core.Quilts;
 namespace Walrus.Client.Tests.Quilts;
 
 /// <summary>Tests reading quilt files on a network of ten nodes with 31 shards.</summary>
+[Scenario]
 public sealed class QuiltFilesTests : IAsyncLifetime
 {
     private static readonly byte[] Small = EncodedBlob.Pattern(3_000, 1);

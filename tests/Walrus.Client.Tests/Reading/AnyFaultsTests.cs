@@ -6,6 +6,7 @@ using Walrus.Core.Encoding;
 namespace Walrus.Client.Tests.Reading;
 
 /// <summary>With any node faults, a read returns the correct bytes or fails. It succeeds if enough shards are healthy.</summary>
+[Scenario]
 public sealed class AnyFaultsTests : ReadingNetwork
 {
     private static readonly Gen<NodeFault[]> FaultsOfNodes = FaultGenerator.OfTenNodes(
@@ -13,7 +14,7 @@ public sealed class AnyFaultsTests : ReadingNetwork
 
     private static readonly Gen<ConsistencyCheck> Checks = Gen.Enum<ConsistencyCheck>();
 
-    [Fact, Scenario]
+    [Fact]
     public async Task Read_returns_the_correct_bytes_unless_too_few_shards_are_healthy() =>
         await Gen.Select(FaultsOfNodes, Gen.Int[0, 4000], Checks, Gen.Double.Unit, Gen.Double.Unit, Gen.Bool).ForAllAsync(
             async drawn =>

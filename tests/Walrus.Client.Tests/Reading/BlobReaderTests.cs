@@ -9,6 +9,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Tests.Reading;
 
 /// <summary>Reads never return incorrect bytes, whether the nodes are healthy or faulty.</summary>
+[Scenario]
 public sealed class BlobReaderTests : ReadingNetwork
 {
     [Theory]
@@ -90,7 +91,7 @@ public sealed class BlobReaderTests : ReadingNetwork
         }
     }
 
-    [Theory, Scenario]
+    [Theory]
     [MemberData(nameof(Faults))]
     public async Task Read_succeeds_with_the_maximum_number_of_faulty_nodes(int fault, int firstRow)
     {
@@ -101,7 +102,7 @@ public sealed class BlobReaderTests : ReadingNetwork
         Assert.Equal(blob.Bytes, await Network.PumpAsync(ReadAsync(blob, check: ConsistencyCheck.Strict)));
     }
 
-    [Theory, Scenario]
+    [Theory]
     [MemberData(nameof(Faults))]
     public async Task Read_needs_at_least_four_healthy_shards_out_of_ten(int fault, int firstRow)
     {

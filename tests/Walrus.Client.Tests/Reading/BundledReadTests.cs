@@ -6,6 +6,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Tests.Reading;
 
 /// <summary>Tests bundled reads with blobs of 34 rows, of which each node holds three or four.</summary>
+[Scenario]
 public sealed class BundledReadTests : ReadingNetwork
 {
     private const int Length = 200_001;

@@ -12,6 +12,7 @@ using Walrus.Core.Slivers;
 namespace Walrus.Client.Tests.Reading;
 
 /// <summary>Reads a compact blob of 12 rows, in windows of two rows. Each of ten nodes holds ten columns, and any 67 are enough.</summary>
+[Scenario]
 public sealed class CompactReadTests : ReadingNetwork
 {
     private const int Length = 800_001, Windows = 6;

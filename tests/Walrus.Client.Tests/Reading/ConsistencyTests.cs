@@ -8,6 +8,7 @@ using Walrus.Core.Metadata;
 namespace Walrus.Client.Tests.Reading;
 
 /// <summary>For an incorrectly encoded blob, all correct readers get the same bytes or an error (data plane 10.3).</summary>
+[Scenario]
 public sealed class ConsistencyTests : ReadingNetwork
 {
     /// <summary>Stores a blob whose slivers have non-zero bytes beyond the length in its metadata.</summary>

@@ -10,6 +10,7 @@ namespace Walrus.Client.Tests.Reading;
 /// Tests row recovery with a blob of 34 rows on ten nodes. With up to three nodes down, recovering a row downloads no more than the row's
 /// size.
 /// </summary>
+[Scenario]
 public sealed class CrossingRecoveryTests : ReadingNetwork
 {
     private const int Length = 200_001;

@@ -8,6 +8,7 @@ using Walrus.Core.Slivers;
 namespace Walrus.Client.Tests.Reading;
 
 /// <summary>Tests the sliver digest cache with blobs of 34 rows and short symbols.</summary>
+[Scenario]
 public sealed class KnownSliversTests : ReadingNetwork
 {
     private const int Length = 45_000;

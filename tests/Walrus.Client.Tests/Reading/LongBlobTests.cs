@@ -5,6 +5,7 @@ using Walrus.Core.Encoding;
 namespace Walrus.Client.Tests.Reading;
 
 /// <summary>Tests failures in the middle of a read, using blobs that are longer than the prefetch window.</summary>
+[Scenario]
 public sealed class LongBlobTests : ReadingNetwork
 {
     private protected override BlobReaderOptions Options { get; } = new() { WindowSlivers = 2 };

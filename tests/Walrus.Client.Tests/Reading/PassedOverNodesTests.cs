@@ -4,6 +4,7 @@ using Walrus.Client.Tests.Network;
 namespace Walrus.Client.Tests.Reading;
 
 /// <summary>Later reads skip an unreachable node, but retry it periodically.</summary>
+[Scenario]
 public sealed class PassedOverNodesTests : ReadingNetwork
 {
     private EncodedBlob _blob = null!;

@@ -12,6 +12,7 @@ using Walrus.Core.Metadata;
 namespace Walrus.Client.Tests.Reading;
 
 /// <summary>Tests long reads from in-process nodes, which prefetch on a separate thread.</summary>
+[Scenario]
 public sealed class ReadAheadTests : ReadingNetwork
 {
     private readonly List<NodeThatLendsNothing> _nodes = [];
@@ -20,7 +21,7 @@ public sealed class ReadAheadTests : ReadingNetwork
 
     protected override int Shards => 100;
 
-    [Theory, Scenario]
+    [Theory]
     [InlineData(0, false)]
     [InlineData(3, false)]
     [InlineData(6, true)]
@@ -37,7 +38,7 @@ public sealed class ReadAheadTests : ReadingNetwork
         }
     }
 
-    [Fact, Scenario]
+    [Fact]
     public async Task Neighbouring_slivers_of_nodes_that_are_down_are_recovered_in_one_batch()
     {
         (EncodedBlob blob, BlobRead first) = await StartAsync();
@@ -53,7 +54,7 @@ public sealed class ReadAheadTests : ReadingNetwork
         Assert.Equal(["16 17 18", "26 27 28", "6 7 8"], _nodes.SelectMany(static node => node.Batches).Distinct().Order());
     }
 
-    [Theory, Scenario]
+    [Theory]
     [InlineData(0, false, 15)]
     [InlineData(0, true, 15)]
     [InlineData(32, false, 8)]
@@ -74,7 +75,7 @@ public sealed class ReadAheadTests : ReadingNetwork
         Assert.True(blob.Bytes.AsSpan().SequenceEqual(bytes.ToArray()));
     }
 
-    [Fact, Scenario]
+    [Fact]
     public async Task Prefetching_stops_when_a_write_to_the_destination_fails()
     {
         (EncodedBlob blob, BlobRead read) = await StartAsync();

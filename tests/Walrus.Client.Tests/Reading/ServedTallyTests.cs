@@ -5,6 +5,7 @@ using Walrus.Core.Encoding;
 namespace Walrus.Client.Tests.Reading;
 
 /// <summary>Tests the counts of bytes delivered and of bytes served by each node, on which payments are based.</summary>
+[Scenario]
 public sealed class ServedTallyTests : ReadingNetwork
 {
     [Fact]

@@ -9,6 +9,7 @@ namespace Walrus.Client.Tests.Reading;
 /// Tests shared rebuilds. Six nodes are down, including the holders of the first three rows, so any range in these rows needs a full
 /// rebuild.
 /// </summary>
+[Scenario]
 public sealed class SharedRebuildsTests : ReadingNetwork
 {
     private static readonly ByteRange First = new(10, 1000), Second = new(1_000_000, 1000);

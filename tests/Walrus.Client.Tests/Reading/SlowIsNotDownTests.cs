@@ -7,6 +7,7 @@ using Walrus.Core.Encoding;
 namespace Walrus.Client.Tests.Reading;
 
 /// <summary>A read keeps waiting as long as there is progress.</summary>
+[Scenario]
 public sealed class SlowIsNotDownTests : ReadingNetwork
 {
     private static readonly TimeSpan RequestTimeout = new StorageNodeClientOptions().RequestTimeout;

@@ -11,6 +11,7 @@ using Walrus.Core.Slivers;
 namespace Walrus.Client.Tests.Recovery;
 
 /// <summary>A sliver is recovered from the minimum number of symbols, even if some nodes are faulty.</summary>
+[Scenario]
 public sealed class SliverRecovererTests : IAsyncLifetime, INodeObserver
 {
     private const int Self = 3;

@@ -11,6 +11,7 @@ namespace Walrus.Client.Tests.Writing;
 /// <summary>
 /// With any node faults, an upload returns a valid certificate if a quorum is healthy, and otherwise reports the missing nodes.
 /// </summary>
+[Scenario]
 public sealed class AnyFaultsTests
 {
     private static readonly Gen<NodeFault[]> FaultsOfNodes = FaultGenerator.OfTenNodes(

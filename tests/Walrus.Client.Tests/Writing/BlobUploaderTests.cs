@@ -8,6 +8,7 @@ using Walrus.Core.Messages;
 
 namespace Walrus.Client.Tests.Writing;
 
+[Scenario]
 public sealed class BlobUploaderTests : IAsyncLifetime
 {
     private MemoryNetwork? _network;

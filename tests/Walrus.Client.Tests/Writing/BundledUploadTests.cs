@@ -13,6 +13,7 @@ namespace Walrus.Client.Tests.Writing;
 /// <summary>
 /// Tests a gateway's uploads to four nodes with four shards each, so any three nodes are a quorum. The clock is advanced manually.
 /// </summary>
+[Scenario]
 public sealed class BundledUploadTests : IAsyncLifetime
 {
     private const int SliversPerNode = 8;
@@ -157,7 +158,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
         Assert.InRange(Holders(result).Count(), 3, 4);
     }
 
-    [Fact, Scenario]
+    [Fact]
     public async Task The_data_queued_for_a_hung_node_is_bounded()
     {
         RefusingNode[] nodes = [new(), new(), new(), new()];

@@ -5,6 +5,7 @@ using Walrus.Client.Writing;
 
 namespace Walrus.Client.Tests.Writing;
 
+[Scenario]
 public sealed class NodeUploadHistoryTests
 {
     private static readonly TimeSpan ProbeWait = TimeSpan.FromMilliseconds(250);

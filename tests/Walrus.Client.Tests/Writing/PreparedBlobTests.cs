@@ -8,6 +8,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Client.Tests.Writing;
 
+[Scenario]
 public sealed class PreparedBlobTests : IAsyncLifetime
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);

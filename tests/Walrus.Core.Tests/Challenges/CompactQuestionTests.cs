@@ -57,7 +57,7 @@ public sealed class CompactQuestionTests
         Assert.True(Mixed.Question.Judge(Shard, wrong, static _ => null) is { IsWrong: false, Absent: [] });
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(2)]
     [InlineData(20)]
     [InlineData(100)]

@@ -14,7 +14,7 @@ public sealed class CompactCodecTests
 {
     private static readonly EncodingOptions Threads = new() { MaxDegreeOfParallelism = 3 };
 
-    [Fact]
+    [Fact, Scenario]
     public void Any_k_columns_decode_the_blob_and_fewer_do_not() => ForAllBlobs(static (blob, random) =>
     {
         Sliver[] columns = blob.Choose(random);
@@ -27,7 +27,7 @@ public sealed class CompactCodecTests
         Assert.Throws<NotEnoughSliversException>(() => IsConsistent(blob.Metadata, columns));
     });
 
-    [Fact]
+    [Fact, Scenario]
     public void A_range_of_rows_is_decoded_and_one_wrong_bit_is_detected() => ForAllBlobs(static (blob, random) =>
     {
         int first = random.Next(blob.Geometry.Rows), count = 1 + random.Next(blob.Geometry.Rows - first), size = blob.Geometry.SymbolSize;
@@ -71,7 +71,7 @@ public sealed class CompactCodecTests
         }
     });
 
-    [Fact]
+    [Fact, Scenario]
     public void Any_k_columns_reveal_an_inconsistent_blob_and_never_give_other_bytes() => ForAllBlobs(static (honest, random) =>
     {
         CompactBlob blob = honest.WithWrongColumn(random);

@@ -28,7 +28,7 @@ public sealed class AllocationTests
         AssertAllocates(Metadata + 2048, () => Encoder.ComputeMetadata(source));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Encoding_in_slabs_stays_within_the_same_allocation_limit()
     {
         BlobEncoder encoder = new(Parameters) { MaxParity = 1 };

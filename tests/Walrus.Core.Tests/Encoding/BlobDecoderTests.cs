@@ -14,7 +14,7 @@ public sealed class BlobDecoderTests
     private static readonly Gen<(int Shards, int Size, Axis Axis, int Seed)> Cases =
         Gen.Select(Gen.Int[4, 130], Gen.OneOf(Gen.Int[0, 60], Gen.Int[0, 9000], Gen.Int[30_000, 120_000]), Gen.Enum<Axis>(), Gen.Int);
 
-    [Fact]
+    [Fact, Scenario]
     public void Any_sufficient_set_of_slivers_decodes_to_the_original_blob() => Cases.ForAll(
         test =>
         {

@@ -16,7 +16,7 @@ public sealed class BlobVectorTests
     [InlineData("blobs.json")]
     public void Small_blobs_encode_to_the_known_slivers_and_id(string file) => CheckAll(file, blob => blob.NShards <= 31);
 
-    [Fact]
+    [Fact, Scenario]
     public void Blobs_of_hundreds_of_shards_encode_to_the_known_slivers_and_id() =>
         CheckAll("blobs.json", blob => blob.NShards is > 31 and < 1000);
 

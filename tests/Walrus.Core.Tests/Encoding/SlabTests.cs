@@ -8,7 +8,7 @@ namespace Walrus.Core.Tests.Encoding;
 
 public sealed class SlabTests
 {
-    [Theory]
+    [Theory, Scenario]
     [InlineData(1)]
     [InlineData(3)]
     public void Encoding_in_slabs_produces_the_same_slivers_and_id(int threads)

@@ -39,7 +39,7 @@ public sealed class SliverMemoryTests
         }
     }
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Blobs))]
     public void Encoding_selected_slivers_gives_the_same_result_with_either_kind_of_sink(int shards, int symbolSize)
     {

@@ -33,7 +33,7 @@ public sealed class CodeTests
         }
     }
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Tiers))]
     public void Recovery_symbols_match_the_closed_form_for_every_code_shape(string tier)
     {
@@ -57,7 +57,7 @@ public sealed class CodeTests
         }
     }
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Tiers))]
     public void Any_sufficient_set_of_symbols_decodes_to_the_source_symbols(string tier)
     {
@@ -75,7 +75,7 @@ public sealed class CodeTests
         }, iter: 60);
     }
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Tiers))]
     public void A_code_with_1000_symbols_decodes_from_its_first_or_its_last_parity_symbols(string tier)
     {

@@ -48,7 +48,7 @@ public sealed class FuzzTests
             iter: 1000);
     }
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(TextNames))]
     public void Corrupted_text_is_either_rejected_or_has_a_stable_canonical_form(string name)
     {

@@ -22,7 +22,7 @@ public unsafe class LaneHasherTests
         Assert.Same(LaneHasher.Available[^1], LaneHasher.Best);
     }
 
-    [Theory]
+    [Theory, Scenario]
     [MemberData(nameof(Widths))]
     public void SIMD_hashing_matches_scalar_hashing_for_leaves_of_any_length(string width)
     {

@@ -29,7 +29,7 @@ public sealed class QuiltVectorTests
         }
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Every_patch_is_read_from_its_own_columns()
     {
         foreach (QuiltCase expected in File.Cases)

@@ -16,7 +16,7 @@ public sealed class NetworkKeyTests
         Assert.Equal(expected, Convert.ToHexStringLower(NetworkKey.FromPem(key.ExportECPrivateKeyPem()).PublicKey.Span));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void A_key_derived_from_a_seed_has_the_same_public_key_in_its_PEM_and_its_certificate()
     {
         NetworkKey key = NetworkKey.FromSeed(new byte[32]);

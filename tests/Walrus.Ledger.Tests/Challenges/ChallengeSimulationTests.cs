@@ -15,14 +15,14 @@ public sealed class ChallengeSimulationTests(ITestOutputHelper output)
     private static readonly SimulatedNode Silent = new(IsSilent: true);
     private static readonly SimulatedNode Liar = new(DisputesAll: true);
 
-    [Fact]
+    [Fact, Scenario]
     public void Honest_nodes_are_paid()
     {
         RunHonest(seed: 1, epochs: 12, [Liar, Liar, Liar]);
         RunHonest(seed: 2, epochs: 12, [Silent, Liar, Honest]);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Nodes_with_missing_data_are_detected() => RunLacking(networks: 1, epochs: 40);
 
     [Fact]

@@ -54,7 +54,7 @@ public sealed class DeclaredRepairTests
         Assert.Equal(Machine.FindNode(_node)!.Repair, restored.FindNode(_node)!.Repair);
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(false)]
     [InlineData(true)]
     public void A_node_that_never_finishes_its_repair_earns_nothing_and_loses_its_shards(bool attests)

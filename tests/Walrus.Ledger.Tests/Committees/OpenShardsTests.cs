@@ -65,7 +65,7 @@ public sealed class OpenShardsTests
         Assert.Equal(taken, dust.Sum(ledger.ShardsOf));
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(false)]
     [InlineData(true)]
     public void Temporary_stakes_cannot_evict_a_committee_member_in_an_open_network(bool isOpen)

@@ -106,7 +106,7 @@ public sealed class GradualExpiryTests
         Assert.Equal((2, 0), (blocksInPools, Records));
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(2, 0)]
     [InlineData(3, 100)]
     public void The_feature_begins_with_the_deciding_vote(int voters, long recordsAfterChange)

@@ -26,7 +26,7 @@ public sealed class BudgetTests
         AssertRejected(ledger, Reason.EBlockFull, candidates);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void A_replica_rejects_a_block_with_an_underpriced_transaction_or_a_failing_duty()
     {
         TestLedger ledger = FeeBench.Open();
@@ -62,7 +62,7 @@ public sealed class BudgetTests
         Assert.Empty(ledger.Machine.CertificatesToCheck(signed));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void A_block_adds_a_bounded_amount_of_state()
     {
         TestLedger ledger = FeeBench.Open();

@@ -81,7 +81,7 @@ public sealed class FeeTests
         Assert.Equal((fees.FloorPrice, fees.FloorPrice), (fees.UnitPrice, fees.StatePrice));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void A_transaction_without_a_maximum_fee_waits_until_the_price_falls()
     {
         TestLedger ledger = FeeBench.Open();
@@ -97,7 +97,7 @@ public sealed class FeeTests
         Assert.True(ledger.Outcome(waiting).Effects!.Status.IsOk);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void A_transaction_pays_the_current_price_and_never_more_than_its_maximum_fee()
     {
         TestLedger ledger = FeeBench.Open();

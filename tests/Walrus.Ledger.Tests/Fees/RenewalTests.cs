@@ -122,7 +122,7 @@ public sealed class RenewalTests
         ledger.CheckReplay();
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Renewals_are_limited_by_a_budget_and_are_not_charged_for_other_copies_of_a_blob()
     {
         TestLedger ledger = FeeBench.Closed();

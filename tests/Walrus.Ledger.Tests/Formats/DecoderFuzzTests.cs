@@ -33,7 +33,7 @@ public sealed class DecoderFuzzTests
     [Fact]
     public void Corrupt_headers_round_trip_or_are_rejected() => Check<BlockHeader>([Example("BlockHeader")]);
 
-    [Fact]
+    [Fact, Scenario]
     public void A_corrupt_genesis_round_trips_or_is_rejected() => Check<Genesis>([Example("Genesis")]);
 
     [Fact]
@@ -51,19 +51,19 @@ public sealed class DecoderFuzzTests
     [Fact]
     public void Corrupt_checkpoints_round_trip_or_are_rejected() => Check<Checkpoint>([BcsFormat.ToBytes(Samples.Checkpoint)]);
 
-    [Fact]
+    [Fact, Scenario]
     public void Corrupt_rosters_round_trip_or_are_rejected() => Check<CommitteeRoster>([BcsFormat.ToBytes(Samples.Roster)]);
 
-    [Fact]
+    [Fact, Scenario]
     public void Corrupt_handovers_round_trip_or_are_rejected() =>
         Check<CommitteeHandover>([BcsFormat.ToBytes(new CommitteeHandover(Samples.Checkpoint, Samples.Roster))]);
 
-    [Fact]
+    [Fact, Scenario]
     public void Corrupt_proofs_round_trip_or_are_rejected() => Check<AvailabilityProof>(
         [BcsFormat.ToBytes(
             new AvailabilityProof(Samples.Checkpoint, Samples.Evidence, [new CommitteeHandover(Samples.Checkpoint, Samples.Roster)]))]);
 
-    [Fact]
+    [Fact, Scenario]
     public void Corrupt_journal_entries_round_trip_or_are_rejected() => Check<JournalEntry>(
         [
             [0, .. Example("Genesis")],

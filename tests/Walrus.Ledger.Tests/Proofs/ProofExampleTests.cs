@@ -31,7 +31,7 @@ public sealed class ProofExampleTests
         Assert.Equal(2, proof.Handovers.Length);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void The_example_proof_is_rejected_if_a_bit_is_changed()
     {
         Genesis genesis = BcsFormat.FromBytes<Genesis>(Bytes("genesis"));

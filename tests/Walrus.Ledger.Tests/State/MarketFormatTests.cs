@@ -15,7 +15,7 @@ public sealed class MarketFormatTests
         Gen.Int[0, RandomOperation.Kinds - 1], Gen.Int[0, 1000], Gen.Int[0, 1000], Gen.Int[0, 1000],
         (kind, first, second, third) => new RandomOperation(kind, first, second, third));
 
-    [Fact]
+    [Fact, Scenario]
     public void The_market_state_and_its_objects_round_trip() => Operations.Array[60, 100].ForAll(operations =>
     {
         TestLedger ledger = new(shards: 10, capacity: 30_000_000);

@@ -173,7 +173,7 @@ public sealed class MultiDiskStoreTests
         Assert.Equal(store.ListBlobs(null, Blobs).Where(blob => store.ListSlivers(blob).Count < Slivers), reported.Order());
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Duplicates_on_a_reconnected_disk_are_merged_using_the_later_end_epoch()
     {
         await FillAloneAsync(_a);
@@ -262,7 +262,7 @@ public sealed class MultiDiskStoreTests
         await AssertHeldAsync(Assert.Single(store.Parts));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_segment_that_cannot_be_opened_delays_only_the_move_of_its_own_blobs()
     {
         using TemporaryFolder index = new();
@@ -280,7 +280,7 @@ public sealed class MultiDiskStoreTests
     }
 
     /// <summary>Simulates the worst case, in which the old disk keeps every deletion and the new disk loses all unsynced data.</summary>
-    [Fact]
+    [Fact, Scenario]
     public async Task A_power_failure_at_any_step_of_a_move_loses_nothing()
     {
         const int few = 3;

@@ -14,7 +14,7 @@ public sealed class JournalReadingTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(1)]
     [InlineData(2500)]
     public async Task Writers_and_readers_can_read_from_any_position(int recordsAnAppend)

@@ -18,7 +18,7 @@ public sealed class ClosingStoreTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact, Scenario]
     [LinuxOnly]
     public async Task All_files_are_closed_although_the_log_and_the_index_fail()
     {

@@ -19,7 +19,7 @@ public sealed class DiskOrderScrubTests
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(300)]
     [InlineData(40_000)]
     [InlineData(2_500_000)]

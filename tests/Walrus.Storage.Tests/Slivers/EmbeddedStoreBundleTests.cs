@@ -36,7 +36,7 @@ public sealed class EmbeddedStoreBundleTests
         Assert.Equal(reads, seen.Count(kind => kind == DeviceOperationKind.Read));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Concurrently_written_bundles_are_all_found_after_an_index_rebuild()
     {
         using TemporaryFolder folder = TemporaryFolder.InMemory();
@@ -47,7 +47,7 @@ public sealed class EmbeddedStoreBundleTests
         Assert.Equal((80 * 498, 0), (rebuilt.GetStatistics().Slivers, rebuilt.GetStatistics().DamagedRecords));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_flipped_bit_loses_one_sliver_or_the_whole_bundle_if_it_is_in_the_bundle_header()
     {
         SliverKey[] keys = Bytes.Keys(1, 3), next = Bytes.Keys(2, 2);

@@ -58,7 +58,7 @@ public sealed class EmbeddedStoreRewriteTests
         }
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Disk_usage_stays_bounded_without_hole_punching()
     {
         FaultyDevice disk = new(new MemoryDevice(), step => step.Kind == DeviceOperationKind.Punch ? new(DeviceFaultKind.Error) : default);

@@ -24,7 +24,7 @@ public sealed class ManySegmentsTests : IDisposable
     [Fact, LinuxOnly, Suite(Suite.Scale)]
     public Task Fifty_thousand_segments_work_with_4096_open_files() => AssertWorksAsync(stores: 1, segments: 50_000, openFiles: 4096);
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Startup_and_statistics_cost_the_same_with_ten_times_as_many_segments(bool isKilled) =>

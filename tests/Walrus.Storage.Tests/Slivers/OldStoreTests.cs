@@ -55,7 +55,7 @@ public sealed class OldStoreTests : IDisposable
             Assert.Equal(sliver, await Bytes.TakeAsync(reopened.ReadSliverAsync(key, Cancel)));
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData("v1", "killed")]
     [InlineData("v2", "stopped")]
     public async Task Bundles_added_to_an_old_store_go_into_a_new_segment_with_a_newer_format_version(string version, string name)

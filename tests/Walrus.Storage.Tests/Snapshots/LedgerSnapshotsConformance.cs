@@ -16,7 +16,7 @@ public abstract class LedgerSnapshotsConformance
         byte[][] frames = [Bytes.Random(1, 3_000_000), [], [7], Bytes.Random(2, 100)];
         await Store.WriteAsync(5, Pieces(frames), Cancel);
         Assert.Equal([5], await Store.ListAsync(Cancel));
-        Assert.Equal(frames, await FramesAsync(Store, 5));
+        Assert.Equal(frames, await FramesAsync(Store, 5), static (expected, read) => expected.AsSpan().SequenceEqual(read));
     }
 
     [Fact]

@@ -11,7 +11,7 @@ public sealed class RocksStateStoreTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(0, Count)]
     [InlineData(7, 23)]
     [InlineData(7, 24)]
@@ -39,7 +39,7 @@ public sealed class RocksStateStoreTests : IDisposable
         Assert.Equal(Count, view.Scan([], [0xFF], descending: false).Count());
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Writes_are_persisted_only_by_a_flush()
     {
         using (RocksStateStore store = Fill())

@@ -24,7 +24,7 @@ public sealed class PointEncodingTests
         }, iter: 20);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Points_outside_the_subgroup_are_rejected()
     {
         Points.OnCurve.ForAll(p => Assert.Contains("subgroup", PointEncoding.ReadG1(PointEncoding.Write(p.ToAffine()), out _)));

@@ -11,7 +11,7 @@ public sealed class NodeQuestionTests(LiveNetwork network) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Blob_status_reports_missing_deletable_and_permanent_blobs()
     {
         string wallet = await network.CreateWalletAsync();

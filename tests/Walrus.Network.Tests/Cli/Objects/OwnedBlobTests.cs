@@ -35,7 +35,7 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
             .AssertFails(1, $"'{id}' was not deleted: The account owns no blob object with this blob id.");
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData("blobId")]
     [InlineData("id")]
     public async Task Read_status_and_delete_accept_a_blob_id_or_an_object_id(string field)

@@ -22,7 +22,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_published_folder_downloads_unchanged_except_for_ignored_files()
     {
         string[] kept = ["a b/100%#+.txt", "日本語/ファイル", ".well-known/x", "keep.log", "empty"];
@@ -81,7 +81,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
         Assert.Equal("site", Text((await RunAsync("collection", "list", "--json")).Json().EnumerateArray().Single(), "name"));
     }
 
-    [Theory, InlineData(false), InlineData(true)]
+    [Theory, Scenario, InlineData(false), InlineData(true)]
     public async Task Deleting_an_old_version_erases_its_removed_files_unless_leftovers_were_allowed(bool allowsLeftovers)
     {
         byte[] customers = "name,phone"u8.ToArray();
@@ -308,7 +308,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
         (await live.RunAsync("collection", "status", id)).AssertDone();
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Download_fails_if_the_gateway_changes_any_byte()
     {
         // The long names force the manifest pages out of the root blob, so there are three kinds of blobs.

@@ -8,7 +8,7 @@ namespace Walrus.Cli.Tests.Slivers;
 
 public sealed class DecodeCommandTests
 {
-    [Fact]
+    [Fact, Scenario]
     public void Any_sufficient_subset_of_slivers_on_one_axis_decodes_the_blob() =>
         Gen.Select(Gen.Int[4, 16], Gen.Byte.Array[0, 3000], Gen.Bool, Gen.UInt).ForAll(
             (shards, bytes, primary, seed) =>
@@ -88,7 +88,7 @@ public sealed class DecodeCommandTests
         CliRun.Of("decode", folder.PathOf("nowhere"), "--n-shards", "10", "--out", folder.OutputPath).AssertFails(1, "There is no folder");
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void Fuzzed_metadata_does_not_cause_a_crash() =>
         Gen.Select(Gen.Int[0, 700], Gen.Byte, Gen.Int[0, 20]).Array[1, 5].ForAll(
             changes =>

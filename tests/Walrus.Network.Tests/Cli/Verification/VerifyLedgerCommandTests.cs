@@ -24,7 +24,7 @@ public sealed class VerifyLedgerCommandTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_valid_data_folder_is_replayed_to_its_last_block()
     {
         await WriteAsync(_network.Blocks, _network.Handovers, _proof.Checkpoint);

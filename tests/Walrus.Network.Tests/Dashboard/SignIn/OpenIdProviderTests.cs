@@ -22,7 +22,7 @@ public sealed class OpenIdProviderTests(LiveNetwork live) : IDisposable
 
     public void Dispose() => _key.Dispose();
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData("none", "groups=of-user-info", "/")]
     [InlineData("no user info", "groups=ops", "/")]
     [InlineData("refuses user info", "groups=ops", "/")]

@@ -59,7 +59,7 @@ public sealed partial class CollectionRouteTests
         Assert.Equal(404, (await GetAsync("/_headers", host)).Status);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Rule_files_work_in_any_encoding_and_with_any_line_endings()
     {
         var files = Encodings("/a /b\r/é /new\r\n").Zip(Encodings("# é\r/*\r X-Fine: 1\r"));

@@ -14,7 +14,7 @@ public sealed partial class CollectionRouteTests(GatewayFixture fixture)
 {
     private const string Html = "Accept: text/html";
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_file_is_served_with_its_type_and_hash_and_supports_ranges_across_blobs()
     {
         byte[] large = GatewayFixture.Bytes(1, 4_000_000);
@@ -31,7 +31,7 @@ public sealed partial class CollectionRouteTests(GatewayFixture fixture)
     }
 
     // With ten shards, this file has four pieces.
-    [Theory]
+    [Theory, Scenario]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]

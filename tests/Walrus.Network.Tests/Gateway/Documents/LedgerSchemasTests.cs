@@ -19,7 +19,7 @@ public sealed class LedgerSchemasTests
     [Fact]
     public void Commands_match_their_schemas() => Check<Command>(static (json, command) => ApiJson.Write(json, LedgerJson.Of(command)));
 
-    [Fact]
+    [Fact, Scenario]
     public void Events_match_their_schemas() =>
         Check<EventBody>(static (json, body) => ApiJson.Write(json, LedgerJson.Of(new LedgerEvent(1, 2, 3, 4, body))));
 

@@ -46,7 +46,7 @@ public sealed class CredentialTests(GatewayFixture fixture)
         $"Bearer {Sign(Claims, Secret)[..^4]}",
     ];
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Invalid_credentials_are_rejected_on_every_protected_route(bool isResumable)

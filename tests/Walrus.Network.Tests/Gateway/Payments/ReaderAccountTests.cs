@@ -95,7 +95,7 @@ public sealed class ReaderAccountTests
         Assert.Equal(Channel with { SettledBytes = 5, WithdrawableFrom = new Epoch(3) }, account.Channel);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public void The_unpaid_total_never_exceeds_one_batch_for_any_sequence_of_operations() =>
         Gen.Select(Gen.Int[0, 2], Gen.Int[0, 4], Gen.ULong[1, 6 * MiB]).Array[1, 60].ForAll(steps =>
         {

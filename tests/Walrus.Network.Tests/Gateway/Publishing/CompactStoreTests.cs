@@ -96,7 +96,7 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         Assert.Null((await TryStoreAsync(gateway, [5])).Obstacle);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_store_falls_back_if_a_node_is_frozen()
     {
         CommitteeMember frozen = Committee.Members[1];

@@ -34,7 +34,7 @@ public sealed class FullNetworkTests(GatewayFixture fixture)
         Assert.Equal(bytes, await fixture.Network.Client.ReadAsync(stored.BlobId));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task An_upload_fails_before_the_deadline_if_nodes_keep_failing()
     {
         // The nodes always accept the metadata, so each attempt starts successfully and then fails in the same way.

@@ -193,7 +193,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         }
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData("?epochs=5", "?epochs=5", true)]
     [InlineData("?permanent=true&share=true&force=true", "?permanent=true&share=true&force=true", true)]
     [InlineData("?send_object_to=0x12", "?send_object_to=0x12", true)]

@@ -13,7 +13,7 @@ public sealed class DeadSilosTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_silo_that_refuses_connections_is_declared_dead_but_a_slow_silo_is_not()
     {
         // This listener never accepts or responds, like a process that is starved of CPU.

@@ -58,7 +58,7 @@ public sealed class LendingPipeTests
         await last.WaitAsync(Cancellation);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public Task Data_round_trips_with_any_write_and_read_sizes() =>
         Gen.Select(Gen.Int[0, 3 * Large].Array[0, 12], Gen.Int[1, 2 * Large].Array[1, 20]).ForAllAsync(async drawn =>
         {

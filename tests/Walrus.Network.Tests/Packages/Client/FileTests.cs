@@ -15,7 +15,7 @@ public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), ID
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory, MemberData(nameof(Modes))]
+    [Theory, Scenario, MemberData(nameof(Modes))]
     public async Task A_file_keeps_its_name_and_type(bool verifies, bool owns)
     {
         using WalrusAccount? account = owns ? await Network.CreateAccountAsync() : null;
@@ -69,7 +69,7 @@ public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), ID
         Assert.True(await Network.Walrus.StoreFileAsync(path, new() { Permanent = true, Name = "b" }) is { ObjectId: not null, Name: "b" });
     }
 
-    [Theory, InlineData(false), InlineData(true)]
+    [Theory, Scenario, InlineData(false), InlineData(true)]
     public async Task An_upload_with_the_same_idempotency_key_returns_the_original_name(bool verifies)
     {
         using WalrusAccount account = await Network.CreateAccountAsync();

@@ -13,7 +13,7 @@ namespace Walrus.Packages.Tests;
 /// <summary>Tests a client that trusts only the genesis against dishonest gateways and nodes.</summary>
 public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixture)
 {
-    [Fact]
+    [Fact, Scenario]
     public async Task The_trusted_genesis_can_be_JSON_from_a_gateway_in_any_text_encoding()
     {
         byte[] bytes = NewBytes();
@@ -65,7 +65,7 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
         await FailsAsync(WalrusError.VerificationFailed, walrus.OpenReadAsync(blob.BlobId));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task A_gateway_that_drops_transactions_and_reports_success_is_detected()
     {
         using WalrusAccount account = await Network.CreateAccountAsync();
@@ -143,7 +143,7 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
         }
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Stale_ledger_state_is_detected_by_its_height_and_by_its_age()
     {
         using WalrusAccount account = await Network.CreateAccountAsync();

@@ -264,7 +264,7 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
         }
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Decryption_fails_for_modified_truncated_or_reordered_ciphertext_or_a_wrong_key()
     {
         const int First = 36, Second = First + 65_552, Third = Second + 65_552;

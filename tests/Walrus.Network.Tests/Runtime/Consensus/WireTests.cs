@@ -25,7 +25,7 @@ public sealed class WireTests
         "01" + "0700000000000000" + "02000000" + "02" + "00" + "03000000" + Convert.ToHexString(Signature),
         Convert.ToHexString(MessageFormat.ToBytes(Nil)));
 
-    [Fact]
+    [Fact, Scenario]
     public void Corrupted_messages_are_rejected_or_round_trip_exactly()
     {
         byte[] batch = [.. All.SelectMany(MessageFormat.ToBytes)];

@@ -46,7 +46,7 @@ public sealed class LedgerHistoryTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _journal.DisposeAsync();
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Events_evicted_from_memory_are_read_from_the_log()
     {
         await using Process process = await StartAsync();
@@ -109,7 +109,7 @@ public sealed class LedgerHistoryTests : IAsyncDisposable
         RequireWhole(after, await ReadAllAsync(after, first), first);
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Failing_event_log_does_not_block_the_ledger()
     {
         await using (Process process = await StartAsync())

@@ -12,7 +12,7 @@ public sealed class ImpliedActionTests(Networks networks)
 {
     private const string Denied = "403 AccessDenied";
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData("PutObjectAcl", "x-amz-acl", "public-read")]
     [InlineData("PutObjectAcl", "x-amz-grant-read", "uri=http://acs.amazonaws.com/groups/global/AllUsers")]
     [InlineData("PutObjectTagging", "x-amz-tagging", "a=b")]

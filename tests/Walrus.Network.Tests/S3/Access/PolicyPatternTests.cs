@@ -26,7 +26,7 @@ public sealed class PolicyPatternTests
         Assert.Equal(matches, new PolicyPattern(pattern).Matches(text, user));
 
     /// <summary>A naive search that restarts at every character would take 3 × 10^11 steps here.</summary>
-    [Theory]
+    [Theory, Scenario]
     [InlineData(""), InlineData("*")]
     public async Task Matching_time_is_linear_in_pattern_and_input_length(string end)
     {

@@ -85,7 +85,7 @@ public sealed class ObjectTests(Networks networks)
         }
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(Database.Sqlite, true)]
     [InlineData(Database.Postgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     public async Task The_AWS_SDK_works_with_keys_that_contain_special_characters(Database database, bool pathStyle)
@@ -119,7 +119,7 @@ public sealed class ObjectTests(Networks networks)
         (await bucket.SendAsync("HEAD ")).Is("404");
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Copies_share_blobs_and_only_public_blobs_are_unencrypted()
     {
         TestBucket secret = await networks.CreateBucketAsync(), open = await networks.CreateBucketAsync(isPublic: true);
@@ -162,7 +162,7 @@ public sealed class ObjectTests(Networks networks)
             signer.Presign(HttpMethod.Get, $"/{bucket.Name}/key", TimeSpan.FromHours(1))));
     }
 
-    [Fact]
+    [Fact, Scenario]
     public async Task Medium_files_that_arrive_together_share_quilts()
     {
         TestBucket bucket = await networks.CreateBucketAsync();

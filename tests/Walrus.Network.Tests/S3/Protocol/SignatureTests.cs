@@ -12,7 +12,7 @@ public sealed class SignatureTests(Networks networks)
         public override DateTimeOffset GetUtcNow() => now;
     }
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData("")]
     [InlineData("STREAMING-AWS4-HMAC-SHA256-PAYLOAD")]
     [InlineData("STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER")]

@@ -11,7 +11,7 @@ public sealed class RenewalServiceTests
 {
     private const ulong FiveYears = 1826 * 100;
 
-    [Theory]
+    [Theory, Scenario]
     [InlineData(true, 3, 3)]
     [InlineData(false, 130, RenewalPipeline.Depth)]
     public void Kept_blobs_are_renewed_concurrently_during_a_transaction_flood(bool hasNewRules, int transactions, int atOnce)

@@ -28,7 +28,7 @@ public sealed class ListenerTlsTests : IDisposable
         _services.Dispose();
     }
 
-    [Fact, Scenario]
+    [Fact]
     public void Unusable_certificate_or_key_files_are_rejected_with_a_reason()
     {
         IssuedCertificate good = _authority.Issue(), rsa = _authority.Issue(isRsa: true);

@@ -45,7 +45,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
         Assert.InRange(KeptEnd(await GetSiteAsync()) - KeptEnd(first), 0, 24);
     }
 
-    [Theory, Scenario]
+    [Theory]
     [InlineData(null, null, false)]
     [InlineData("", null, true)]
     [InlineData("y", "--yes", false)]
@@ -121,7 +121,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
         Assert.Equal(balance, Text(await JsonAsync(["balance"]), "balance"));
     }
 
-    [Fact, Scenario]
+    [Fact]
     public async Task Lists_show_the_kept_date_after_the_original_copy_has_expired()
     {
         await using LiveNetwork own = new(new WalrusNetworkOptions { Nodes = 1, Shards = LiveNetwork.Shards });
@@ -167,7 +167,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
         Assert.Equal((Text(own, "collectionId"), false), (Text(row, "collectionId"), row.TryGetProperty("ownership", out _)));
     }
 
-    [Fact, Scenario]
+    [Fact]
     public async Task Collection_list_inspects_at_most_ten_unverified_collections()
     {
         // The last two versions count as verified, because the site refers to them.
@@ -198,7 +198,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
         Assert.Equal(Text(first, "keptUntil"), Text((await JsonAsync(Update)).GetProperty("shortened"), "previousEnd"));
     }
 
-    [Fact, Scenario]
+    [Fact]
     public async Task The_keep_same_option_requires_max_cost_if_a_third_party_funded_the_site_for_decades()
     {
         string id = Text(await PublishKeptSiteAsync(), "collectionId");
@@ -219,7 +219,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
         Assert.Equal(KeptEnd(JsonElement.Parse(gift.Out)), KeptEnd(await JsonAsync([.. Update, "--keep", "same", "--max-cost", "50"])));
     }
 
-    [Fact, Scenario]
+    [Fact]
     public async Task The_keep_same_option_is_rejected_until_a_price_spike_ends()
     {
         await using LiveNetwork own = new(new WalrusNetworkOptions { Nodes = 1, Shards = LiveNetwork.Shards });
@@ -232,7 +232,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
         Assert.Equal(KeptEnd(first), KeptEnd(await JsonAsync([.. Update, "--keep", "same"])));
     }
 
-    [Fact, Scenario]
+    [Fact]
     public async Task Lists_report_an_unknown_state_instead_of_paying_for_reads()
     {
         await using LiveNetwork own = new(new WalrusNetworkOptions { Nodes = 1, Shards = LiveNetwork.Shards });

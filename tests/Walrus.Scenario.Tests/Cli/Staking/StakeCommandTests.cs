@@ -37,7 +37,7 @@ public sealed class StakeCommandTests(LiveNetwork network)
                 .Json()[0].GetProperty("principal").GetString());
     }
 
-    [Fact, Scenario]
+    [Fact]
     public async Task Stakes_are_filtered_by_state_and_a_dry_run_changes_nothing()
     {
         await using LiveNetwork own = new();

@@ -65,7 +65,7 @@ public sealed class AccessTests(Networks networks)
         await AssertAllowedAsync(callers.Anonymous, []);
     }
 
-    [Theory, Scenario]
+    [Theory]
     [InlineData("x-amz-acl: private", null), InlineData("x-amz-acl: public-read", null)]
     [InlineData("x-amz-acl: private", "Allow"), InlineData("x-amz-acl: private", "Deny")]
     public async Task Version_copy_and_management_routes_follow_the_same_access_rules(string acl, string? effect)
