@@ -2,6 +2,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Walrus.Ledger.Generators.Tests;
 
+[Scenario]
 public sealed class RecordGeneratorTests
 {
     [Fact]

@@ -23,7 +23,7 @@ internal sealed partial class ReadSettler(
     private Epoch? _epoch;
     private TimeSpan _nextSweep;
 
-    public JobOptions Options { get; } = new("read_settlement") { MaxBackoffPeriods = 32, IsReportedElsewhere = true };
+    public JobOptions Options { get; } = new("read_settlement") { MaxBackoffPeriods = 32 };
 
     public string? Progress => Failure is null ? null : "the last settlement failed";
 

@@ -214,6 +214,7 @@ public sealed partial class NodeHealer(
             {
                 // Wake the node so that it saves its cursor.
                 await NodeDriver.TryWakeAsync(grains, node, logger);
+                Job.Runner.RecordProgress();
                 backoff.Reset();
                 continue;
             }

@@ -328,6 +328,7 @@ internal sealed partial class NodeRepair(
         if (time.GetElapsedTime(_wokenAt) < WakeInterval)
             return;
 
+        Job.Runner.RecordProgress();
         // Wake the follower so that it saves the cursor.
         _wokenAt = time.GetTimestamp();
         NodeDriver.TryWakeAsync(grains, node, logger).Ignore();

@@ -22,7 +22,8 @@ public sealed partial class TranscriptKeeper(
 {
     private readonly TranscriptFiles _files = new(folder);
     private readonly SemaphoreSlim _lock = new(1, 1);
-    private ChallengeTranscript? _last, _unsaved;
+    private ChallengeTranscript? _last;
+    private volatile Unsaved? _unsaved;
 
     JobOptions IJob.Options { get; } = new("challenge_transcripts") { MaxBackoffPeriods = 1, RetriesOnWakeUp = true };
 
@@ -30,12 +31,16 @@ public sealed partial class TranscriptKeeper(
 
     Task IWakingJob.NextWakeUp() => replica.NextMove();
 
-    Task<StepResult> IJob.StepAsync(CancellationToken cancellationToken) => TryGatherAsync(retriesSave: true, cancellationToken);
+    async Task<StepResult> IJob.StepAsync(CancellationToken cancellationToken)
+    {
+        StepResult result = await TryGatherAsync(cancellationToken);
+        return _unsaved is { } unsaved ? throw new IOException(unsaved.Cause.Message, unsaved.Cause) : result;
+    }
 
     /// <summary>Opens an epoch's transcript as a JSON stream, or returns null if this process does not have it.</summary>
     public async Task<Stream?> FindAsync(Epoch epoch, CancellationToken cancellation)
     {
-        await TryGatherAsync(retriesSave: false, cancellation);
+        await TryGatherAsync(cancellation);
         return _files.Open(epoch);
     }
 
@@ -63,7 +68,7 @@ public sealed partial class TranscriptKeeper(
     {
         try
         {
-            await TryGatherAsync(retriesSave: false, cancellationToken);
+            await TryGatherAsync(cancellationToken);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
@@ -72,13 +77,13 @@ public sealed partial class TranscriptKeeper(
     }
 
     /// <summary>Collects the transcript if it is due.</summary>
-    private async Task<StepResult> TryGatherAsync(bool retriesSave, CancellationToken cancellationToken)
+    private async Task<StepResult> TryGatherAsync(CancellationToken cancellationToken)
     {
         await _lock.WaitAsync(cancellationToken);
         try
         {
-            if (retriesSave && _unsaved is not null)
-                Save(_unsaved);
+            if (_unsaved is { } unsaved)
+                Save(unsaved.Transcript);
             (Epoch epoch, ulong? endMs) = replica.Read(static machine => (machine.Epoch, machine.ChallengeSchedule?.EndMs));
             if (_last?.Epoch < epoch.Value)
                 Settle(_last);
@@ -105,16 +110,25 @@ public sealed partial class TranscriptKeeper(
             Save(transcript with { Events = transcript.Events.Add(TranscriptGatherer.Describe(settlement)!) });
     }
 
+    /// <summary>Leaves a failure for the job to report, so that other transcripts are still gathered and served.</summary>
     private void Save(ChallengeTranscript transcript)
     {
-        _unsaved = transcript;
-        _files.Write(transcript);
-        _unsaved = null;
+        try
+        {
+            _files.Write(transcript);
+            _unsaved = null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            _unsaved = new Unsaved(transcript, failure);
+        }
     }
 
     private static ChallengeSettled? FindSettlement(LedgerMachine machine, uint epoch) =>
         machine.Events(machine.FirstRetainedEvent, int.MaxValue).Select(static entry => entry.Body)
             .OfType<ChallengeSettled>().LastOrDefault(settled => settled.Epoch.Value == epoch);
+
+    private sealed record Unsaved(ChallengeTranscript Transcript, Exception Cause);
 
     private static partial class Log
     {

@@ -3,6 +3,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Walrus.Architecture.Tests;
 
 /// <summary>Checks that calls go one way where S3 makes room and where a node heals.</summary>
+[Scenario]
 public sealed class CycleTests
 {
     // The container rejects a cycle of constructors, so only a late lookup can hide one.

@@ -1,5 +1,6 @@
 namespace Walrus.Architecture.Tests;
 
+[Scenario]
 public sealed class DocumentTests
 {
     /// <summary>The path of this file, whose test data deliberately cites sections that do not exist.</summary>

@@ -3,6 +3,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Walrus.Architecture.Tests;
 
 /// <summary>Background work must be a job, so that the status lists it and an exception in it does not stop the process.</summary>
+[Scenario]
 public sealed class LoopTests
 {
     private static readonly string[] PlacesWithLoops =

@@ -3,6 +3,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Walrus.Architecture.Tests;
 
+[Scenario]
 public sealed class SizeTests
 {
     private const int LinesPerFileMax = 600;

@@ -2,6 +2,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Walrus.Architecture.Tests;
 
+[Scenario]
 public sealed class SuiteTests
 {
     // xUnit gives a collection's traits to every class in it, so such a class would also run in the suite of the collection.

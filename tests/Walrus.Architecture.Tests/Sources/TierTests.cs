@@ -4,6 +4,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Walrus.Architecture.Tests;
 
 /// <summary>Keeps <c>dotnet test</c> short. Calls are followed by their names, because compiling the tests would take a minute.</summary>
+[Scenario]
 public sealed class TierTests
 {
     private static readonly string[] SlowProjects = ["Walrus.Scenario.Tests", "Walrus.System.Tests", "Walrus.Benchmarks"];

@@ -5,6 +5,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Walrus.Architecture.Tests;
 
 /// <summary>Finds code that must not be committed. The one-letter character classes keep the patterns from matching themselves.</summary>
+[Scenario]
 public sealed partial class WordingTests
 {
     private static readonly string[] HandlerMakers =

@@ -16,6 +16,7 @@ using Walrus.Support.Ledgers;
 namespace Walrus.Ledger.Tests.Formats;
 
 /// <summary>Checks that untrusted bytes either decode to a value that serializes to the same bytes, or cause a protocol error.</summary>
+[Scenario]
 public sealed class DecoderFuzzTests
 {
     private static readonly byte[] SignedBytes = Make.Account(3).Sign(
@@ -27,13 +28,13 @@ public sealed class DecoderFuzzTests
     [Fact]
     public void Corrupt_events_round_trip_or_are_rejected() => Check<EventBody>([.. Samples.Events.Select(BcsFormat.ToBytes)]);
 
-    [Fact, Scenario]
+    [Fact]
     public void Corrupt_transactions_round_trip_or_are_rejected() => Check<SignedTransaction>([SignedBytes]);
 
     [Fact]
     public void Corrupt_headers_round_trip_or_are_rejected() => Check<BlockHeader>([Example("BlockHeader")]);
 
-    [Fact, Scenario]
+    [Fact]
     public void A_corrupt_genesis_round_trips_or_is_rejected() => Check<Genesis>([Example("Genesis")]);
 
     [Fact]
@@ -51,19 +52,19 @@ public sealed class DecoderFuzzTests
     [Fact]
     public void Corrupt_checkpoints_round_trip_or_are_rejected() => Check<Checkpoint>([BcsFormat.ToBytes(Samples.Checkpoint)]);
 
-    [Fact, Scenario]
+    [Fact]
     public void Corrupt_rosters_round_trip_or_are_rejected() => Check<CommitteeRoster>([BcsFormat.ToBytes(Samples.Roster)]);
 
-    [Fact, Scenario]
+    [Fact]
     public void Corrupt_handovers_round_trip_or_are_rejected() =>
         Check<CommitteeHandover>([BcsFormat.ToBytes(new CommitteeHandover(Samples.Checkpoint, Samples.Roster))]);
 
-    [Fact, Scenario]
+    [Fact]
     public void Corrupt_proofs_round_trip_or_are_rejected() => Check<AvailabilityProof>(
         [BcsFormat.ToBytes(
             new AvailabilityProof(Samples.Checkpoint, Samples.Evidence, [new CommitteeHandover(Samples.Checkpoint, Samples.Roster)]))]);
 
-    [Fact, Scenario]
+    [Fact]
     public void Corrupt_journal_entries_round_trip_or_are_rejected() => Check<JournalEntry>(
         [
             [0, .. Example("Genesis")],
@@ -80,7 +81,7 @@ public sealed class DecoderFuzzTests
         Assert.Equal(entry, BcsFormat.ToBytes(BcsFormat.FromBytes<JournalEntry>(entry)));
     }
 
-    [Fact, Scenario]
+    [Fact]
     public void Corrupt_blocks_round_trip_or_are_rejected()
     {
         BcsWriter writer = new();

@@ -8,6 +8,7 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Tests.Slivers;
 
 /// <summary>When the index and the log disagree, the index is rebuilt and no live data is erased.</summary>
+[Scenario]
 public sealed class WrongIndexTests : IDisposable
 {
     private const int Slivers = 4;
@@ -22,7 +23,7 @@ public sealed class WrongIndexTests : IDisposable
 
     public void Dispose() => _index.Dispose();
 
-    [Fact, Scenario]
+    [Fact]
     public async Task An_emptied_index_is_rebuilt_without_erasing_data()
     {
         await FillAsync(_disk, 0..20, SmallSegments);
@@ -38,7 +39,7 @@ public sealed class WrongIndexTests : IDisposable
         await AssertHoldsAsync(store, 0..20, rebuilds: 1);
     }
 
-    [Fact, Scenario]
+    [Fact]
     public async Task The_scrub_finds_records_that_the_index_has_lost_in_the_open_segment()
     {
         await FillAsync(_disk, 0..5);
@@ -51,7 +52,7 @@ public sealed class WrongIndexTests : IDisposable
         await AssertHoldsAsync(store, 0..5, rebuilds: 1);
     }
 
-    [Fact, Scenario]
+    [Fact]
     public async Task Deleting_a_blob_whose_rows_point_at_another_blob_keeps_the_other_blob_intact()
     {
         await using (EmbeddedSliverStore filled = await OpenAsync(_disk))
@@ -75,7 +76,7 @@ public sealed class WrongIndexTests : IDisposable
         Assert.Equal(-1, _disk.Read(First).AsSpan().IndexOf(Bytes.For(Bytes.Key(1))));
     }
 
-    [Fact, Scenario]
+    [Fact]
     public async Task Reading_with_an_incorrect_index_row_deletes_nothing()
     {
         await FillAsync(_disk, 0..2);
@@ -148,7 +149,7 @@ public sealed class WrongIndexTests : IDisposable
         Assert.False(store.ContainsSliver(Bytes.Key(1)));
     }
 
-    [Fact, Scenario]
+    [Fact]
     public async Task A_range_is_not_erased_if_the_log_has_no_deletion_for_it()
     {
         await FillAsync(_disk, 0..5);
@@ -222,7 +223,7 @@ public sealed class WrongIndexTests : IDisposable
         await AssertHoldsAsync(store, 0..5, rebuilds: 1);
     }
 
-    [Fact, Scenario]
+    [Fact]
     public async Task Deleted_data_left_by_an_earlier_release_is_erased_before_its_deletion_records()
     {
         await FillAsync(_disk, 0..4, SmallSegments);

@@ -40,6 +40,9 @@ internal sealed partial class JobRunner(IJob job, JobRegistry? registry, HealthR
             await result.Rest.WaitAsync(cancellationToken);
     }
 
+    /// <summary>Ends an earlier failure from within a step that may run for hours.</summary>
+    public void RecordProgress() => _status = _status with { State = JobState.Running, Failure = null, FailuresInARow = 0 };
+
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         registry?.Add(this);

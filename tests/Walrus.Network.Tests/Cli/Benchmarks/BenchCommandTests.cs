@@ -3,6 +3,7 @@ using Walrus.Cli.Tests.Support;
 
 namespace Walrus.Cli.Tests.Benchmarks;
 
+[Scenario]
 public sealed class BenchCommandTests
 {
     private static readonly string[] Promised = ["median_ms", "cpu_ms", "bytes_per_second", "allocated_bytes", "peak_rss_bytes"];

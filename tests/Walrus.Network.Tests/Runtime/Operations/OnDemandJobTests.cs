@@ -37,6 +37,23 @@ public sealed class OnDemandJobTests
         Assert.Null(job.Runner.Failure);
     }
 
+    [Fact]
+    public async Task Progress_ends_a_failure_before_a_long_run_is_over()
+    {
+        TaskCompletionSource gate = new();
+        OnDemandJob job = Create(run => run == 1 ? throw new InvalidOperationException("a bug") : gate.Task);
+        job.Wake();
+        await Until("the first run has ended", () => job.IsIdle);
+        job.Wake();
+        await Until("the second run has begun", () => _runs == 2);
+        Assert.Equal(JobState.Failing, job.Runner.Status.State);
+
+        job.Runner.RecordProgress();
+
+        Assert.Equal((JobState.Running, null), (job.Runner.Status.State, job.Runner.Failure));
+        gate.SetResult();
+    }
+
     private OnDemandJob Create(Func<int, Task> work) =>
         new("healing", "node-0", () => work(Interlocked.Increment(ref _runs)), TimeProvider.System, NullLogger.Instance);
 }

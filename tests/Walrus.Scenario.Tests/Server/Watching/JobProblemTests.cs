@@ -1,8 +1,11 @@
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Challenges;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
 using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Watching;
@@ -38,6 +41,33 @@ public sealed class JobProblemTests
         await DevelopmentControls.AdvanceAsync(server.Gateway, epochs: 1);
         await Until("the failure has ended", async () => !await ReportsAsync(server, "job_failing"));
         await server.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_transcript_that_cannot_be_saved_fails_its_job_until_it_is_saved_and_others_are_still_served()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4 });
+        TranscriptKeeper keeper = network.Services(0).GetRequiredService<TranscriptKeeper>();
+        JobRunner job = network.Services(0).GetRequiredService<JobRegistry>().RunnerOf<TranscriptKeeper>();
+        await network.Client.StoreAsync(new byte[100], epochs: 5);
+        await network.Clock.AdvanceEpochsAsync(1);
+        DirectoryInfo obstacle = Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName(await FindAsync(1))!, "epoch-2.json.part"));
+
+        await network.Clock.AdvanceEpochsAsync(1);
+        await job.SettleAsync(CancellationToken.None);
+
+        Assert.Contains(obstacle.Name, job.Failure, StringComparison.Ordinal);
+        Assert.NotNull(await FindAsync(1));
+        obstacle.Delete();
+        await job.SettleAsync(CancellationToken.None);
+        Assert.Null(job.Failure);
+        Assert.NotNull(await FindAsync(2));
+
+        async Task<string?> FindAsync(uint epoch)
+        {
+            await using Stream? transcript = await keeper.FindAsync(new Epoch(epoch), CancellationToken.None);
+            return (transcript as FileStream)?.Name;
+        }
     }
 
     private static Task<HostedServer> StartAsync(TemporaryFolder data, BreakableGrains grains) => HostedServer.StartAsync(
