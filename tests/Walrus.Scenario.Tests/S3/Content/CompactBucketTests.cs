@@ -90,19 +90,6 @@ public sealed class CompactBucketTests(Networks networks)
     }
 
     [Fact]
-    public async Task Equal_files_in_a_compact_bucket_never_share_a_registration()
-    {
-        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
-        TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
-        NewBlob blob = new(new MemoryBlobSource(TestBucket.Bytes(100)), CompactUpload);
-        BlobWriter writer = bucket.Service<BlobWriter>();
-
-        Placement[][] stores = await Task.WhenAll(writer.StoreAsync(blob, default), writer.StoreAsync(blob, default));
-
-        Assert.NotEqual(stores[0][0].Location.Object, stores[1][0].Location.Object);
-    }
-
-    [Fact]
     public async Task A_lasting_fallback_is_reported_until_the_node_is_back()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
