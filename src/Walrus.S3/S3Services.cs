@@ -5,6 +5,7 @@ using Walrus.Grains.Outlook;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Notifications;
@@ -30,10 +31,11 @@ internal static class S3Services
         services.AddSingleton<BlobAccount>().AddSingleton<SpareSpace>().AddSingleton<BlobNetwork>().AddSingleton<StoreBudget>();
         services.AddSingleton<QuiltBatcher>().AddSingleton<ContentStore>().AddSingleton<ContentReader>().AddSingleton<Relay>();
         services.AddSingleton<LockTerms>().AddSingleton<PermanentBlobs>().AddSingleton<BlobSizes>().AddSingleton<CompactStores>();
-        services.AddSingleton<Traffic>();
+        services.AddSingleton<Traffic>().AddSingleton<DiskRoom>();
 
         services.AddSingleton<MovePause>().AddSingleton<MoveWriter>().AddSingleton<BlobWriter, UploadWriter>();
         services.AddSingleton<ExtentMover>().AddSingleton<BucketConverter>().AddSingleton<SharingCheck>().AddSingleton<BlobMerger>();
+        services.AddSingleton<FilePacker>().AddSingleton<BlobRewriter>().AddSingleton<RoomMaker>().AddSingleton<HoldRecovery>();
         services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();
         services.AddSingleton<ProgressTable>().AddSingleton<AccountEvents>().AddSingleton<BlobComparison>().AddSingleton<BackupHolds>();
         services.AddSingleton<SnapshotReader>().AddSingleton<BlobDeleter>().AddSingleton<S3Health>();

@@ -18,8 +18,11 @@ internal sealed record DiskSpace(long Total, long Free)
 {
     private const long MaxReserve = 256L << 20;
 
-    /// <summary>The space available for new blobs. The rest is reserved for uploads in progress and for deletion records.</summary>
-    public long Room => LacksInodes ? 0 : Free - Math.Min(MaxReserve, Total / 20);
+    /// <summary>The space that is kept for uploads in progress, deletion records, and S3's rewrites and snapshots.</summary>
+    public long Reserve => Math.Min(MaxReserve, Total / 20);
+
+    /// <summary>The space available for new blobs.</summary>
+    public long Room => LacksInodes ? 0 : Free - Reserve;
 
     /// <summary>Whether the file system has room, but cannot create another file.</summary>
     public bool LacksInodes { get; init; }

@@ -71,8 +71,8 @@ internal static class BlobTable
 
     // Each of these constants repeats the condition of a partial index. Lock records contain the location of each file in a permanent
     // quilt, so such a quilt is never rewritten.
-    private const string IsMostlyDead = $"{IsSparse} AND 2 * live < size AND live > 0 AND state = {Kept} AND locked_epoch IS NULL";
-    private const string IsPurging = $"""
+    public const string IsMostlyDead = $"{IsSparse} AND 2 * live < size AND live > 0 AND state = {Kept} AND locked_epoch IS NULL";
+    public const string IsPurging = $"""
         purge_at IS NOT NULL AND live > 0 AND (live < size OR state = {Gone} OR purge_at = {AtOnce})
         AND state <> {Deleting} AND locked_epoch IS NULL
         """;
@@ -122,15 +122,20 @@ internal static class BlobTable
     public static Task<List<ObjectId>> ListLiveSnapshotBlobsAsync(this SqlSession db) =>
         db.QueryAsync($"SELECT object_id FROM blob WHERE bucket = {NoBucket} AND live > 0 AND state = {Kept}", ReadObjectId);
 
-    /// <summary>Releases the blobs of superseded snapshots that were never marked as live, so that they can be deleted at once.</summary>
+    /// <summary>Releases blobs that were never marked as live, so that they can be deleted at once.</summary>
     public static async Task ReleaseStraysAsync(this SqlSession db, IEnumerable<Placement> strays)
     {
         foreach (Placement stray in strays)
         {
             await db.RecordStrayBlobAsync(stray);
-            db.Execute("UPDATE blob SET released = 1 WHERE object_id = $1 AND live = 0", stray.Location.Object);
+            db.Execute("UPDATE blob SET released = 1 WHERE object_id = $1 AND live = 0 AND touched <= $2", stray.Location.Object, db.Now);
         }
     }
+
+    /// <summary>Releases the blobs of a failed write without hiding its error. If the database is down, the sweep finds them.</summary>
+    public static async Task AbandonAsync(this CatalogDatabase catalog, IEnumerable<Placement> blobs) =>
+        await catalog.WriteAsync(db => db.ReleaseStraysAsync(blobs), CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Finds the buckets that may have a task due, including deleted buckets whose blobs are still used by copies.</summary>
     public static Task<List<long>> FindBusyBucketsAsync(this SqlSession db, TimeSpan settling, TimeSpan grace) => db.QueryAsync(
@@ -141,39 +146,6 @@ internal static class BlobTable
         UNION SELECT bucket FROM blob WHERE {IsPurging} AND purge_at <= $3
         """,
         static row => row.GetInt64(0), db.Now - settling, db.Now - grace, db.Now);
-
-    /// <summary>
-    /// Finds quilts that are mostly unreferenced or due to be purged. They are chosen at random, so that unreadable quilts do not block the
-    /// rest.
-    /// </summary>
-    public static Task<List<long>> FindQuiltsToRewriteAsync(this SqlSession db, long bucket, TimeSpan settling, int limit) => db.QueryAsync(
-        $"""
-        SELECT id FROM (
-            SELECT id FROM blob WHERE {IsMostlyDead} AND bucket = $1 AND touched <= $2
-            UNION SELECT id FROM blob WHERE {IsPurging} AND bucket = $1 AND purge_at <= $3) due
-        ORDER BY random() LIMIT $4
-        """,
-        static row => row.GetInt64(0), bucket, db.Now - settling, db.Now, limit);
-
-    /// <summary>Finds the blobs of a bucket that have been unreferenced for the grace period.</summary>
-    public static Task<List<long>> FindDeadBlobsAsync(this SqlSession db, long bucket, TimeSpan grace, int limit) =>
-        db.FindDeletableAsync("bucket = $2 AND touched <= $3", limit, bucket, db.Now - grace);
-
-    /// <summary>
-    /// Finds blobs in any bucket that have lost their last reference, however recently. No upload is waiting to claim them.
-    /// </summary>
-    public static Task<List<long>> FindReleasedBlobsAsync(this SqlSession db, bool evenInSnapshot, int limit) => evenInSnapshot
-        ? db.QueryAsync($"SELECT id FROM blob WHERE {IsDead} AND released = 1 LIMIT $1", static row => row.GetInt64(0), limit)
-        : db.FindDeletableAsync("released = 1", limit);
-
-    /// <summary>Marks the blobs for deletion unless an upload has claimed them in the meantime. Returns the marked blob objects.</summary>
-    public static Task<List<ObjectId>> MarkDeletingAsync(this SqlSession db, List<long> ids, DateTimeOffset untouchedSince) =>
-        db.QueryAsync(
-            $"""
-            UPDATE blob SET state = {Deleting}
-            WHERE id {db.InList} AND live = 0 AND state <> {Gone} AND touched <= $2 RETURNING object_id
-            """,
-            ReadObjectId, ids.ToArray(), untouchedSince);
 
     /// <summary>
     /// Marks a blob as gone, and returns the number of bytes that objects still need. The row is kept for a while, so that a stalled upload
@@ -239,19 +211,6 @@ internal static class BlobTable
 
     public static Task<List<ObjectId>> ListBlobObjectsAsync(this SqlSession db, ObjectId first, ObjectId last) =>
         db.QueryAsync("SELECT object_id FROM blob WHERE object_id BETWEEN $1 AND $2", ReadObjectId, first, last);
-
-    /// <summary>
-    /// Finds unreferenced blobs that the last snapshot does not need. A blob that is still in the change table may be live in that
-    /// snapshot, unless it was created later. Only the oldest blobs are examined, because there may be millions.
-    /// </summary>
-    private static Task<List<long>> FindDeletableAsync(this SqlSession db, string condition, params object?[] values) => db.QueryAsync(
-        $"""
-        WITH dead AS (SELECT id, state FROM blob WHERE {IsDead} AND {condition} ORDER BY touched LIMIT 2000)
-        SELECT id FROM dead EXCEPT SELECT row_id FROM change WHERE EXISTS (SELECT 1 FROM dead)
-        UNION SELECT id FROM dead WHERE state = {Deleting} OR id > (SELECT snapshot_last_id FROM state WHERE snapshot_token IS NULL)
-        LIMIT $1
-        """,
-        static row => row.GetInt64(0), values);
 
     private static async ValueTask<object?[]> ToRowAsync(this SqlSession db, long bucket, Placement placement, long live)
     {

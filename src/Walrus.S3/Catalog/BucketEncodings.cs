@@ -27,12 +27,20 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
     public static async Task<bool> HasCompactBucketAsync(SqlSession db) =>
         await db.NumberAsync($"SELECT b.id FROM bucket_setting s JOIN bucket b ON b.id = s.bucket WHERE {IsCompact} LIMIT 1") != 0;
 
-    /// <summary>Throws if a copy can no longer share its source's bytes, because an encoding has changed since it started.</summary>
+    /// <summary>Throws if a copy can no longer share its source's bytes, because a bucket has changed since it started.</summary>
     public static async Task RequireSameAsync(SqlSession db, long source, long target)
     {
-        const string CountCompact = $"SELECT count(*) FROM bucket_setting WHERE bucket IN ($1, $2) AND {IsCompact}";
-        if (source != target && await db.NumberAsync(CountCompact, source, target) == 1)
+        if (source == target)
+            return;
+        List<(long Bucket, bool HasLock)> compact = await db.QueryAsync(
+            $"SELECT bucket, {HasLock} FROM bucket_setting WHERE bucket IN ($1, $2) AND {IsCompact}",
+            static row => (row.GetInt64(0), row.GetBoolean(1)), source, target);
+        if (compact.Count == 1)
             throw S3Exception.SlowDown("The encoding of a bucket changed during the copy.");
+
+        // A lock moves compact bytes, and backups expect that only in buckets that have locks.
+        if (compact.Contains((target, true)) && compact.Contains((source, false)))
+            throw S3Exception.SlowDown("Object Lock was enabled during the copy.");
     }
 
     public bool HasPendingChange(long bucket) => settings.GetValueOrDefault(bucket)?.EncodingChange is not null;

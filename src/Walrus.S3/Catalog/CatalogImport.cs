@@ -39,8 +39,10 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
         {
             await using Stream rows = saved.OpenRows();
             await SnapshotFormat.LoadAsync(db, rows, progress);
-            await db.MergeHoldsAsync(otherHolds);
+            db.Execute("UPDATE state SET last_id = $1", db.LastId);
             SnapshotState.RecordRestored(db);
+            SnapshotState.RecordKnownIds(db);
+            await db.MergeHoldsAsync(otherHolds);
             db.Execute("UPDATE state SET owner = $1", Unfinished + saved.Owner);
         });
 

@@ -123,6 +123,7 @@ internal static class CatalogSchema
 
         db.AllowLongStatements();
         await RunMigrationsAsync(db, engine, found, Version);
+        db.Execute(DeletableBlobs.MarkUnknownMoves);
         await db.RecountIfStaleAsync(engine);
     }
 
@@ -133,8 +134,8 @@ internal static class CatalogSchema
     }
 
     /// <summary>
-    /// Adds counters, indexes and holds without changing the schema version. Release 1.2 added them in this way, so a database
-    /// of <see cref="CompatibleVersion"/> may or may not have them.
+    /// Adds counters, indexes and holds without changing the schema version. Releases 1.2 and 1.4 added them in this way, so the
+    /// version does not tell whether a database has them.
     /// </summary>
     private static async Task AddUnversionedAsync(SqlSession db, ISqlEngine engine)
     {
@@ -151,6 +152,14 @@ internal static class CatalogSchema
             foreach (CounterTable counter in CounterTable.All)
                 await db.RunScriptAsync(counter.Create(engine));
             db.Execute("UPDATE usage_stamp SET stamp = NULL");
+        }
+
+        if (await db.NumberAsync(engine.CountTables, DeletableBlobs.Index) == 0)
+        {
+            db.AllowLongStatements();
+            await db.RunScriptAsync($"{DeletableBlobs.CreateIndex}; {SparseBlobs.CreateIndex}");
+            if (await db.ReadVersionAsync() > CompatibleVersion)
+                db.Execute(DeletableBlobs.MarkUnknownMoves);
         }
 
         await db.RecountIfStaleAsync(engine);

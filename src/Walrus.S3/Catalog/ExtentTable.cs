@@ -5,7 +5,7 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Catalog;
 
 /// <summary>An extent's metadata, without its data or its encryption key.</summary>
-internal sealed record ExtentSummary(long Id, long Length, DateTimeOffset Created);
+internal sealed record ExtentSummary(long Id, long Length, DateTimeOffset Created, bool IsEncrypted);
 
 /// <summary>
 /// The table <c>extent</c>. An extent exists as long as any segment references it, and prevents its blob from being deleted.
@@ -46,11 +46,19 @@ internal static class ExtentTable
         return segments;
     }
 
+    /// <summary>Points extents to new copies of their bytes. Their old blobs stay until a snapshot names the new places.</summary>
+    public static async Task MoveExtentsAsync(this SqlSession db, long bucket, (Extent Extent, Placement Placement)[] copies)
+    {
+        await db.MarkMovedAsync([.. copies.Select(static copy => copy.Extent.Id)]);
+        foreach ((Extent extent, Placement placement) in copies)
+            await db.MoveExtentAsync(bucket, extent, placement);
+    }
+
     /// <summary>
     /// Points an extent to a new copy of its bytes, unless it has been deleted, moved or given to another bucket since the caller saw it.
     /// A lock also takes an extent that has just moved to another deletable blob, and only a lock takes one out of a permanent blob.
     /// </summary>
-    public static async Task MoveExtentAsync(this SqlSession db, long bucket, Extent extent, Placement placement)
+    private static async Task MoveExtentAsync(this SqlSession db, long bucket, Extent extent, Placement placement)
     {
         const string Find = $"SELECT e.blob FROM extent e {JoinBlob} WHERE e.id = $1";
         string movable = placement.LockedEpoch is null
@@ -89,7 +97,7 @@ internal static class ExtentTable
     public static Task<List<ExtentSummary>> ListPendingAsync(
         this SqlSession db, long bucket, DateTimeOffset createdBy, bool onlyEncrypted, int limit) => db.QueryAsync(
         $"""
-        SELECT id, length, created FROM extent
+        SELECT id, length, created, sealed_key IS NOT NULL AS is_encrypted FROM extent
         WHERE blob IS NULL AND bucket = $1 AND created <= $2 {(onlyEncrypted ? "AND sealed_key IS NOT NULL" : "")} ORDER BY created LIMIT $3
         """,
         ReadSummary, bucket, createdBy, limit);
@@ -138,7 +146,8 @@ internal static class ExtentTable
         }
     }
 
-    private static ExtentSummary ReadSummary(DbDataReader row) => new(row.GetInt64("id"), row.GetInt64("length"), row.GetTime("created"));
+    private static ExtentSummary ReadSummary(DbDataReader row) =>
+        new(row.GetInt64("id"), row.GetInt64("length"), row.GetTime("created"), row.GetBoolean("is_encrypted"));
 
     // There is almost always a single group, in which each extent is referenced once.
     private static IEnumerable<(long[] Ids, int References)> GroupByReferences(IEnumerable<Segment> segments) => segments

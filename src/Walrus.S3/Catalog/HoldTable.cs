@@ -1,6 +1,7 @@
 using System.Data;
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
+using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
 
@@ -67,6 +68,36 @@ internal static class HoldTable
     /// Returns the number of the last hold, or 0 if there is none. An ended hold keeps its row, so that a restore knows that it has ended.
     /// </summary>
     public static Task<long> FindLastHoldAsync(this SqlSession db) => db.NumberAsync($"SELECT {LastHold}");
+
+    /// <summary>Returns the condition under which an active hold covers the blob with this alias.</summary>
+    public static string IsHeld(string blob) => $"""
+        EXISTS (SELECT 1 FROM held_blob q JOIN backup_hold h ON h.ended = 0 AND h.number >= q.first_hold
+            WHERE q.object_id = {blob}.object_id AND h.number <= coalesce(q.last_hold, h.number))
+        """;
+
+    /// <summary>Returns the first active hold that was added to a restored catalog, or 0 if there is none.</summary>
+    public static Task<long> FindHoldUnknownToBackupAsync(this SqlSession db) =>
+        db.NumberAsync("SELECT min(number) FROM backup_hold WHERE ended = 0 AND id > (SELECT snapshot_last_id FROM state)");
+
+    /// <summary>
+    /// Holds the blobs that a restored catalog does not know, no longer uses, or may empty. Backups copy public files, so the known blobs
+    /// of public buckets are left out. Call <see cref="ApplyHolds"/> afterwards.
+    /// </summary>
+    public static async Task HoldUnlessKeptAsync(this SqlSession db, IEnumerable<Placement> blobs, long firstHold)
+    {
+        string insert = $"""
+            INSERT INTO held_blob (id, object_id, first_hold) SELECT $1, l.object_id, $3 FROM blob l, state s WHERE l.object_id = $2
+                AND (l.bucket = 0 OR l.id <= s.snapshot_last_id)
+                AND ((l.live = 0 AND l.bucket NOT IN (SELECT id FROM bucket WHERE is_public <> 0))
+                    OR ({CanBeHeld(await db.ReadVersionAsync())}))
+            ON CONFLICT (object_id) DO NOTHING
+            """;
+        foreach (Placement blob in blobs)
+        {
+            await db.RecordStrayBlobAsync(blob);
+            db.Execute(insert, await db.NewIdAsync(), blob.Location.Object, firstHold);
+        }
+    }
 
     public static Task<long> FindLastBlobAsync(this SqlSession db) => db.NumberAsync("SELECT max(id) FROM blob");
 

@@ -1,6 +1,5 @@
 using System.Data;
 using System.Data.Common;
-using Walrus.Core.Identifiers;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
@@ -19,9 +18,7 @@ internal static class MovableBlobs
     private const string IsLive = "live > 0 AND state = 0 AND locked_epoch IS NULL";
     private const string Select = $"SELECT id, live, merges, touched FROM blob WHERE {IsLive} AND bucket = $1 AND compact = $2";
 
-    private const string IsHeld = """
-        EXISTS (SELECT 1 FROM held_blob q JOIN backup_hold h ON h.ended = 0 AND h.number >= q.first_hold WHERE q.object_id = blob.object_id)
-        """;
+    private static readonly string IsHeld = HoldTable.IsHeld("blob");
 
     /// <summary>
     /// Returns the condition under which an encrypted extent <c>e</c> may leave its blob <c>l</c>: it shares the blob, or the blob is
@@ -52,13 +49,23 @@ internal static class MovableBlobs
     public static void Postpone(this SqlSession db, long[] blobs) =>
         db.Execute($"UPDATE blob SET touched = $2 WHERE id {db.InList} AND live > 0", blobs, db.Now);
 
-    /// <summary>Records that files were converted or merged out of a blob. Earlier snapshots still need it for those files.</summary>
-    public static void MarkMoved(this SqlSession db, ObjectId blob) => db.Execute("UPDATE blob SET moved = 1 WHERE object_id = $1", blob);
+    /// <summary>Records that these extents are about to leave their blobs. The last snapshot still needs those blobs.</summary>
+    public static async Task MarkMovedAsync(this SqlSession db, long[] extents)
+    {
+        if (await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion)
+            db.Execute($"UPDATE blob SET moved = 1 WHERE moved = 0 AND id IN (SELECT blob FROM extent WHERE id {db.InList})", extents);
+    }
 
-    /// <summary>Finds released blobs whose files have either moved, or all been deleted.</summary>
-    public static Task<List<long>> FindEmptiedBlobsAsync(this SqlSession db, bool haveMoved, int limit) => db.QueryAsync(
-        $"SELECT id FROM blob WHERE {BlobTable.IsDead} AND released = 1 AND moved = $1 LIMIT $2",
-        static row => row.GetInt64(0), haveMoved, limit);
+    /// <summary>Excludes blobs with unencrypted files from merging. Release 1.3 marked such packs as mergeable.</summary>
+    public static void KeepPublicBlobs(this SqlSession db, long[] blobs) => db.Execute(
+        $"""
+        UPDATE blob SET mergeable = 0
+        WHERE id {db.InList} AND EXISTS (SELECT 1 FROM extent e WHERE e.blob IS NOT NULL AND e.blob = blob.id AND e.sealed_key IS NULL)
+        """,
+        blobs);
+
+    public static async Task<bool> IsAnyHeldAsync(this SqlSession db, long[] blobs) =>
+        await db.NumberAsync($"SELECT count(*) FROM blob WHERE id {db.InList} AND {IsHeld}", blobs) > 0;
 
     private static MovableBlob Read(DbDataReader row) =>
         new(row.GetInt64("id"), row.GetInt64("live"), (int)row.GetInt64("merges"), row.GetTime("touched"));

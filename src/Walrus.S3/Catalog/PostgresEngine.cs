@@ -46,7 +46,8 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
     // Loading a snapshot truncates the table, which changes the table's file node.
     public string LoadStamp => "CAST(pg_relation_filenode('blob') AS bigint)";
 
-    public string CountTables => "SELECT count(*) FROM pg_tables WHERE schemaname = 'walrus_s3' AND tablename = $1";
+    public string CountTables =>
+        "SELECT count(*) FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE n.nspname = 'walrus_s3' AND c.relname = $1";
 
     public string CreateTrigger(string name, string change, string condition, string statements) => $"""
         CREATE FUNCTION {name}() RETURNS trigger LANGUAGE plpgsql SET search_path = walrus_s3 AS $$ BEGIN {statements} RETURN NULL; END $$;

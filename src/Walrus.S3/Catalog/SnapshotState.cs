@@ -53,6 +53,14 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
         """,
         static row => (row.GetInt64("snapshot_number"), row.GetString("snapshot_token")), newest, token);
 
+    /// <summary>Ends an attempt that has stored nothing, unless another attempt shares its token.</summary>
+    public static void CancelAttempt(SqlSession db, long number, string token) =>
+        db.Execute("UPDATE state SET snapshot_token = NULL WHERE snapshot_number = $1 AND snapshot_token = $2", number, token);
+
+    /// <summary>Separates the rows that a restored catalog has so far from those that it gets later.</summary>
+    public static void RecordKnownIds(SqlSession db) =>
+        db.Execute("UPDATE state SET snapshot_last_id = last_id WHERE snapshot_token = $1", RestoredToken);
+
     /// <summary>Records a snapshot, unless a later attempt has superseded it.</summary>
     public static void Record(SqlSession db, long number, ObjectId head, DateTimeOffset taken) => db.Execute(
         """

@@ -42,7 +42,7 @@ internal interface ISqlEngine : IDisposable
     /// </summary>
     string LoadStamp { get; }
 
-    /// <summary>A query that counts the tables with the name in <c>$1</c>.</summary>
+    /// <summary>A query that counts the tables and indexes with the name in <c>$1</c>.</summary>
     string CountTables { get; }
 
     /// <summary>Builds a trigger that runs statements for each row affected by an event, such as <c>INSERT ON blob</c>.</summary>

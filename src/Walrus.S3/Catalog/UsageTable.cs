@@ -67,6 +67,9 @@ internal static class UsageTable
         $"SELECT sum(units) FROM (SELECT units FROM blob_usage WHERE state = $1 UNION ALL SELECT total FROM {HoldTable.Retained}) paid",
         (int)BlobState.Kept);
 
+    public static Task<long> CountVersionsAsync(this SqlSession db) =>
+        db.NumberAsync("SELECT sum(items) FROM (SELECT items FROM object_usage UNION ALL SELECT items FROM version_usage) versions");
+
     public static Task<long> CountLiveBlobsAsync(this SqlSession db) => db.NumberAsync("SELECT sum(blobs) FROM blob_usage");
 
     /// <summary>

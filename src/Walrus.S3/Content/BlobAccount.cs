@@ -120,7 +120,7 @@ internal sealed partial class BlobAccount(
     public bool HasSpaceFor(long bytes)
     {
         long missing = bytes - UnsoldBytes;
-        return (missing <= 0 || SpareBytes >= missing) && replica.Read(machine => machine.HasRoomToRegister((ulong)bytes));
+        return (missing <= 0 || SpareBytes >= missing) && replica.Read(machine => machine.HasRoomToRegister(ulong.CreateSaturating(bytes)));
     }
 
     /// <summary>

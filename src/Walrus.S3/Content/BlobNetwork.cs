@@ -152,7 +152,9 @@ internal sealed class BlobNetwork(
     private Placement[] PlaceFiles(NewBlob blob, BlobObject stored)
     {
         long bytes = blob.QuiltFiles?.Sum(static file => file.Contents.Length) ?? blob.Source.Length;
-        bool mayMerge = blob.Source is FilePack { Offsets.Length: var files } ? files < MaxMergedFiles : blob.Plan.IsEncrypted;
+
+        // People link to the blob of an unencrypted file.
+        bool mayMerge = blob.Plan.IsEncrypted && blob.Source is not FilePack { Offsets.Length: >= MaxMergedFiles };
         Placement whole = Describe(stored, bytes, blob.Plan, mayMerge);
         return blob.Source switch
         {

@@ -36,6 +36,9 @@ internal sealed class BlobSizes
     /// <summary>The capacity that a small snapshot takes. A blob whose files have moved is deleted only after a snapshot.</summary>
     public long SnapshotRoom => 2 * EncodedLength(0, BucketEncoding.Full);
 
+    /// <summary>The capacity that the largest new blob takes.</summary>
+    public long LargestBlob => EncodedLength(_fullExtentBytes, BucketEncoding.Full);
+
     /// <summary>Returns the maximum number of plaintext bytes in one new blob.</summary>
     public long ExtentBytes(BucketEncoding encoding) =>
         encoding == BucketEncoding.Compact ? Math.Min(_fullExtentBytes, CompactExtentBytes) : _fullExtentBytes;
@@ -52,11 +55,25 @@ internal sealed class BlobSizes
 
     public long EncodedLength(long length, BucketEncoding encoding) => Parameters.EncodedLength(length, TypeOf(encoding));
 
+    /// <summary>Returns the capacity that bytes take when they are split into blobs of the given size.</summary>
+    public long EncodedTotal(long length, long blobBytes, BucketEncoding encoding)
+    {
+        long whole = Math.Max(length - 1, 0) / blobBytes;
+        return whole * EncodedLength(blobBytes, encoding) + EncodedLength(length - whole * blobBytes, encoding);
+    }
+
+    /// <summary>Returns the size of the slivers of some content, without any metadata.</summary>
+    public long SliverBytes(long contentBytes, BucketEncoding encoding) =>
+        (long)(contentBytes * SpaceMeter.ExpansionOf(Parameters, TypeOf(encoding)));
+
+    public long ContentBytes(long sliverBytes, BucketEncoding encoding) =>
+        (long)(sliverBytes / SpaceMeter.ExpansionOf(Parameters, TypeOf(encoding)));
+
     /// <summary>Estimates the disk space of some blobs. Their metadata is charged for each shard, but each node stores it once.</summary>
     public long DiskBytes(long contentBytes, long blobs, BucketEncoding encoding, int nodes)
     {
         long metadata = EncodedLength(0, encoding) / Parameters.Shards;
-        return (long)(contentBytes * SpaceMeter.ExpansionOf(Parameters, TypeOf(encoding))) + blobs * nodes * metadata;
+        return SliverBytes(contentBytes, encoding) + blobs * nodes * metadata;
     }
 
     /// <summary>Returns the number of storage units that a body of the given length needs.</summary>
@@ -70,13 +87,13 @@ internal sealed class BlobSizes
         RedStuffParameters.StorageUnits(EncodedLength(length, encoding));
 
     /// <summary>Splits files, in order, into groups that each form a pack, or a quilt with little padding.</summary>
-    public IEnumerable<List<T>> Group<T>(IEnumerable<T> files, Func<T, long> lengthOf, StorePlan plan)
+    public IEnumerable<List<T>> Group<T>(IEnumerable<T> files, Func<T, long> lengthOf, StorePlan plan, long maxBytes)
     {
         (List<T> group, long bytes) = ([], 0);
         foreach (T file in files)
         {
             bytes += lengthOf(file);
-            bool fits = plan.MakesPack ? bytes <= ExtentBytes(plan.Encoding) : FitsOneQuilt([.. group.Append(file).Select(lengthOf)]);
+            bool fits = bytes <= maxBytes && (plan.MakesPack || FitsOneQuilt([.. group.Append(file).Select(lengthOf)]));
             if (group.Count > 0 && !fits)
             {
                 yield return group;

@@ -3,6 +3,7 @@ using Walrus.Core.Quilts;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Errors;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
@@ -13,8 +14,10 @@ namespace Walrus.S3.Content;
 /// </summary>
 internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, CompactStores compact)
 {
-    // Several attempts may be needed, because other uploads can take the space that was freed for this one.
+    // Several attempts may be needed, because other processes can take the space that was freed for this one.
     private const int MaxAttempts = 8;
+
+    protected StoreBudget Budget => budget;
 
     public Task<Placement[]> StoreAsync(IReadOnlyList<IBlobSource> files, StorePlan plan, CancellationToken cancellationToken) =>
         StoreAsync(network.Combine(files, plan), cancellationToken);
@@ -22,7 +25,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
     /// <summary>Stores lock records in a permanent quilt that <see cref="RecordHistory"/> can find.</summary>
     public Task<Placement[]> StoreRecordsAsync(QuiltInput[] files, long lockedEpoch, CancellationToken cancellationToken)
     {
-        NewBlob quilt = network.BuildQuilt(files, new StorePlan(StorePurpose.Upload) { LockedEpoch = lockedEpoch });
+        NewBlob quilt = network.BuildQuilt(files, new StorePlan(StorePurpose.Lock) { LockedEpoch = lockedEpoch });
         return StoreAsync(quilt with { Attributes = BlobAttributes.Empty.With(RecordHistory.Attribute, "1") }, cancellationToken);
     }
 
@@ -32,42 +35,81 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
         bool isPossible = blob.Plan.Encoding == BucketEncoding.Full || await compact.FindObstacleAsync(cancellationToken) is null;
         if (isPossible && await TryStoreAsync(blob, cancellationToken) is { } placements)
             return placements;
-        if (blob.Plan.Purpose == StorePurpose.Optimization)
+        if (blob.Plan.CanWait)
             throw S3Exception.ServiceUnavailable($"A compact blob could not be stored: {compact.FallbackCause}");
 
         // The full blob reuses the reservation of a failed compact store.
-        return (await TryStoreAsync(blob with { Plan = blob.Plan with { Encoding = BucketEncoding.Full } }, cancellationToken))!;
+        StorePlan fallback = blob.Plan with { Encoding = BucketEncoding.Full, Grows = blob.Plan.Purpose == StorePurpose.Purge };
+        return (await TryStoreAsync(blob with { Plan = fallback }, cancellationToken))!;
+    }
+
+    /// <summary>Frees space until a write fits. Returns what the write still lacks if that is not possible.</summary>
+    public async Task<Shortage?> MakeRoomAsync(Demand demand, CancellationToken cancellationToken)
+    {
+        if (budget.Fits(demand))
+            return null;
+        await budget.WaitForClaimsAsync(cancellationToken);
+        return await ReclaimUntilItFitsAsync(demand, () => ReclaimAsync(cancellationToken), cancellationToken);
+    }
+
+    public async Task RequireRoomAsync(Demand demand, CancellationToken cancellationToken)
+    {
+        if (await MakeRoomAsync(demand, cancellationToken) is { } shortage)
+            throw budget.Refuse(demand, shortage, await AdviseAsync(cancellationToken));
     }
 
     /// <summary>Frees some space now, instead of after the grace period. Returns false if there is nothing left to free.</summary>
     public abstract Task<bool> ReclaimAsync(CancellationToken cancellationToken);
 
     /// <summary>Makes room before the first attempt to store a blob.</summary>
-    protected virtual Task PrepareAsync(long encodedBytes, StorePlan plan, CancellationToken cancellationToken) => Task.CompletedTask;
+    protected virtual Task PrepareAsync(Demand demand, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Explains why deleted objects still take space, or returns null.</summary>
+    protected virtual Task<string?> AdviseAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+
+    protected virtual async Task<Shortage?> ReclaimUntilItFitsAsync(
+        Demand demand, Func<Task<bool>> reclaim, CancellationToken cancellationToken)
+    {
+        for (bool mayFreeMore = true; ; mayFreeMore = await reclaim())
+        {
+            await budget.MeasureAsync();
+            Shortage? shortage = budget.FindShortage(demand);
+
+            // Nodes erase a deleted blob a little later, so deleting cannot help a write that needs the disk space now.
+            if (shortage is null || !mayFreeMore || (shortage.IsOnDisks && !demand.Plan.CanWait))
+                return shortage;
+        }
+    }
 
     private async Task<Placement[]?> TryStoreAsync(NewBlob blob, CancellationToken cancellationToken)
     {
-        long bytes = await budget.AdmitBlobAsync(blob);
-        await PrepareAsync(bytes, blob.Plan, cancellationToken);
+        Demand demand = budget.DemandOfBlob(blob.Source.Length, blob.Plan);
+        await budget.RequireFundsAsync(demand);
+        await PrepareAsync(demand, cancellationToken);
         for (int attempt = 1; ; attempt++)
         {
+            using IDisposable claim = await ClaimAsync(demand, cancellationToken);
             try
             {
                 return await network.TryStoreAsync(blob, isRetry: attempt > 1, cancellationToken);
             }
             catch (LedgerRefusedException full) when (full.Reason == Reason.EStorageExceeded)
             {
-                bool hasRoom = attempt < MaxAttempts && await MakeRoomAsync(bytes, cancellationToken);
-                budget.RefuseUnless(hasRoom, bytes);
+                if (attempt == MaxAttempts)
+                    throw budget.Refuse(demand, new Shortage(demand.Bytes, IsOnDisks: false), advice: null);
             }
         }
     }
 
-    private async Task<bool> MakeRoomAsync(long bytes, CancellationToken cancellationToken)
+    private async ValueTask<IDisposable> ClaimAsync(Demand demand, CancellationToken cancellationToken)
     {
-        bool hasFreed = false;
-        while (!budget.Fits(bytes) && await ReclaimAsync(cancellationToken))
-            hasFreed = true;
-        return hasFreed || budget.Fits(bytes);
+        IDisposable? claim;
+        while ((claim = budget.TryClaim(demand)) is null)
+        {
+            await budget.WaitForClaimsAsync(cancellationToken);
+            await RequireRoomAsync(demand, cancellationToken);
+        }
+
+        return claim;
     }
 }

@@ -3,6 +3,7 @@ using Walrus.Core.Encoding;
 using Walrus.Grains.Time;
 using Walrus.Http;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
 using Walrus.Storage.Spooling;
 
@@ -99,6 +100,14 @@ internal sealed class ContentStore(
             : (await writer.StoreAsync([buffer.Bytes], target.Plan, cancellationToken))[0]);
     }
 
+    /// <summary>Lets other writes take the space of a failed upload at once.</summary>
+    private async Task AbandonAsync(IEnumerable<Task<NewExtent>> stores)
+    {
+        Placement[] blobs = [.. from store in stores where store.IsCompletedSuccessfully select store.Result.Placement];
+        if (blobs is not [])
+            await catalog.AbandonAsync(blobs);
+    }
+
     private void RequireHeld(NewExtent[] extents)
     {
         if (!extents.All(extent => account.Holds(extent.Placement!.Location.Object)))
@@ -116,6 +125,7 @@ internal sealed class ContentStore(
         private readonly List<Task<NewExtent>> _stores = [];
         private ExtentBuffer _buffer = store.CreateBuffer(target, isFirst: true);
         private DateTimeOffset _protected = store.Now;
+        private bool _isFinished;
 
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes)
         {
@@ -150,6 +160,7 @@ internal sealed class ContentStore(
             NewExtent[] earlier = await Task.WhenAll(_stores);
             store.RequireHeld(earlier);
             admission.CountAsStored();
+            _isFinished = true;
             return new NewContent([.. earlier, last], Shared: []);
         }
 
@@ -161,6 +172,8 @@ internal sealed class ContentStore(
             await Task.WhenAll((IEnumerable<Task>)_stores).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             admission.Dispose();
             slot.Dispose();
+            if (!_isFinished)
+                await store.AbandonAsync(_stores);
         }
 
         private Task WaitForTurnAsync() => _stores.Count < ConcurrentStores ? Task.CompletedTask : _stores[^ConcurrentStores];

@@ -1,6 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content.Room;
 
 namespace Walrus.S3.Content;
 
@@ -15,7 +16,7 @@ internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
 
     /// <summary>Computes the <see cref="Margin"/> for a network with the given epoch duration and maximum lifetime.</summary>
     public static uint MarginFor(TimeSpan epochDuration, uint maxEpochs) =>
-        (uint)Math.Min(Math.Max(Math.Ceiling(StoreBudget.Reserve / epochDuration), 2), Math.Max(maxEpochs / 2, 1));
+        (uint)Math.Min(Math.Max(Math.Ceiling(StoreBudget.FundedTime / epochDuration), 2), Math.Max(maxEpochs / 2, 1));
 
     /// <summary>
     /// Returns the first epoch in which a lock with this date has certainly ended, even if the current epoch ends right now.

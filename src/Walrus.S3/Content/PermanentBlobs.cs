@@ -85,7 +85,7 @@ internal sealed class PermanentBlobs(
     {
         VerifiedBlobMetadata metadata = await network.FindMetadataAsync(blob, cancellationToken);
         AbsentBytes absent = new(metadata.UnencodedLength);
-        NewBlob again = new(absent, new StorePlan(StorePurpose.Move) { LockedEpoch = lockedEpoch }) { Existing = metadata };
+        NewBlob again = new(absent, new StorePlan(StorePurpose.Lock) { LockedEpoch = lockedEpoch }) { Existing = metadata };
         try
         {
             return await writer.StoreAsync(again, cancellationToken);

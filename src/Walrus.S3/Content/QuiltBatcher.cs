@@ -1,11 +1,12 @@
 using Microsoft.Extensions.Hosting;
 using Walrus.Core.Encoding;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
 /// <summary>Stores files that arrive together as one quilt or pack. Locked files share a quilt only with each other.</summary>
-internal sealed class QuiltBatcher(BlobWriter writer, BlobSizes sizes, IHostApplicationLifetime lifetime)
+internal sealed class QuiltBatcher(BlobWriter writer, BlobSizes sizes, StoreBudget budget, IHostApplicationLifetime lifetime)
     : Batcher<QuiltBatcher.File, Placement>
 {
     internal sealed record File(long Bucket, IBlobSource Bytes, StorePlan Plan);
@@ -14,8 +15,11 @@ internal sealed class QuiltBatcher(BlobWriter writer, BlobSizes sizes, IHostAppl
         first.Bucket == other.Bucket && first.Plan.Encoding == other.Plan.Encoding
         && first.Plan.LockedEpoch.HasValue == other.Plan.LockedEpoch.HasValue;
 
-    protected override int CountFitting(IEnumerable<File> files) =>
-        sizes.Group(files, static file => file.Bytes.Length, files.First().Plan).First().Count;
+    protected override int CountFitting(IEnumerable<File> files)
+    {
+        StorePlan plan = files.First().Plan;
+        return sizes.Group(files, static file => file.Bytes.Length, plan, budget.PackBytes(plan.Encoding)).First().Count;
+    }
 
     // The fixed cost of a blob is about the same as the cost of three megabytes of content.
     protected override bool IsSmall(IEnumerable<File> files) => files.Sum(static file => file.Bytes.Length) < 4 << 20;

@@ -63,8 +63,9 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
     {
         Epoch now = account.Epoch;
         List<StorageReservation> all = account.ListFirstReservations(TidyLimit);
-        ILookup<bool, StorageReservation> useless = all.ToLookup(
-            piece => piece.End <= now || (all.Count > CrowdedCount && (piece.Start > now || piece.Size < WorthlessBytes)));
+        var joinedSizes = all.GroupBy(static piece => (piece.Start, piece.End)).ToDictionary(static period => period.Key, SizeOf);
+        ILookup<bool, StorageReservation> useless = all.ToLookup(piece => piece.End <= now
+            || (all.Count > CrowdedCount && (piece.Start > now || joinedSizes[(piece.Start, piece.End)] < WorthlessBytes)));
         int removed = 0;
         foreach (StorageReservation[] batch in useless[true].Chunk(TransactionLimits.MaxCommands))
             removed += await TrySubmitAsync([.. batch.Select(static piece => new DestroyReservation(piece.Id))], cancellationToken);

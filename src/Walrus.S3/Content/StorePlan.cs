@@ -2,20 +2,31 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Metadata;
 using Walrus.Core.Quilts;
 using Walrus.Ledger.Blobs;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
+/// <summary>The reason for a store, which decides how much room <see cref="StoreBudget"/> makes it leave.</summary>
 internal enum StorePurpose
 {
-    /// <summary>A client waits for the store. If space is short, small blobs are merged first.</summary>
     Upload,
 
-    /// <summary>Files must leave the database or their blob.</summary>
-    Move,
+    /// <summary>A version that is already locked gets its permanent blobs and its record.</summary>
+    Lock,
 
-    /// <summary>Files are converted or merged. That can wait, so a compact store fails instead of falling back to a full blob.</summary>
-    Optimization,
+    /// <summary>Small files leave the database.</summary>
+    Packing,
+
+    /// <summary>Files must leave their blob, for example because it exposes a deleted public file.</summary>
+    Purge,
+
+    /// <summary>Files leave a blob so that the space of its deleted files is freed.</summary>
+    Rewrite,
+
+    Merge,
+
+    Conversion,
 
     Snapshot,
 }
@@ -35,8 +46,11 @@ internal sealed record StorePlan(StorePurpose Purpose, BucketEncoding Encoding =
     /// <summary>Whether several files are concatenated into a pack. Otherwise they form a quilt, which must be full.</summary>
     public bool MakesPack { get => field || Encoding == BucketEncoding.Compact; init; }
 
-    /// <summary>Whether the files move only because their bucket has this encoding.</summary>
-    public bool IsConversion { get; init; }
+    /// <summary>Whether a move takes more space than it frees, because the files become full or a backup holds their old blob.</summary>
+    public bool Grows { get; init; }
+
+    /// <summary>Whether the store can be postponed. A compact store then fails instead of falling back to a full blob.</summary>
+    public bool CanWait => Purpose is StorePurpose.Rewrite or StorePurpose.Merge or StorePurpose.Conversion;
 
     /// <inheritdoc cref="Placement.Merges"/>
     public int Merges { get; init; }

@@ -9,8 +9,11 @@ using Walrus.S3.Content;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Deletes blobs in bounded batches, and returns their number. It stores nothing, so every writer can use it.</summary>
-internal sealed class BlobDeleter(CatalogDatabase catalog, BlobAccount account, SnapshotReader snapshots)
+/// <summary>
+/// Decides whether a blob may be deleted, and deletes it. A row only proposes its blob, because a restore can leave rows that disagree with
+/// the ledger. The transaction that marks the blob checks what depends on it. Each method returns the number of blobs that it has handled.
+/// </summary>
+internal sealed class BlobDeleter(CatalogDatabase catalog, BlobAccount account, SnapshotIndex snapshots, HoldRecovery holds)
 {
     public const int MaxDeletions = 1000;
 
@@ -21,33 +24,39 @@ internal sealed class BlobDeleter(CatalogDatabase catalog, BlobAccount account, 
     /// <summary>Deletes blobs that have been unreferenced for the grace period and are not referenced by the last snapshot.</summary>
     public async Task<int> DeleteAsync(long bucket, CancellationToken cancellationToken)
     {
+        // After a restore, the rows do not show what the network's last snapshot needs. A new one is due.
+        SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
+        if (state.IsRestored || (state.Head is { } head && !account.Holds(head)))
+            return 0;
+
         int deleted = 0;
         for (int batch = BlobsPerBatch; batch == BlobsPerBatch && deleted < MaxDeletions; deleted += batch)
-            batch = await DeleteAsync(FindAsync, BlobNetwork.GracePeriod, cancellationToken);
+            batch = await DeleteAsync(db => db.FindDeadBlobsAsync(bucket, BlobNetwork.GracePeriod, BlobsPerBatch), cancellationToken);
         return deleted;
-
-        Task<List<long>> FindAsync(SqlSession db) => db.FindDeadBlobsAsync(bucket, BlobNetwork.GracePeriod, BlobsPerBatch);
     }
 
-    /// <summary>Deletes the blobs of deleted objects without a grace period, because their space is needed now.</summary>
-    public Task<int> DeleteReleasedAsync(bool evenInSnapshot, CancellationToken cancellationToken) =>
-        DeleteAsync(db => db.FindReleasedBlobsAsync(evenInSnapshot, BlobsPerBatch), TimeSpan.Zero, cancellationToken);
+    /// <summary>Deletes such blobs without a grace period, because their space is needed now.</summary>
+    public Task<int> DeleteReleasedAsync(CancellationToken cancellationToken) =>
+        DeleteAsync(static db => db.FindReleasedBlobsAsync(BlobNetwork.GracePeriod, BlobsPerBatch), cancellationToken);
 
-    /// <summary>Deletes released blobs even if the last snapshot names them, unless their files were converted or merged.</summary>
-    public Task<int> DeleteUnmovedAsync(CancellationToken cancellationToken) => catalog.IsUpgraded
-        ? DeleteAsync(static db => db.FindEmptiedBlobsAsync(haveMoved: false, BlobsPerBatch), TimeSpan.Zero, cancellationToken)
-        : DeleteReleasedAsync(evenInSnapshot: true, cancellationToken);
+    /// <summary>
+    /// Deletes the blobs of objects that users have deleted, even if the last snapshot names them. This is the last resort for a snapshot
+    /// that does not fit. The older schema cannot tell those blobs from the sources of moves.
+    /// </summary>
+    public async Task<int> GiveUpDeletedObjectsAsync(CancellationToken cancellationToken) =>
+        catalog.IsUpgraded ? await DeleteAsync(static db => db.FindBlobsOfDeletedFilesAsync(BlobsPerBatch), cancellationToken) : 0;
 
     /// <summary>Deletes a batch of blobs. The account keeps their reservations for later uploads.</summary>
-    private async Task<int> DeleteAsync(Func<SqlSession, Task<List<long>>> find, TimeSpan grace, CancellationToken cancellationToken)
+    private async Task<int> DeleteAsync(Func<SqlSession, Task<List<long>>> find, CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await _deleting.AcquireAsync(1, cancellationToken);
         if (await catalog.QueryAsync(find) is [])
             return 0;
+        await holds.RecoverAsync(cancellationToken);
+        await account.CatchUpAsync(cancellationToken);
+        SnapshotLink? newest = await snapshots.FindNewestAsync(cancellationToken);
+        (ObjectId[] dead, int kept) = await catalog.WriteAsync(async db => await MarkAsync(db, await find(db), newest), cancellationToken);
 
-        await snapshots.RecoverHoldsAsync(cancellationToken);
-        List<ObjectId> dead = await catalog.WriteAsync(
-            async db => await db.MarkDeletingAsync(await find(db), untouchedSince: db.Now - grace), cancellationToken);
         await account.CatchUpAsync(cancellationToken);
         await account.SubmitAsync([.. dead.Select(account.Find).OfType<BlobObject>().Select(Remove)], cancellationToken);
         await catalog.WriteAsync(
@@ -57,8 +66,29 @@ internal sealed class BlobDeleter(CatalogDatabase catalog, BlobAccount account, 
                     await db.MarkGoneAsync(id);
             },
             cancellationToken);
-        return dead.Count;
+        return dead.Length + kept;
 
+        // The ledger keeps a permanent blob until its end even if the object is burned, so this cannot break a lock.
         Command Remove(BlobObject blob) => blob.Deletable && blob.End > account.Epoch ? new DeleteBlob(blob.Id) : new BurnBlob(blob.Id);
+    }
+
+    private async Task<(ObjectId[] Dead, int Kept)> MarkAsync(SqlSession db, List<long> candidates, SnapshotLink? newest)
+    {
+        ObjectId?[] heads = [newest?.Blob.Id, (await SnapshotState.ReadAsync(db)).Head];
+        HashSet<ObjectId> snapshot = [.. heads.Distinct().SelectMany(snapshots.ChainOf).Select(static link => link.Blob.Id)];
+        ILookup<bool, BlobUses> needed = (await db.FindUsesAsync(candidates)).ToLookup(blob => IsNeeded(blob, snapshot));
+        db.KeepNeeded([.. needed[true].Select(static blob => blob.Id)]);
+        db.MarkDeleting([.. needed[false].Select(static blob => blob.Id)]);
+        return ([.. needed[false].Select(static blob => blob.Object)], needed[true].Count());
+    }
+
+    private bool IsNeeded(BlobUses blob, HashSet<ObjectId> snapshot)
+    {
+        if (blob.HasFiles || blob.IsHeld || snapshot.Contains(blob.Object))
+            return true;
+
+        // Nodes keep bytes by blob id. A restored ledger may have only this object for bytes that the catalog knows under another one.
+        bool isKeptByAnother = blob.Keeper is { } keeper && account.Holds(keeper);
+        return blob.IsNeededByBlobId && account.Holds(blob.Object) && !isKeptByAnother;
     }
 }

@@ -28,10 +28,10 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 /// <remarks>The grain activates on the caller's silo, because only processes with the role s3 have the database and the key.</remarks>
 [PreferLocalPlacement]
 internal sealed class BucketGrain(
-    BlobMaintenance blobs, ObjectMaintenance objects, VersionLocker locks, Reconciler reconciler, CatalogSnapshots snapshots,
+    FilePacker packer, ObjectMaintenance objects, VersionLocker locks, Reconciler reconciler, CatalogSnapshots snapshots,
     BackupHolds holds, DiskRelief relief, S3Health health, S3Metrics metrics, LedgerReplica replica, NetworkClock clock,
     SharingCheck sharing, BucketConverter converter, BlobMerger merger, BlobDeleter deleter, Traffic traffic,
-    IHostApplicationLifetime lifetime) : Grain, IBucketGrain
+    BlobRewriter rewriter, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
 {
     // Retries are delayed because an upload that fails to reach a quorum still pays for its registration. The delay doubles up to three
     // times.
@@ -53,14 +53,18 @@ internal sealed class BucketGrain(
             done += await RunAsync("hold", () => holds.EndDueAsync(stopping), TimeSpan.Zero);
             done += await RunAsync("relieve", () => relief.RelieveAsync(stopping), RetryPause);
             done += await RunAsync("share", () => _pacer.RunAsync(() => sharing.StepAsync(stopping)), TimeSpan.Zero);
-            done += await RunAsync("snapshot", async () => await snapshots.TakeIfDueAsync(stopping) ? 1 : 0, RetryPause);
+            done += await RunAsync("rewrite", () => _pacer.RunAsync(() => rewriter.RewriteIfShortAsync(stopping)), RetryPause);
+            done += await RunAsync("pack", () => packer.PackBeforeSnapshotAsync(stopping), RetryPause) is > 0 and var packed
+                ? packed
+                : await RunAsync("snapshot", async () => await snapshots.TakeIfDueAsync(stopping) ? 1 : 0, RetryPause);
             return done + await RunAsync("sweep", () => reconciler.SweepAsync(stopping), TimeSpan.Zero) > 0;
         }
 
         done += await RunAsync("lock", () => locks.SecureDueAsync(bucket, stopping), RetryPause);
         done += await RunAsync("walk", () => objects.WalkAsync(bucket, stopping), RetryPause);
-        done += await RunAsync("pack", () => blobs.PackAsync(bucket, stopping), RetryPause);
-        done += await RunAsync("rewrite", () => blobs.RewriteAsync(bucket, stopping), RetryPause);
+        done += await RunAsync("pack", () => packer.PackAsync(bucket, stopping), RetryPause);
+        done += await RunAsync("purge", () => rewriter.PurgeAsync(bucket, stopping), RetryPause);
+        done += await RunAsync("rewrite", () => rewriter.RewriteAsync(bucket, stopping), RetryPause);
         done += await RunAsync("convert", () => _pacer.RunAsync(() => converter.ConvertAsync(bucket, stopping)), RetryPause);
         done += await RunAsync("merge", () => _pacer.RunAsync(() => merger.MergeAsync(bucket, stopping)), RetryPause);
         return done + await RunAsync("delete", () => deleter.DeleteAsync(bucket, stopping), TimeSpan.Zero) > 0;

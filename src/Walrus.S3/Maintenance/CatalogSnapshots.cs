@@ -9,6 +9,7 @@ using Walrus.Grains.Time;
 using Walrus.Http;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
 using Walrus.Storage.Spooling;
 
@@ -21,7 +22,7 @@ namespace Walrus.S3.Maintenance;
 internal sealed class CatalogSnapshots(
     S3Setup setup, CatalogDatabase catalog, SnapshotIndex index, SnapshotReader reader, BlobAccount account, BlobDeleter deleter,
     BlobSizes sizes, SpoolSpace space, NetworkClock clock, HealthRegistry health, BlobNetwork network, StoreBudget budget,
-    CompactStores compact) : BlobWriter(network, budget, compact)
+    CompactStores compact, HoldRecovery holds, SpareSpace spare) : BlobWriter(network, budget, compact)
 {
     /// <summary>
     /// How long superseded snapshots are kept. A ledger that is restored from a backup knows only the snapshots from that time.
@@ -47,6 +48,14 @@ internal sealed class CatalogSnapshots(
     private Task? _claim;
     private volatile Approval? _approval;
     private long _restoredRows;
+    private Misfit? _misfit;
+    private ObjectId? _shrunkHead;
+
+    /// <summary>The forms that a snapshot may take, from the one that needs the most room to the one that needs the least.</summary>
+    private enum Scope { Full, Any, Incremental, OnlyNewChanges }
+
+    /// <summary>A snapshot that did not fit. It is not written again until there is room for it, or the catalog changes.</summary>
+    private sealed record Misfit(ObjectId? Head, long LastChange, Demand Demand);
 
     private sealed record Approval(long Failures, ObjectId? Newest);
 
@@ -87,6 +96,22 @@ internal sealed class CatalogSnapshots(
         state =>
             IsMissing(state) || (state.HasChanges && (state.Taken is not { } taken || (clock.GetUtcNow() - taken).Duration() >= Period)),
         cancellationToken);
+
+    /// <summary>
+    /// Replaces the chain with a full snapshot if that frees space, and returns whether it did. A chain still has the rows and the waiting
+    /// files that have been deleted or packed since.
+    /// </summary>
+    public async Task<bool> ShrinkAsync(CancellationToken cancellationToken)
+    {
+        if (!await TakeIfAsync(IsOversized, Scope.Full, cancellationToken))
+            return false;
+        _shrunkHead = (await catalog.QueryAsync(SnapshotState.ReadAsync)).Head;
+        return true;
+
+        bool IsOversized(SnapshotState state) => (state.Head != _shrunkHead || state.HasChanges) && Budget.Fits(Budget.FullSnapshot)
+            && index.ChainOf(state.Head).Sum(static link => (long)link.Blob.Storage.Size)
+            > Budget.FullSnapshot.Bytes * 5 / 4 + sizes.SnapshotRoom;
+    }
 
     /// <summary>
     /// Keeps the blobs of the snapshots that were the newest within this time, as far as their share of the space allows, and releases the
@@ -130,18 +155,19 @@ internal sealed class CatalogSnapshots(
         await RequireCurrentAsync(cancellationToken);
 
         // Blobs are normally deleted only after a snapshot, so a snapshot that waited for space would wait forever.
-        return await DeleteUnneededAsync(cancellationToken) || await deleter.DeleteUnmovedAsync(cancellationToken) > 0;
+        return await DeleteUnneededAsync(cancellationToken) || await deleter.GiveUpDeletedObjectsAsync(cancellationToken) > 0;
     }
 
     /// <summary>Deletes some blobs that neither an object nor the last snapshot needs. Returns false if there are none.</summary>
     public async Task<bool> DeleteUnneededAsync(CancellationToken cancellationToken)
     {
-        if (await deleter.DeleteReleasedAsync(evenInSnapshot: false, cancellationToken) > 0)
+        // Only the first page of reservations counts as room, so they are joined too.
+        if (await deleter.DeleteReleasedAsync(cancellationToken) > 0 || await spare.TidyAsync(cancellationToken) > 0)
             return true;
 
         // Objects take precedence over superseded snapshots.
         await KeepAsync(retention: TimeSpan.Zero, cancellationToken);
-        return await deleter.DeleteReleasedAsync(evenInSnapshot: false, cancellationToken) > 0;
+        return await deleter.DeleteReleasedAsync(cancellationToken) > 0;
     }
 
     /// <summary>Returns the newest snapshot if it is newer than the database, and otherwise null.</summary>
@@ -261,21 +287,36 @@ internal sealed class CatalogSnapshots(
         }
     }
 
-    private async Task<bool> TakeIfAsync(Func<SnapshotState, bool> isWanted, CancellationToken cancellationToken)
+    private Task<bool> TakeIfAsync(Func<SnapshotState, bool> isWanted, CancellationToken cancellationToken) =>
+        TakeIfAsync(isWanted, Scope.Any, cancellationToken);
+
+    private async Task<bool> TakeIfAsync(Func<SnapshotState, bool> isWanted, Scope scope, CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
         if (!isWanted(await catalog.QueryAsync(SnapshotState.ReadAsync)))
             return false;
 
         SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
-        await CheckAsync(newest);
-        await reader.RecoverHoldsAsync(cancellationToken);
+        SnapshotState state = await CheckAsync(newest);
+        await holds.RecoverAsync(cancellationToken);
+        await Budget.MeasureAsync();
+        if (_misfit is { } misfit && (misfit.Head, misfit.LastChange) == (state.Head, state.LastChange))
+            await RequireRoomAsync(misfit.Demand, cancellationToken);
+
+        string newToken = RandomNumberGenerator.GetHexString(16);
         (long number, string token) = await catalog.WriteAsync(
-            db => SnapshotState.StartAttemptAsync(db, newest?.Label.Number ?? 0, RandomNumberGenerator.GetHexString(16)),
-            cancellationToken);
+            db => SnapshotState.StartAttemptAsync(db, newest?.Label.Number ?? 0, newToken), cancellationToken);
         await using FileStream file = reader.CreateTemporaryFile();
-        ObjectId? merged = await CopyIncrementsAsync(file, cancellationToken);
-        (SnapshotState saved, SnapshotLabel label) = await catalog.ReadAsync(db => WriteRowsAsync(db, file, merged, cancellationToken));
+        (SnapshotState saved, SnapshotLabel label) = await WriteWhatFitsAsync(file, scope, cancellationToken);
+        Demand demand = DemandOf(file);
+        if (await MakeRoomAsync(demand, cancellationToken) is { } shortage)
+        {
+            _misfit = scope == Scope.Full ? null : new Misfit(saved.Head, saved.LastChange, demand);
+            await catalog.WriteAsync(db => SnapshotState.CancelAttempt(db, number, newToken), cancellationToken);
+            throw Budget.Refuse(demand, shortage, advice: null);
+        }
+
+        await Budget.RequireFundsAsync(demand);
         SnapshotLink head = await UploadAsync(file, label with { Number = number, Token = token }, cancellationToken);
 
         await catalog.WriteAsync(db => SnapshotState.Record(db, number, head.Blob.Id, label.Taken), cancellationToken);
@@ -284,14 +325,42 @@ internal sealed class CatalogSnapshots(
         return true;
     }
 
+    private Demand DemandOf(FileStream file)
+    {
+        long tags = (file.Length / FrameCipher.FrameBytes + 1) * (FrameCipher.SealedFrameBytes - FrameCipher.FrameBytes);
+        return Budget.DemandOfFiles(file.Length + tags, new StorePlan(StorePurpose.Snapshot));
+    }
+
+    /// <summary>Writes the snapshot that is due. If that does not fit, it writes the smallest possible one instead.</summary>
+    private async Task<(SnapshotState, SnapshotLabel)> WriteWhatFitsAsync(FileStream file, Scope scope, CancellationToken cancellationToken)
+    {
+        (SnapshotState State, SnapshotLabel) written =
+            await WriteAsync(scope == Scope.Any && !Budget.Fits(Budget.FullSnapshot) ? Scope.Incremental : scope);
+        do
+        {
+            if (Budget.Fits(DemandOf(file)))
+                return written;
+        }
+        while (await DeleteUnneededAsync(cancellationToken));
+
+        bool canBeSmaller = scope != Scope.Full && FindChainToExtend(written.State, Scope.OnlyNewChanges) is not [];
+        return canBeSmaller ? await WriteAsync(Scope.OnlyNewChanges) : written;
+
+        async Task<(SnapshotState, SnapshotLabel)> WriteAsync(Scope form)
+        {
+            ObjectId? merged = form == Scope.OnlyNewChanges ? null : await CopyIncrementsAsync(file, form, cancellationToken);
+            return await catalog.ReadAsync(db => WriteRowsAsync(db, file, form, merged, cancellationToken));
+        }
+    }
+
     /// <summary>
     /// Copies the increments into the next snapshot if they are small or many, so that it replaces them in the chain. Returns the head up
     /// to which they were copied, or null.
     /// </summary>
-    private async Task<ObjectId?> CopyIncrementsAsync(FileStream file, CancellationToken cancellationToken)
+    private async Task<ObjectId?> CopyIncrementsAsync(FileStream file, Scope scope, CancellationToken cancellationToken)
     {
         SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
-        List<SnapshotLink> chain = FindChainToExtend(state);
+        List<SnapshotLink> chain = FindChainToExtend(state, scope);
         List<SnapshotLink> increments = chain[(FindBase(chain) + 1)..];
         bool areMostlyMetadata =
             increments.Sum(static link => link.Label.Length) < increments.Count * sizes.MetadataCost(BucketEncoding.Full);
@@ -311,19 +380,22 @@ internal sealed class CatalogSnapshots(
 
     private static int FindBase(List<SnapshotLink> chain) => chain.FindLastIndex(static link => link.Label.Increments == 0);
 
-    /// <summary>Returns the chain to extend. It is empty unless the last snapshot is intact and has budget left for the changes.</summary>
-    private List<SnapshotLink> FindChainToExtend(SnapshotState state) =>
-        index.Find(state.Head)?.Label.Budget > state.Changes && !LacksHolds(state) ? index.ChainOf(state.Head) : [];
+    /// <summary>Returns the chain to extend. It is empty if the snapshot must be full.</summary>
+    private List<SnapshotLink> FindChainToExtend(SnapshotState state, Scope scope)
+    {
+        bool isFullDue = scope == Scope.Full || (scope == Scope.Any && index.Find(state.Head)?.Label.Budget <= state.Changes);
+        return isFullDue || LacksHolds(state) ? [] : index.ChainOf(state.Head);
+    }
 
     /// <summary>Writes an incremental snapshot if possible, or a full snapshot otherwise. Returns the saved state.</summary>
     private async Task<(SnapshotState, SnapshotLabel)> WriteRowsAsync(
-        SqlSession db, FileStream file, ObjectId? merged, CancellationToken cancellationToken)
+        SqlSession db, FileStream file, Scope scope, ObjectId? merged, CancellationToken cancellationToken)
     {
         db.AllowLongStatements();
         SnapshotState state = await SnapshotState.ReadAsync(db);
-        List<SnapshotLink> chain = FindChainToExtend(state);
+        List<SnapshotLink> chain = FindChainToExtend(state, scope);
         bool merges = chain is [_, ..] && merged == state.Head;
-        bool onlyChanges = merges || (chain is [_, ..] && chain[^1].Label.Increments < MaxIncrements);
+        bool onlyChanges = merges || (chain is [_, ..] && (scope != Scope.Any || chain[^1].Label.Increments < MaxIncrements));
         if (!merges)
             file.SetLength(0);
 
@@ -332,7 +404,10 @@ internal sealed class CatalogSnapshots(
             Number: 0, db.Now, Increments: 0, Budget: rows / 2, Previous: null, SealedKey: null, Length: 0, IsLast: false,
             LastHold: state.LastHold);
         if (!onlyChanges)
+        {
+            Budget.RecordFullSnapshot(file.Length);
             return (state, label);
+        }
 
         SnapshotLink previous = merges ? chain[FindBase(chain)] : chain[^1];
         bool isNewBase = merges && file.Length >= sizes.ExtentBytes(BucketEncoding.Full);
@@ -348,27 +423,45 @@ internal sealed class CatalogSnapshots(
     private async Task<SnapshotLink> UploadAsync(FileStream file, SnapshotLabel label, CancellationToken cancellationToken)
     {
         file.Position = 0;
-        byte[] frame = new byte[FrameCipher.FrameBytes];
-        while (true)
+        List<Placement> parts = [];
+        try
         {
-            await using ExtentBuffer buffer = new(space, setup.Key);
-            while (buffer.Length < sizes.ExtentBytes(BucketEncoding.Full) && file.Position < file.Length)
+            while (true)
             {
-                int count = await file.ReadAtLeastAsync(frame, frame.Length, throwOnEndOfStream: false, cancellationToken);
-                await buffer.WriteAsync(frame.AsMemory(0, count));
+                (Placement part, label) = await StorePartAsync(file, label, cancellationToken);
+                parts.Add(part);
+
+                // Another database may have taken a snapshot during the upload.
+                await account.CatchUpAsync(cancellationToken);
+                await RequireCurrentAsync(cancellationToken);
+                if (label.IsLast)
+                    break;
+                await index.AddAsync(part.Location.Object, label, cancellationToken);
+                label = label with { Previous = BcsFormat.ToBytes(part.Location.Object) };
             }
-
-            Extent extent = await buffer.CloseAsync();
-            label = label with { SealedKey = extent.SealedKey, Length = buffer.Length, IsLast = file.Position == file.Length };
-            ObjectId blob = (await StoreAsync([buffer.Bytes], new StorePlan(StorePurpose.Snapshot), cancellationToken))[0].Location.Object;
-
-            // Another database may have taken a snapshot during the upload.
-            await account.CatchUpAsync(cancellationToken);
-            await RequireCurrentAsync(cancellationToken);
-            SnapshotLink link = await index.AddAsync(blob, label, cancellationToken);
-            if (label.IsLast)
-                return link;
-            label = label with { Previous = BcsFormat.ToBytes(blob) };
         }
+        catch when (parts is not [])
+        {
+            await catalog.AbandonAsync(parts);
+            throw;
+        }
+
+        // If this fails, the label may still reach the ledger, so the parts must stay.
+        return await index.AddAsync(parts[^1].Location.Object, label, cancellationToken);
+    }
+
+    private async Task<(Placement, SnapshotLabel)> StorePartAsync(FileStream file, SnapshotLabel label, CancellationToken cancellationToken)
+    {
+        byte[] frame = new byte[FrameCipher.FrameBytes];
+        await using ExtentBuffer buffer = new(space, setup.Key);
+        while (buffer.Length < sizes.ExtentBytes(BucketEncoding.Full) && file.Position < file.Length)
+        {
+            int count = await file.ReadAtLeastAsync(frame, frame.Length, throwOnEndOfStream: false, cancellationToken);
+            await buffer.WriteAsync(frame.AsMemory(0, count));
+        }
+
+        Extent extent = await buffer.CloseAsync();
+        Placement[] stored = await StoreAsync([buffer.Bytes], new StorePlan(StorePurpose.Snapshot), cancellationToken);
+        return (stored[0], label with { SealedKey = extent.SealedKey, Length = buffer.Length, IsLast = file.Position == file.Length });
     }
 }

@@ -6,6 +6,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Committees;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content.Room;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Spooling;
 
@@ -29,7 +30,7 @@ internal interface ISliverDisks
 /// </remarks>
 internal sealed class DiskRelief(
     CatalogDatabase catalog, CatalogSnapshots snapshots, BlobDeleter deleter, SpoolSpace spool, CommitteeProbe probe,
-    LedgerReplica replica, HealthRegistry health, NetworkClock clock, ISliverDisks? sliverDisks = null)
+    LedgerReplica replica, HealthRegistry health, NetworkClock clock, StoreBudget budget, ISliverDisks? sliverDisks = null)
 {
     private static readonly Problem Full = new("s3_disks_full");
 
@@ -47,13 +48,13 @@ internal sealed class DiskRelief(
     {
         if (clock.GetUtcNow() < _nextAttempt || !(_owesSnapshot || MayLackSpace()))
             return 0;
-        bool hasDeleted = await catalog.QueryAsync(static db => db.FindReleasedBlobsAsync(evenInSnapshot: true, limit: 1)) is [_];
+        bool hasDeleted = await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync);
         if (!hasDeleted && !_owesSnapshot)
             return 0;
 
         _nextAttempt = clock.GetUtcNow() + Pause;
         bool areNodesBlocked = await AreNodesBlockedAsync(cancellationToken);
-        bool needsRoom = hasDeleted && (areNodesBlocked || IsSharedSpoolFull());
+        bool needsRoom = hasDeleted && (areNodesBlocked || budget.AreDisksFull || IsSharedSpoolFull());
         bool canCatchUp = _owesSnapshot && !areNodesBlocked && !spool.IsDiskFull && clock.GetUtcNow() >= _nextCatchUp;
         if (!needsRoom && !canCatchUp)
             return 0;
@@ -77,7 +78,7 @@ internal sealed class DiskRelief(
     private static bool IsForLackOfSpace(Exception failure)
     {
         if (failure is not InsufficientConfirmationsException upload)
-            return failure is SpoolFullException { IsDiskFull: true } || DiskFull.Is(failure);
+            return failure is SpoolFullException { IsDiskFull: true } or S3Exception { IsOutOfRoom: true } || DiskFull.Is(failure);
 
         // Freeing space helps only if the full nodes would then complete a quorum. A node that has not finished may be broken, so it counts
         // only if the full nodes alone prevent a quorum.
@@ -103,8 +104,8 @@ internal sealed class DiskRelief(
     /// </summary>
     private bool IsSharedSpoolFull() => spool.IsDiskFull && sliverDisks?.ShareSpaceWith(spool.Folder) == true;
 
-    private bool MayLackSpace() =>
-        IsSharedSpoolFull() || health.FindReason(NodeHandicaps.Disk) is not null || health.FindReason("nodes_impaired") is not null;
+    private bool MayLackSpace() => budget.AreDisksFull || IsSharedSpoolFull()
+        || health.FindReason(NodeHandicaps.Disk) is not null || health.FindReason("nodes_impaired") is not null;
 
     /// <summary>Whether too few nodes accept uploads, and at least one of them because of its disk.</summary>
     private async Task<bool> AreNodesBlockedAsync(CancellationToken cancellationToken)
@@ -132,16 +133,14 @@ internal sealed class DiskRelief(
     }
 
     /// <summary>
-    /// Deletes superseded snapshots and other blobs that the last snapshot does not reference. Referenced blobs are deleted last, one batch
-    /// per attempt, because after a rewrite a restore needs them for objects that still exist.
+    /// Deletes superseded snapshots and other blobs that the last snapshot does not reference. The blobs of deleted objects that it
+    /// does reference come last, one batch per attempt.
     /// </summary>
     private async Task<int> MakeRoomForSnapshotAsync(CancellationToken cancellationToken)
     {
         await snapshots.KeepAsync(retention: TimeSpan.Zero, cancellationToken);
         int deleted = await DeleteUnnamedAsync(cancellationToken);
-        if (deleted == 0)
-            deleted = await deleter.DeleteUnmovedAsync(cancellationToken);
-        return deleted > 0 ? deleted : await deleter.DeleteReleasedAsync(evenInSnapshot: true, cancellationToken);
+        return deleted > 0 ? deleted : await deleter.GiveUpDeletedObjectsAsync(cancellationToken);
     }
 
     /// <summary>Deletes the released blobs that the last snapshot does not reference.</summary>
@@ -150,7 +149,7 @@ internal sealed class DiskRelief(
         int deleted = 0;
         long started = clock.Underlying.GetTimestamp();
         while (clock.Underlying.GetElapsedTime(started) < Pause
-            && await deleter.DeleteReleasedAsync(evenInSnapshot: false, cancellationToken) is > 0 and var batch)
+            && await deleter.DeleteReleasedAsync(cancellationToken) is > 0 and var batch)
         {
             deleted += batch;
         }

@@ -69,8 +69,7 @@ internal sealed class RecordWriter(
             {
                 foreach ((ObjectId blob, long epoch) in lockedEpochs)
                     db.RaiseLockedEpoch(blob, epoch, account.Find(blob)?.End ?? default);
-                foreach ((Extent file, Placement placement) in smallFiles.Zip(placements))
-                    await db.MoveExtentAsync(batch[0].Bucket, file, placement);
+                await db.MoveExtentsAsync(batch[0].Bucket, [.. smallFiles.Zip(placements)]);
                 return await AttachAsync(db, batch, stored);
             },
             lifetime.ApplicationStopped);

@@ -5,19 +5,21 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
+using Walrus.S3.Maintenance.Moving;
 
 namespace Walrus.S3.Maintenance;
 
 /// <summary>Measures the state of the buckets for metrics and for <c>/health</c>.</summary>
 internal sealed partial class S3Health(
     CatalogDatabase catalog, StoreBudget budget, BlobAccount account, S3Metrics metrics, NetworkClock clock,
-    HealthRegistry registry, S3Outlook outlook, AccountRefill refill, ILogger<S3Health> logger)
+    HealthRegistry registry, S3Outlook outlook, AccountRefill refill, BlobRewriter rewriter, ILogger<S3Health> logger)
 {
     private static readonly Problem Lost = new("s3_objects_lost"), LowFunds = new("s3_funds_low"), Full = new("s3_network_full");
     private static readonly Problem Failing = new("s3_maintenance_failing");
 
     // The warning starts two weeks before uploads are rejected.
-    private static readonly TimeSpan FundsWarning = 2 * StoreBudget.Reserve;
+    private static readonly TimeSpan FundsWarning = 2 * StoreBudget.FundedTime;
 
     private readonly ConcurrentDictionary<(string Task, long Bucket), string> _failures = [];
 
@@ -59,14 +61,20 @@ internal sealed partial class S3Health(
         registry.Report(Lost, usage.LostBlobs == 0 ? null
             : $"The ledger lacks {usage.LostBlobs} of the blobs that S3 objects need. 'walrus s3 verify' lists their keys.");
         registry.Report(LowFunds, !lacksFunds ? null
-            : $"The S3 account cannot keep its objects for {FundsWarning.Days} more days, and stores stop at {StoreBudget.Reserve.Days}. "
-            + $"{refill.Obstacle} Fund it: {account.FundingCommand}".TrimStart());
-        registry.Report(Full, !await IsOutOfSpaceAsync() ? null
-            : $"The network had no free space for an S3 store. Deleting objects makes room. {account.CapacityRemedy}");
+            : $"The S3 account cannot keep its objects for {FundsWarning.Days} more days, and stores stop at "
+            + $"{StoreBudget.FundedTime.Days}. {refill.Obstacle} Fund it: {account.FundingCommand}".TrimStart());
+        registry.Report(Full, isInUse ? await DescribeFullNetworkAsync() : null);
     }
 
-    private async Task<bool> IsOutOfSpaceAsync() =>
-        budget.LacksSpace && await catalog.QueryAsync(static db => db.FindReleasedBlobsAsync(evenInSnapshot: true, limit: 1)) is [];
+    private async Task<string?> DescribeFullNetworkAsync()
+    {
+        Shortage? shortage = budget.Refusal ?? budget.MissingReserve;
+
+        // An upload can take the space of released blobs at once.
+        if (shortage is null || await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync))
+            return null;
+        return budget.Explain(shortage, await rewriter.ExplainWasteAsync(CancellationToken.None));
+    }
 
     private void ReportFailures() => registry.Report(
         Failing, _failures.Select(static failure => $"The S3 task '{failure.Key.Task}' failed and will be retried: {failure.Value}")

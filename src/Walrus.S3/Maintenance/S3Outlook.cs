@@ -3,6 +3,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 
 namespace Walrus.S3.Maintenance;
 
@@ -27,7 +28,7 @@ internal sealed class S3Outlook(BlobAccount account, AccountRefill refill) : IOu
             RunsOut = refill.RunsOut(balance + account.SponsorBalance, perDay),
             Left = isRefilled ? null : balance,
             Account = account.Address,
-            Consequence = $"Stores stop {StoreBudget.Reserve.Days} days earlier, and objects are no longer renewed.",
+            Consequence = $"Stores stop {StoreBudget.FundedTime.Days} days earlier, and objects are no longer renewed.",
             Remedy = "Send WAL to the account.",
             Command = account.FundingCommand,
             LosesData = true,

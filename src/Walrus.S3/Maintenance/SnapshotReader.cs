@@ -1,8 +1,5 @@
-using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
 using Walrus.Client.Reading;
-using Walrus.Grains.Time;
-using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
 using Walrus.Storage.Spooling;
@@ -10,46 +7,8 @@ using Walrus.Storage.Spooling;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>Downloads snapshots from the network.</summary>
-internal sealed partial class SnapshotReader(
-    CatalogDatabase catalog, SnapshotIndex index, ContentReader reader, SpoolSpace space, NetworkClock clock,
-    ILogger<CatalogSnapshots> logger)
+internal sealed class SnapshotReader(SnapshotIndex index, ContentReader reader, SpoolSpace space)
 {
-    /// <summary>
-    /// Recovers holds from snapshots. A catalog from a backup lacks the holds of later backups, and if the database was lost, only
-    /// snapshots have them. Call this before a blob is deleted or a snapshot is superseded.
-    /// </summary>
-    public async Task RecoverHoldsAsync(CancellationToken cancellationToken)
-    {
-        if (!(await catalog.QueryAsync(SnapshotState.ReadAsync)).IsRestored)
-            return;
-
-        List<SnapshotLink> heads = await index.ListHeadsAsync(cancellationToken);
-        SnapshotLink? newest = heads.FindLast(head => head.Label.LastHold > 0 && index.ChainOf(head.Blob.Id).Count > 0);
-        List<HoldState> known = await catalog.QueryAsync(HoldTable.ListHoldStatesAsync);
-        if (newest is null || known.Exists(hold => hold.Number == newest.Label.LastHold))
-            return;
-
-        await using FileStream file = CreateTemporaryFile();
-        if (!await TryAppendAsync(index.ChainOf(newest.Blob.Id), file, cancellationToken))
-        {
-            // A permanently lost snapshot must not prevent all later snapshots.
-            if (clock.GetUtcNow() - newest.Label.Taken < CatalogSnapshots.Retention)
-                throw S3Exception.ServiceUnavailable("A snapshot has the holds of later backups, but the nodes cannot deliver it.");
-            LogHoldsLost(newest.Label.Taken);
-            return;
-        }
-
-        file.Position = 0;
-        await catalog.WriteAsync(
-            async db =>
-            {
-                db.AllowLongStatements();
-                await db.MergeHoldsAsync(file);
-                db.ApplyHolds();
-            },
-            CancellationToken.None);
-    }
-
     public async Task<SnapshotLink> DownloadAsync(SnapshotLink head, FileStream file, CancellationToken cancellationToken)
     {
         if (index.ChainOf(head.Blob.Id) is not { Count: > 0 } chain)
@@ -97,7 +56,4 @@ internal sealed partial class SnapshotReader(
     }
 
     public FileStream CreateTemporaryFile() => TemporaryFile.Create(Directory.CreateDirectory(space.Folder).FullName, bufferSize: 4096);
-
-    [LoggerMessage(1, LogLevel.Warning, "The snapshot of {Taken:u} cannot be read, so backups after the restored one lose their holds.")]
-    private partial void LogHoldsLost(DateTimeOffset taken);
 }

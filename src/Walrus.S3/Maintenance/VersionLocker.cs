@@ -152,7 +152,7 @@ internal sealed class VersionLocker(
             async (extent, stop) =>
             {
                 Placement blob = await permanent.AdoptAsync(extent.Location!.Blob, lockedEpoch, stop);
-                await catalog.WriteAsync(db => db.MoveExtentAsync(bucket, extent, blob.At(extent.Location.Columns)), stop);
+                await catalog.WriteAsync(db => db.MoveExtentsAsync(bucket, [(extent, blob.At(extent.Location.Columns))]), stop);
             });
 
     private async Task<bool> RecordAsync(Bucket bucket, Work work, Extent? smallFile, CancellationToken cancellationToken)

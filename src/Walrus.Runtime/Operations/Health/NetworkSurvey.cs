@@ -22,7 +22,7 @@ internal sealed record SurveyResult(NetworkStatusBody Status, Margin Margin);
 /// </summary>
 internal sealed class NetworkSurvey(
     LedgerReplica replica, ILedgerJournal journal, CommitteeProbe probe, ProcessReporter self, ISiloStatusOracle silos,
-    IGrainFactory grains, NetworkClock clock, ConsensusMonitor consensus, ILogger<NetworkSurvey> logger)
+    IGrainFactory grains, NetworkClock clock, ConsensusMonitor consensus, SpaceMeter meter, ILogger<NetworkSurvey> logger)
 {
     /// <summary>
     /// The problem that is reported when a process has found unreadable blobs. The grace period covers startup, when nodes briefly cannot
@@ -130,7 +130,7 @@ internal sealed class NetworkSurvey(
         return status with
         {
             OnDisk = measured is [] ? null : new OnDiskBody(bytes, measured.Sum(static space => space.Used.Nodes)),
-            Room = replica.Read(machine => SpaceMeter.EstimateRoom(machine, measured, s3?.Address)),
+            Room = replica.Read(machine => meter.EstimateRoom(machine, measured, s3?.Address)),
             Processes = [.. status.Processes.Select(static process => process with { Space = null })],
         };
     }

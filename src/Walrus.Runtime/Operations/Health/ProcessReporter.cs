@@ -17,7 +17,14 @@ internal sealed record ProcessIdentity(string Name, string[] Roles, IReadOnlyDic
 internal sealed record DiskReport(Func<NodeDeviceBody[]> ListDevices, Func<DiskBody[]?> ListDisks, Func<FreeSpace[]?> MeasureFreeSpace);
 
 /// <summary>The space for new blobs on one file system, and the nodes that write to it.</summary>
-internal sealed record FreeSpace(long Bytes, string[] Nodes);
+internal sealed record FreeSpace(long Bytes, string[] Nodes)
+{
+    /// <summary>All free bytes, including those of the reserve.</summary>
+    public long Unused { get; init; }
+
+    /// <summary>The bytes that uploads should leave free, or 0 if the file system has not been measured.</summary>
+    public long Reserve { get; init; }
+}
 
 /// <summary>Lists examples of the blobs that this process's nodes cannot recover.</summary>
 internal sealed record LossReport(Func<BlobId[]> ListBlobs);

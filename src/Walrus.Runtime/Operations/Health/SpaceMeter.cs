@@ -12,6 +12,9 @@ namespace Walrus.Grains.Health;
 /// <summary>Measures the disk space of this process's nodes, and estimates how much more the network can store.</summary>
 internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskReport? disks = null)
 {
+    /// <summary>The capacity that S3 keeps for its own work. It is not shown as free.</summary>
+    public long ReservedCapacity { get; set; }
+
     /// <summary>Returns the bytes of slivers that each byte of a large blob takes.</summary>
     public static double ExpansionOf(RedStuffParameters code, EncodingType type) =>
         (double)code.Shards / code.SecondarySymbols + (type == EncodingType.Compact ? 0 : (double)code.Shards / code.PrimarySymbols);
@@ -20,10 +23,13 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
     /// Returns the encoded bytes that fit on the disks. A full blob needs a quorum of the shards, and a compact blob needs all of them.
     /// So the fullest nodes set the limit. Shards that none of these processes holds set none.
     /// </summary>
-    public static double FindDiskLimit(IEnumerable<ProcessSpaceBody> processes, int shards, EncodingType type)
+    public static double FindDiskLimit(IEnumerable<ProcessSpaceBody> processes, int shards, EncodingType type) => FindDiskLimit(
+        processes.SelectMany(static process => process.Nodes ?? (process.FreeBytes is { } free ? [new(process.Shards, free)] : [])),
+        shards, type);
+
+    private static double FindDiskLimit(IEnumerable<NodeSpaceBody> spaces, int shards, EncodingType type)
     {
-        var limits = from process in processes
-                     from node in process.Nodes ?? (process.FreeBytes is { } free ? [new NodeSpaceBody(process.Shards, free)] : [])
+        var limits = from node in spaces
                      where node.Shards > 0
                      let bytes = (double)node.FreeBytes.Value * shards / node.Shards
                      orderby bytes
@@ -40,11 +46,11 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
     }
 
     /// <summary>Estimates how much more fits in both the capacity and the disks.</summary>
-    public static RoomBody EstimateRoom(LedgerMachine machine, ProcessSpaceBody[] processes, Address? s3)
+    public RoomBody EstimateRoom(LedgerMachine machine, ProcessSpaceBody[] processes, Address? s3)
     {
         RedStuffParameters code = new(machine.Genesis.Shards);
         ulong unsold = machine.CapacityForSale - Math.Min(machine.UsedCapacity, machine.CapacityForSale);
-        double capacity = (double)unsold + machine.CountReusableBytes(s3);
+        double capacity = Math.Max((double)unsold + machine.CountReusableBytes(s3) - ReservedCapacity, 0);
         return machine.ExplainNoCompactBlobs() is null
             ? new RoomBody(Fit(EncodingType.RS2), Fit(EncodingType.Compact))
             : new RoomBody(Fit(EncodingType.RS2));
@@ -59,13 +65,36 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
         if (local is [])
             return null;
         long stored = local.Sum(static node => node.Store.GetStatistics().StoredBytes);
-        Dictionary<string, int> shards = replica.Read(machine => machine.CurrentCommittee.Members
-            .Where(member => IsLocal(machine.FindNode(member.Node)!))
-            .ToDictionary(member => machine.FindNode(member.Node)!.Name, static member => member.Weight));
+        Dictionary<string, int> shards = CountShards(local);
         ProcessSpaceBody space = new(new OnDiskBody((ulong)stored, local.Count), shards.Values.Sum());
         return disks?.MeasureFreeSpace() is { } free
             ? space with { FreeBytes = (ulong)free.Sum(static part => part.Bytes), Nodes = Divide(free, shards) }
             : space;
+    }
+
+    /// <summary>
+    /// Returns the encoded bytes that fit on this process's disks if a write may use this share of their reserves. A node without a working
+    /// disk sets no limit, because more space would not help it.
+    /// </summary>
+    public double MeasureRoom(EncodingType type, double shareOfReserve)
+    {
+        if (disks?.MeasureFreeSpace() is not { } measured)
+            return double.PositiveInfinity;
+        FreeSpace[] free =
+        [
+            .. from part in measured
+               where part.Reserve > 0
+               select part with { Bytes = Math.Max(part.Unused - (long)((1 - shareOfReserve) * part.Reserve), 0) },
+        ];
+        Dictionary<string, int> shards = CountShards([.. nodes.All.Where(node => free.Any(part => part.Nodes.Contains(node.Name)))]);
+        return FindDiskLimit(Divide(free, shards), replica.Read(static machine => (int)machine.Genesis.Shards), type);
+    }
+
+    private Dictionary<string, int> CountShards(IReadOnlyList<LocalNode> local)
+    {
+        return replica.Read(machine => machine.CurrentCommittee.Members
+            .Where(member => IsLocal(machine.FindNode(member.Node)!))
+            .ToDictionary(member => machine.FindNode(member.Node)!.Name, static member => member.Weight));
 
         bool IsLocal(StorageNode member) => local.Any(node => node.Name == member.Name && node.Account.Address == member.Account);
     }

@@ -1,9 +1,9 @@
 using System.Threading.RateLimiting;
-using Microsoft.Extensions.Logging;
 using Walrus.Grains.Time;
 using Walrus.Http;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance.Moving;
@@ -12,13 +12,10 @@ namespace Walrus.S3.Maintenance.Moving;
 /// Merges small blobs, each of which is charged for its metadata. Maintenance does this in the background, and an upload does it at once
 /// when space is short.
 /// </summary>
-internal sealed partial class BlobMerger(
-    CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, ExtentMover mover, CompactStores compact, MoveWriter writer,
-    NetworkClock clock, ILogger<BlobMerger> logger)
+internal sealed class BlobMerger(
+    CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, CompactStores compact, MoveWriter writer,
+    NetworkClock clock)
 {
-    // Like small files, a small blob that is deleted within this time is never rewritten.
-    private static readonly TimeSpan SettlingTime = TimeSpan.FromMinutes(1);
-
     private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
 
     public async Task<List<long>> FindBusyBucketsAsync(CancellationToken cancellationToken)
@@ -26,7 +23,7 @@ internal sealed partial class BlobMerger(
         List<long> busy = [];
         foreach (SpaceRow group in await ListGroupsAsync(cancellationToken))
         {
-            if (await IsDueAsync(group, IsSpaceShort(0, group.Encoding)))
+            if (await IsDueAsync(group, IsSpaceShort(group.Encoding)))
                 busy.Add(group.Bucket);
         }
 
@@ -40,53 +37,46 @@ internal sealed partial class BlobMerger(
         foreach (SpaceRow group in (await ListGroupsAsync(cancellationToken)).Where(group => group.Bucket == bucket))
         {
             using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
-            if (IsSpaceShort(0, group.Encoding))
-                await writer.ReclaimAsync(cancellationToken);
-            moved += await MergeBatchAsync(group, IsSpaceShort(0, group.Encoding), cancellationToken);
+            moved += await MergeBatchAsync(group, IsSpaceShort(group.Encoding), cancellationToken);
         }
 
         return moved;
     }
 
-    public async Task MergeIfSpaceIsShortAsync(long encodedBytes, BucketEncoding encoding, CancellationToken cancellationToken)
+    /// <summary>Merges one batch of any bucket for an upload that is waiting, and returns the number of files that moved.</summary>
+    public async Task<int> MergeNowAsync(CancellationToken cancellationToken)
     {
-        // The margin is for concurrent uploads.
-        long withMargin = encodedBytes + (long)(BucketConverter.UploadShare * account.Capacity);
-        if (!catalog.IsUpgraded || !IsSpaceShort(withMargin, encoding))
-            return;
-
         using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
-        try
+        foreach (SpaceRow group in await ListGroupsAsync(cancellationToken))
         {
-            foreach (SpaceRow group in await ListGroupsAsync(cancellationToken))
-                await MergeWhileShortAsync(group, encodedBytes, encoding, cancellationToken);
+            if (await MergeBatchAsync(group, isUrgent: true, cancellationToken) is > 0 and var moved)
+                return moved;
+        }
 
-            // Only a snapshot frees the blobs whose files have moved, so it is taken while it still fits.
-            if (await catalog.QueryAsync(static db => db.FindEmptiedBlobsAsync(haveMoved: true, limit: 1)) is [_])
-                await writer.ReclaimAsync(cancellationToken);
-        }
-        catch (Exception failure) when (failure is S3Exception || ContentReader.IsUnreadable(failure))
-        {
-            // The upload may still fit. Maintenance repeats the merge, and reports it if it fails again.
-            LogNotMerged(failure.Message);
-        }
+        return 0;
     }
 
-    private async Task MergeWhileShortAsync(SpaceRow group, long encodedBytes, BucketEncoding encoding, CancellationToken cancellationToken)
+    /// <summary>Merges before an upload takes the room that merging needs. The reserve of a tiny network is too small for that.</summary>
+    public async Task<int> MergeBeforeAsync(Demand upload, CancellationToken cancellationToken)
     {
-        bool hasProgress = true;
-        while (hasProgress && IsSpaceShort(encodedBytes, encoding) && await IsDueAsync(group, isUrgent: true))
+        Demand merge = SmallestMerge(upload.Plan.Encoding);
+        Demand both = merge with { Bytes = merge.Bytes + upload.Bytes, DiskBytes = 0 };
+        int total = 0;
+        while (budget.Reserve < merge.Bytes + sizes.SnapshotRoom && budget.FindShortage(both) is { IsOnDisks: false }
+            && await MergeNowAsync(cancellationToken) is > 0 and var moved)
         {
-            hasProgress = await writer.ReclaimAsync(cancellationToken)
-                || await MergeBatchAsync(group, isUrgent: true, cancellationToken) > 0;
+            total += moved;
+            await writer.MakeRoomAsync(both, cancellationToken);
         }
+
+        return total;
     }
 
-    /// <summary>Whether a store would leave too little space to merge any two small blobs and record that in a snapshot.</summary>
-    private bool IsSpaceShort(long encodedBytes, BucketEncoding encoding) =>
-        !account.HasSpaceFor(encodedBytes + RoomFor(2 * sizes.SmallBytes(encoding), encoding));
+    private bool IsSpaceShort(BucketEncoding encoding) => budget.FindShortage(SmallestMerge(encoding)) is { IsOnDisks: false };
 
-    private long RoomFor(long bytes, BucketEncoding encoding) => sizes.EncodedLength(bytes, encoding) + sizes.SnapshotRoom;
+    /// <summary>Returns the room in which any two small blobs can be merged.</summary>
+    private Demand SmallestMerge(BucketEncoding encoding) =>
+        budget.DemandOfBlob(2 * sizes.SmallBytes(encoding), new StorePlan(StorePurpose.Merge, encoding));
 
     /// <summary>Lists the groups of small blobs that can be merged now, largest first.</summary>
     private async Task<List<SpaceRow>> ListGroupsAsync(CancellationToken cancellationToken)
@@ -101,27 +91,30 @@ internal sealed partial class BlobMerger(
     }
 
     private async Task<bool> IsDueAsync(SpaceRow group, bool isUrgent) =>
-        await ChooseAsync(group, sizes.ExtentBytes(group.Encoding), isUrgent) is not [];
+        await ChooseAsync(group, budget.PackBytes(group.Encoding), isUrgent) is not [];
 
     private async Task<int> MergeBatchAsync(SpaceRow group, bool isUrgent, CancellationToken cancellationToken)
     {
-        long maxBytes = sizes.ExtentBytes(group.Encoding);
-        while (maxBytes > 0 && !account.HasSpaceFor(RoomFor(maxBytes, group.Encoding)))
+        if (!await IsDueAsync(group, isUrgent))
+            return 0;
+        await budget.MeasureAsync();
+        await writer.MakeRoomAsync(SmallestMerge(group.Encoding), cancellationToken);
+
+        StorePlan plan = new(StorePurpose.Merge, group.Encoding);
+        long maxBytes = budget.PackBytes(group.Encoding);
+        while (maxBytes > 0 && !budget.Fits(budget.DemandOfBlob(maxBytes, plan)))
             maxBytes = maxBytes * 3 / 4;
-        long[] blobs = await ChooseAsync(group, maxBytes, isUrgent);
-        return await mover.EmptyAsync(blobs, StorePurpose.Optimization, group.Encoding, cancellationToken);
+        return await mover.EmptyAsync(await ChooseAsync(group, maxBytes, isUrgent), plan, cancellationToken);
     }
 
     private async Task<long[]> ChooseAsync(SpaceRow group, long maxBytes, bool isUrgent)
     {
         // Merging a blob that a backup holds takes more space until the hold ends.
-        List<MovableBlob> blobs = await catalog.QueryAsync(db => db.ListMergeableAsync(group, skipsHeld: isUrgent, MergePolicy.MaxBlobs));
+        bool skipsHeld = isUrgent || !budget.IsPlentiful;
+        List<MovableBlob> blobs = await catalog.QueryAsync(db => db.ListMergeableAsync(group, skipsHeld, MergePolicy.MaxBlobs));
         DateTimeOffset now = clock.GetUtcNow();
-        blobs.RemoveAll(blob => !isUrgent && now - blob.Touched < SettlingTime);
+        blobs.RemoveAll(blob => !isUrgent && now - blob.Touched < BlobMaintenance.SettlingTime);
         MergePolicy policy = new(sizes.SmallBytes(group.Encoding), maxBytes, isUrgent);
         return [.. policy.Choose(blobs, now).Select(static blob => blob.Id)];
     }
-
-    [LoggerMessage(1, LogLevel.Information, "Space is short, but small blobs could not be merged: {Cause}")]
-    private partial void LogNotMerged(string cause);
 }

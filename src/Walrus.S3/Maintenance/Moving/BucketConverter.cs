@@ -1,6 +1,6 @@
-using Walrus.Client.Text;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance.Moving;
@@ -10,12 +10,9 @@ namespace Walrus.S3.Maintenance.Moving;
 /// are a range of one index.
 /// </summary>
 internal sealed class BucketConverter(
-    CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, ExtentMover mover, CompactStores compact, MoveWriter writer)
+    CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, CompactStores compact, MoveWriter writer)
 {
     private const int MaxBlobs = 64;
-
-    /// <summary>The share of the network's capacity that a conversion leaves for uploads.</summary>
-    public const double UploadShare = 0.03;
 
     public async Task<IEnumerable<long>> FindBusyBucketsAsync()
     {
@@ -36,43 +33,37 @@ internal sealed class BucketConverter(
         if (blobs is [] || (wanted == BucketEncoding.Compact && await compact.FindObstacleAsync(cancellationToken) is not null))
             return 0;
 
-        long room = await RequireRoomAsync(blobs[0], wanted, cancellationToken);
+        await budget.MeasureAsync();
+        StorePlan plan = await PlanAsync(blobs, wanted, cancellationToken);
+        Demand demand = budget.DemandOfFiles(blobs[0].Live, plan);
         long bytes = blobs[0].Live;
         List<long> batch = [blobs[0].Id];
         foreach (MovableBlob blob in blobs.Skip(1))
         {
             bytes += blob.Live;
-            room += sizes.EncodedLength(blob.Live, wanted);
-            if (bytes > sizes.ExtentBytes(wanted) || !account.HasSpaceFor(room))
+            demand = demand.Plus(budget.DemandOfFiles(blob.Live, plan));
+            if (bytes > sizes.ExtentBytes(wanted) || !budget.Fits(demand))
                 break;
             batch.Add(blob.Id);
         }
 
-        return await mover.EmptyAsync([.. batch], StorePurpose.Optimization, merged: null, cancellationToken);
+        return await mover.EmptyAsync([.. batch], plan, cancellationToken);
     }
 
     /// <summary>
-    /// Returns the space that must be free to convert a blob. If it is not, the blobs that were converted earlier are deleted without their
-    /// grace period.
+    /// Makes room to convert the first blob, by deleting those that were converted earlier. A conversion leaves room for uploads if it can.
+    /// Only one that frees space may use the reserve.
     /// </summary>
-    private async Task<long> RequireRoomAsync(MovableBlob blob, BucketEncoding wanted, CancellationToken cancellationToken)
+    private async Task<StorePlan> PlanAsync(List<MovableBlob> blobs, BucketEncoding wanted, CancellationToken cancellationToken)
     {
-        long minimum = sizes.EncodedLength(blob.Live, wanted) + sizes.SnapshotRoom;
-        long room = minimum + (long)(UploadShare * account.Capacity);
-        do
-        {
-            if (account.HasSpaceFor(room))
-                return room;
-        }
-        while (await writer.ReclaimAsync(cancellationToken));
+        StorePlan plan = new(StorePurpose.Conversion, wanted) { Grows = true };
+        await writer.MakeRoomAsync(budget.DemandOfFiles(blobs[0].Live, plan), cancellationToken);
 
-        // A conversion that frees space may borrow the uploads' share.
-        bool hasHolds = await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync) is not [];
-        if (wanted == BucketEncoding.Compact && !hasHolds)
-            room = minimum;
-        string remedy = hasHolds ? "Release the hold of a backup, which keeps the old blobs, or add" : "Delete objects, or add";
-        return account.HasSpaceFor(room)
-            ? room
-            : throw S3Exception.QuotaExceeded($"The conversion waits for {HumanText.Size(room)} of free capacity. {remedy} capacity.");
+        bool isHeld = await catalog.QueryAsync(db => db.IsAnyHeldAsync([.. blobs.Select(static blob => blob.Id)]));
+        plan = plan with { Grows = isHeld || wanted == BucketEncoding.Full };
+        string remedy = isHeld ? "Release the hold of a backup, which keeps the old blobs" : "Delete objects";
+        return budget.FindShortage(budget.DemandOfFiles(blobs[0].Live, plan)) is { } shortage
+            ? throw S3Exception.QuotaExceeded($"The conversion waits for {shortage}. {remedy}, or add that much.")
+            : plan;
     }
 }

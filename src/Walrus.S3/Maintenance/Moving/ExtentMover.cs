@@ -1,7 +1,7 @@
 using System.Runtime.ExceptionServices;
-using Walrus.Core.Identifiers;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
 using Walrus.Storage.Spooling;
 
@@ -14,16 +14,19 @@ namespace Walrus.S3.Maintenance.Moving;
 /// </summary>
 internal sealed class ExtentMover(
     CatalogDatabase catalog, BlobNetwork network, MoveWriter writer, BlobSizes sizes, ContentReader reader, SpoolSpace space,
-    MovePause pause)
+    MovePause pause, StoreBudget budget, BlobAccount account)
 {
     // Uploads wait for at most this many rows.
     private const int FilesPerWrite = 250;
 
+    // A quilt pads its files to whole columns, so a pack takes less space.
+    private bool AvoidsQuilts => catalog.IsUpgraded && !budget.IsPlentiful;
+
     /// <summary>
-    /// Moves the remaining files of blobs into the encodings of their buckets, and returns their number. For a merge, pass the encoding
-    /// that the blobs have.
+    /// Moves the remaining files of blobs, and returns their number. Rewrites and merges use the plan's encoding. Purges and conversions
+    /// use the encoding of each file's bucket.
     /// </summary>
-    public async Task<int> EmptyAsync(long[] blobs, StorePurpose purpose, BucketEncoding? merged, CancellationToken cancellationToken)
+    public async Task<int> EmptyAsync(long[] blobs, StorePlan plan, CancellationToken cancellationToken)
     {
         if (blobs is [] || await pause.FindCauseAsync(cancellationToken) is not null)
             return 0;
@@ -32,25 +35,20 @@ internal sealed class ExtentMover(
             await db.ListExtentsInAsync(blobs),
             await BucketEncodings.ReadAsync(db),
             catalog.IsUpgraded ? await db.FindMostMergesAsync(blobs) : 0));
-        if (purpose == StorePurpose.Optimization && encodings.PendingChange is not null)
+        if (plan.Purpose is StorePurpose.Merge or StorePurpose.Conversion && encodings.PendingChange is not null)
             return 0;
+        if (plan.Purpose == StorePurpose.Merge && !owners.All(static files => files.All(IsEncrypted)))
+        {
+            await catalog.WriteAsync(db => db.KeepPublicBlobs(blobs), cancellationToken);
+            return 0;
+        }
 
         int moved = 0;
         List<Exception> failures = [];
         foreach (IGrouping<long, Extent> files in owners)
-        {
-            // A pack may have more files than a quilt can hold.
-            bool staysPack = files.All(IsEncrypted) && files.Any(static file => file.Location!.Offset is not null);
-            StorePlan plan = new(purpose, merged == BucketEncoding.Full ? BucketEncoding.Full : ChooseEncoding(encodings, files.Key))
-            {
-                MakesPack = merged is not null || staysPack,
-                IsConversion = purpose == StorePurpose.Optimization && merged is null,
-                Merges = merged is null ? merges : merges + 1,
-            };
-            moved += await MoveAsync(files.Key, files, plan, failures, cancellationToken);
-        }
+            moved += await MoveAsync(files.Key, files, Complete(plan, files, encodings, merges), failures, cancellationToken);
 
-        if (purpose == StorePurpose.Optimization && failures.Count > 0)
+        if (plan.Purpose is StorePurpose.Merge or StorePurpose.Conversion && failures.Count > 0)
             await catalog.WriteAsync(db => db.Postpone(blobs), cancellationToken);
         return RequireProgress(moved, failures);
     }
@@ -61,9 +59,13 @@ internal sealed class ExtentMover(
         if (pending is [] || await pause.FindCauseAsync(cancellationToken) is not null)
             return 0;
 
-        StorePlan plan = new(StorePurpose.Move, ChooseEncoding(await catalog.QueryAsync(BucketEncodings.ReadAsync), bucket));
+        await budget.MeasureAsync();
+        StorePlan plan = new(StorePurpose.Packing, ChooseEncoding(await catalog.QueryAsync(BucketEncodings.ReadAsync), bucket))
+        {
+            MakesPack = AvoidsQuilts && pending.All(static file => file.IsEncrypted),
+        };
         IEnumerable<ExtentSummary> sorted = plan.MakesPack ? pending : pending.OrderBy(static file => file.Length);
-        foreach (List<ExtentSummary> group in sizes.Group(sorted, static file => file.Length, plan))
+        foreach (List<ExtentSummary> group in sizes.Group(sorted, static file => file.Length, plan, budget.PackBytes(plan.Encoding)))
         {
             List<Extent> files = await catalog.QueryAsync(db => db.FindExtentsAsync(group.Select(static file => file.Id)));
             await MoveGroupAsync(bucket, files.FindAll(static file => file.Location is null), plan, failures: [], cancellationToken);
@@ -76,7 +78,7 @@ internal sealed class ExtentMover(
     public async Task LockAsync(long bucket, IEnumerable<Extent> files, long lockedEpoch, CancellationToken cancellationToken)
     {
         List<Exception> failures = [];
-        StorePlan plan = new(StorePurpose.Move) { LockedEpoch = lockedEpoch };
+        StorePlan plan = new(StorePurpose.Lock) { LockedEpoch = lockedEpoch };
         RequireProgress(await MoveAsync(bucket, files, plan, failures, cancellationToken), failures);
     }
 
@@ -94,6 +96,22 @@ internal sealed class ExtentMover(
         return moved;
     }
 
+    /// <summary>Completes a plan for the files that one bucket owns.</summary>
+    private StorePlan Complete(StorePlan plan, IGrouping<long, Extent> files, BucketEncodings encodings, int merges)
+    {
+        bool isMerge = plan.Purpose == StorePurpose.Merge;
+        BucketEncoding encoding = isMerge || plan.Purpose == StorePurpose.Rewrite ? plan.Encoding : ChooseEncoding(encodings, files.Key);
+
+        // A pack may have more files than a quilt can hold.
+        bool wasPack = files.Any(static file => file.Location!.Offset is not null);
+        return new StorePlan(plan.Purpose, encoding)
+        {
+            MakesPack = files.All(IsEncrypted) && (isMerge || wasPack || AvoidsQuilts),
+            Grows = plan.Grows || (encoding == BucketEncoding.Full && files.Any(file => account.IsCompact(file.Location!.Blob))),
+            Merges = isMerge ? merges + 1 : merges,
+        };
+    }
+
     private async Task<int> MoveAsync(
         long bucket, IEnumerable<Extent> files, StorePlan plan, List<Exception> failures, CancellationToken cancellationToken)
     {
@@ -106,7 +124,7 @@ internal sealed class ExtentMover(
         int moved = 0;
         foreach (Extent file in staysAlone[true])
             moved += await MoveGroupAsync(bucket, [file], plan, failures, cancellationToken);
-        foreach (List<Extent> group in sizes.Group(sharing, static file => file.Length, plan))
+        foreach (List<Extent> group in sizes.Group(sharing, static file => file.Length, plan, budget.PackBytes(plan.Encoding)))
             moved += await MoveGroupAsync(bucket, group, plan, failures, cancellationToken);
         return moved;
     }
@@ -115,7 +133,7 @@ internal sealed class ExtentMover(
         long bucket, List<Extent> group, StorePlan plan, List<Exception> failures, CancellationToken cancellationToken)
     {
         // A copy would evade the block. Conversions and merges try to read such a blob, so that they report why they cannot finish.
-        if (plan.Purpose != StorePurpose.Optimization)
+        if (plan.Purpose is not (StorePurpose.Merge or StorePurpose.Conversion))
             group.RemoveAll(file => file.Location is { } place && network.IsBlocked(place.Blob));
 
         await using ExtentDownload download = new(reader, space);
@@ -127,21 +145,17 @@ internal sealed class ExtentMover(
         Placement[] placements = await writer.StoreAsync(download.Contents, plan, cancellationToken);
         foreach ((Extent, Placement)[] copies in download.Extents.Zip(placements).Chunk(FilesPerWrite))
             await catalog.WriteAsync(db => SwitchAsync(db, bucket, copies, plan), cancellationToken);
+
+        // If the files were deleted or moved meanwhile, the copy must not occupy the reserve for the grace period.
+        if (await catalog.QueryAsync(db => db.FindBlobAsync(placements[0].Location.Object)) is not { Live: > 0 })
+            await catalog.WriteAsync(db => db.ReleaseStraysAsync(placements[..1]), cancellationToken);
         return placements.Length;
     }
 
     private static async Task SwitchAsync(SqlSession db, long bucket, (Extent Extent, Placement Placement)[] copies, StorePlan plan)
     {
         // If the encoding was set back during the store, a backup since then relies on these bytes staying where they are.
-        if (plan.IsConversion && (await BucketEncodings.ReadAsync(db))[bucket] != plan.Encoding)
-            return;
-
-        foreach ((Extent extent, Placement placement) in copies)
-            await db.MoveExtentAsync(bucket, extent, placement);
-        if (plan.Purpose != StorePurpose.Optimization)
-            return;
-
-        foreach (ObjectId source in copies.Select(static copy => copy.Extent.Location!.Object).Distinct())
-            db.MarkMoved(source);
+        if (plan.Purpose != StorePurpose.Conversion || (await BucketEncodings.ReadAsync(db))[bucket] == plan.Encoding)
+            await db.MoveExtentsAsync(bucket, copies);
     }
 }

@@ -1,5 +1,6 @@
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 
 namespace Walrus.S3.Maintenance.Moving;
 
@@ -11,11 +12,24 @@ internal sealed class MoveWriter(
     public override async Task<bool> ReclaimAsync(CancellationToken cancellationToken)
     {
         await snapshots.RequireCurrentAsync(cancellationToken);
-        if (await deleter.DeleteReleasedAsync(evenInSnapshot: false, cancellationToken) > 0)
+        if (await deleter.DeleteReleasedAsync(cancellationToken) > 0)
             return true;
+        if (Budget.MustSave || await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync))
+            await UnlessOutOfRoomAsync(snapshots.TakeIfChangedAsync(cancellationToken));
+        return await snapshots.DeleteUnneededAsync(cancellationToken)
+            || await UnlessOutOfRoomAsync(snapshots.ShrinkAsync(cancellationToken));
+    }
 
-        if (await catalog.QueryAsync(static db => db.FindReleasedBlobsAsync(evenInSnapshot: true, limit: 1)) is [_])
-            await snapshots.TakeAsync(cancellationToken);
-        return await snapshots.DeleteUnneededAsync(cancellationToken);
+    private static async Task<bool> UnlessOutOfRoomAsync(Task<bool> snapshot)
+    {
+        try
+        {
+            return await snapshot;
+        }
+        catch (S3Exception refusal) when (refusal.IsOutOfRoom)
+        {
+            // The caller's write may be smaller than the snapshot. Otherwise it is refused with its own shortage.
+            return false;
+        }
     }
 }

@@ -5,6 +5,7 @@ using Walrus.Grains.Health;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Model;
 using Walrus.S3.Notifications;
@@ -15,7 +16,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>Serves <c>GET /_walrus/status</c>: what the caller's buckets hold, what they cost, and how much more fits.</summary>
 internal sealed class StatusEndpoint(
     S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, CompactStores compact, SpaceMeter meter,
-    WebhookMonitor webhooks, MovePause pause)
+    WebhookMonitor webhooks, MovePause pause, StoreBudget budget)
 {
     public async Task GetAsync(S3Request request)
     {
@@ -41,7 +42,7 @@ internal sealed class StatusEndpoint(
 
         long units = BucketUsage.Sum(usage.Values).Units;
         bool isRoot = request.Caller.Key!.IsRoot;
-        (long unsold, long spare) = (account.UnsoldBytes, account.SpareBytes);
+        (long unsold, long spare) = (account.UnsoldBytes - budget.Reserve, account.SpareBytes);
         long? freeing = space is null ? null : ChargedBytes(space.Where(IsReleased));
         return new S3StatusBody(
             request.Caller.Key, account.Address.ToString(), account.Balance, account.CostPerEpoch(units), account.EpochsCovered(units),
@@ -49,11 +50,11 @@ internal sealed class StatusEndpoint(
         {
             DefaultEncoding = setup.Settings.Encoding.ToName(),
             Fallback = compact.FallbackCause,
-            FreeBytes = unsold,
-            ReusableBytes = spare,
+            FreeBytes = Math.Max(unsold, 0),
+            ReusableBytes = Math.Max(spare + Math.Min(unsold, 0), 0),
             FreeingBytes = freeing,
             DiskBytes = spaceByBucket is null ? null : EstimateDiskBytes(own.Keys.SelectMany(bucket => spaceByBucket[bucket])),
-            Room = EstimateRoom((double)unsold + spare + (freeing ?? 0)),
+            Room = EstimateRoom(Math.Max((double)unsold + spare + (freeing ?? 0), 0)),
             Webhooks = space is null ? null : await webhooks.ReadAsync(db, includes: bucket => isRoot || own.ContainsKey(bucket)),
         };
     }

@@ -134,6 +134,9 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
         Assert.Empty(await db.FindLostBlobsAsync(Batch));
         Assert.Empty(await db.FindExposedQuiltsAsync(Batch));
         Assert.Empty(await db.FindDeadBlobsAsync(BlobTable.NoBucket, TimeSpan.Zero, Batch));
+        Assert.Empty(await db.ListEmptiestBlobsAsync(db.Now, skipsCompact: false, except: [], Batch));
+        Assert.Empty(await db.ListMostlyDeadBlobsAsync(bucket: 1, TimeSpan.Zero, skipsHeld: true, Batch));
+        Assert.Single(await db.FindUsesAsync([100]));
         Assert.Empty(await db.ListActiveHoldsAsync());
         Assert.NotNull(await db.FindBlobAsync((await db.ScanBlobsAsync(after: 100, limit: 10))[0].Object));
         Assert.Equal(110, await db.HoldPageAsync(hold: 1, after: 100, limit: 10));

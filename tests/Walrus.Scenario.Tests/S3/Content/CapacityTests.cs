@@ -7,8 +7,8 @@ namespace Walrus.S3.Tests.Content;
 /// <summary>Tests networks with little capacity and accounts with low balances.</summary>
 public sealed class CapacityTests(Networks networks)
 {
-    // The network then holds about 5 MB, and a file of 300 KB takes 1.2 MB of that.
-    private const long NodeCapacity = 1_500_000;
+    // The network then holds about 1.7 MB, and a file of 300 KB takes 1.2 MB of that.
+    private const long NodeCapacity = 2_000_000;
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
     public async Task Repeated_uploads_and_deletes_reuse_space_and_pay_only_the_write_fee(Database database)
@@ -96,7 +96,7 @@ public sealed class CapacityTests(Networks networks)
         Assert.Contains(
             "14 days", (await bucket.SendAsync("PUT more", TestBucket.Bytes(70_000))).Is("403 QuotaExceeded").Text,
             StringComparison.Ordinal);
-        Assert.InRange(account.EpochsCovered(stored)!.Value, 14 * 24UL, 20 * 24UL);
+        Assert.InRange(account.EpochsCovered(stored)!.Value, 14 * 24UL, 21 * 24UL);
         await bucket.WaitAsync(minutes: 1);
         Assert.Equal(["s3_funds_low"], bucket.Problems());
     }

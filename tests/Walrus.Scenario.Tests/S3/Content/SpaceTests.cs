@@ -27,8 +27,8 @@ public sealed class SpaceTests(Networks networks)
         Assert.InRange(bucket.OwnedBlobs(snapshots: true).Length, 3, 7);
         Assert.InRange(bucket.ChargedBytes(snapshots: true), 0, capacity / 15);
 
-        // This object fits only beside a single snapshot. With 10 shards, each byte takes 110/28 bytes.
-        await bucket.PutAsync("large", TestBucket.Bytes((int)(capacity - 22_000) * 28 / 110));
+        // This object fits only beside the reserve and a single snapshot. With 10 shards, each byte takes 110/28 bytes.
+        await bucket.PutAsync("large", TestBucket.Bytes((int)(capacity * 9 / 10 - 22_000) * 28 / 110));
         Assert.Single(bucket.OwnedBlobs(snapshots: true));
     }
 
@@ -38,7 +38,8 @@ public sealed class SpaceTests(Networks networks)
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 1_000_000);
         TestBucket bucket = await TestBucket.CreateAsync(network);
         long capacity = bucket.Service<BlobAccount>().Capacity;
-        await bucket.PutAsync("key", TestBucket.Bytes((int)(0.92 * capacity * 28 / 110)));
+        await bucket.PutAsync("key", TestBucket.Bytes((int)(0.8 * capacity * 28 / 110)));
+        await network.Holder.SubmitAsync(new ReserveSpace((ulong)(0.12 * capacity), 9));
         Assert.Contains(bucket.Service<HealthRegistry>().Check(), static active => active.Problem.Name == "capacity_low");
 
         await bucket.DeleteAsync("key");

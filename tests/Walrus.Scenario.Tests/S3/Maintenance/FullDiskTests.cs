@@ -29,6 +29,27 @@ public sealed class FullDiskTests
     }
 
     [Fact]
+    public async Task Full_disks_do_not_cause_converted_blobs_in_the_last_snapshot_to_be_deleted()
+    {
+        await using WalrusNetwork network = await StartAsync();
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutSizesAsync(100_000);
+        (await bucket.SendAsync("POST /_walrus/snapshot")).Is("200");
+        await bucket.SetEncodingAsync("compact");
+        await bucket.WaitAsync(minutes: 1);
+        await bucket.AssertSizesAsync("compact", 100_000);
+
+        SetError(network, new IOException("The disk takes no writes.", NoSpaceLeft));
+        bucket.Service<HealthRegistry>().Check();
+        await bucket.WaitAsync(minutes: 15);
+
+        Assert.Contains("s3_disks_full", bucket.Problems());
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+        (await bucket.SendAsync("POST /_walrus/restore")).Is("200");
+        await bucket.AssertSizesAsync("full", 100_000);
+    }
+
+    [Fact]
     public async Task Postponed_snapshot_is_taken_as_soon_as_there_is_space()
     {
         await using WalrusNetwork network = await StartAsync();

@@ -75,7 +75,7 @@ public sealed class HoldTests(Networks networks)
     [Fact]
     public async Task Full_network_accepts_a_hold_and_rejects_uploads_to_preserve_it()
     {
-        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 1_500_000);
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 4_000_000);
         TestBucket bucket = await TestBucket.CreateAsync(network);
         string quilt = await PackAsync(bucket, "file", length: 60_000);
         await network.Holder.SubmitAsync(

@@ -265,8 +265,8 @@ public sealed class SnapshotTests(Networks networks)
         IServiceProvider services = network.Services(0);
         CatalogDatabase catalog = ActivatorUtilities.CreateInstance<CatalogDatabase>(services, engine);
         SnapshotIndex index = ActivatorUtilities.CreateInstance<SnapshotIndex>(services);
-        SnapshotReader reader = ActivatorUtilities.CreateInstance<SnapshotReader>(services, catalog, index);
-        return (catalog, ActivatorUtilities.CreateInstance<CatalogSnapshots>(services, catalog, index, reader));
+        HoldRecovery holds = ActivatorUtilities.CreateInstance<HoldRecovery>(services, catalog, index);
+        return (catalog, ActivatorUtilities.CreateInstance<CatalogSnapshots>(services, catalog, index, holds));
     }
 
     /// <summary>Takes a snapshot, and returns its blobs.</summary>

@@ -29,6 +29,52 @@ public sealed class MovedBlobBackupTests : IAsyncDisposable
         return RunAsync([], [], largeBytes: 26_000_000);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_backup_with_a_hold_is_complete_after_an_earlier_backup_was_restored(bool losesDatabase)
+    {
+        _network.Options.AddRange(["--epoch", "14d", "--s3-buckets", "photos"]);
+        await _network.StartAsync();
+        await PutAsync("photos", 200_000, 1000);
+        await _network.Management.SetEncodingAsync("photos", "compact", CancellationToken.None);
+        await _network.RunAsync("backup", "monday");
+        await _network.AdvanceAsync(TimeSpan.FromHours(1));
+        await PutAsync("photos", 200_001);
+        await _network.RunAsync("backup", "tuesday", "--hold", "30d");
+
+        foreach (string archive in (string[])["monday", "tuesday"])
+        {
+            await _network.StopAsync();
+            if (losesDatabase)
+                Directory.Delete(Path.Combine(_network.Data, "s3"), recursive: true);
+            await _network.RunAsync("restore", archive, "--only", "names", "--replace");
+            await _network.StartAsync();
+            for (int step = 0; step < 3; step++)
+                await _network.AdvanceAsync(TimeSpan.FromMinutes(35));
+        }
+
+        await _network.AssertReadsAsync(_files);
+    }
+
+    [Fact]
+    public async Task A_server_that_is_two_thirds_full_takes_uploads_right_after_a_restore_of_copied_files()
+    {
+        _network.Options.AddRange(["--epoch", "14d", "--capacity", "6MiB", "--s3-buckets", "photos+encoding=compact"]);
+        await _network.StartAsync();
+        await PutAsync("photos", [.. Enumerable.Range(60_000, 160)]);
+        await _network.AdvanceAsync(TimeSpan.FromMinutes(6));
+        await _network.RunAsync("backup", "archive");
+        await _network.StopAsync();
+
+        await _network.RunAsync("restore", "archive", "--only", "names", "--replace");
+        await _network.StartAsync();
+        await _network.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        await PutAsync("photos", 1_500_000);
+        S3StatusBody status = await _network.Management.GetStatusAsync(CancellationToken.None);
+        Assert.NotNull(status.LastSnapshot);
+        await _network.AssertReadsAsync(_files);
+    }
+
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
     private async Task RunAsync(string[] backup, string[] restore, int largeBytes = 300_000)

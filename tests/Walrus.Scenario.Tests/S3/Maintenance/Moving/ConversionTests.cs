@@ -99,6 +99,29 @@ public sealed class ConversionTests(Networks networks)
         await first.AssertSizesAsync("compact", 20_001);
     }
 
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task A_copy_cannot_commit_shared_compact_bytes_after_its_bucket_has_got_locks(Database database)
+    {
+        WalrusNetwork network = (await networks.CreateBucketAsync(database)).Network;
+        TestBucket source = await network.CreateBucketAsync(networks.NewName(), "compact");
+        TestBucket target = await network.CreateBucketAsync(networks.NewName(), "compact");
+        await CommitCopyAsync();
+
+        await target.EnableLockAsync();
+
+        Assert.Equal("SlowDown", (await Assert.ThrowsAsync<S3Exception>(CommitCopyAsync)).Code);
+        await source.EnableLockAsync();
+        await CommitCopyAsync();
+
+        Task CommitCopyAsync() => source.Service<CatalogDatabase>().WriteAsync(
+            async db =>
+            {
+                NewContent copy = new(Stored: [], Shared: []) { SourceBucket = (await db.GetBucketAsync(source.Name)).Id };
+                await db.AddContentAsync((await db.GetBucketAsync(target.Name)).Id, copy);
+            },
+            CancellationToken.None);
+    }
+
     [Fact]
     public async Task Enabling_locks_in_an_empty_bucket_starts_no_pass_over_all_names()
     {
@@ -118,7 +141,7 @@ public sealed class ConversionTests(Networks networks)
         TestBucket bucket = await TestBucket.CreateAsync(network);
         int[] sizes = [.. Enumerable.Range(200_000, 10)];
         await bucket.PutSizesAsync(sizes);
-        await network.Holder.SubmitAsync(new ReserveSpace((ulong)bucket.Service<BlobAccount>().UnsoldBytes - 1_000_000, 53));
+        await network.Holder.SubmitAsync(new ReserveSpace((ulong)bucket.Service<BlobAccount>().UnsoldBytes - 2_000_000, 53));
 
         await bucket.SetEncodingAsync("compact");
         S3HoldBody hold = (await bucket.SendAsync("POST /_walrus/holds?seconds=100000")).Is("200").Json(S3Json.Default.S3HoldBody);

@@ -13,10 +13,12 @@ public sealed class MergeTests(Networks networks, ITestOutputHelper output)
 
     [Theory]
     [Suite(Suite.Scale)]
-    [InlineData("full", 100_000, 1024)]
-    [InlineData("full", 2_000_000, 512)]
-    [InlineData("full", 100_000_000, 1024)]
+    [InlineData("full", 100_000, 1927)]
+    [InlineData("full", 2_000_000, 1927)]
+    [InlineData("full", 4_600_000, 1927)]
+    [InlineData("full", 100_000_000, 1927)]
     [InlineData("compact", 100_000, 96)]
+    [InlineData("compact", 400_000, 256)]
     [InlineData("compact", 2_000_000, 512)]
     [InlineData("compact", 100_000_000, 1024)]
     public Task Lone_objects_fill_70_percent_of_a_network_with_301_shards(string encoding, int size, long mebibytes) =>
@@ -75,6 +77,25 @@ public sealed class MergeTests(Networks networks, ITestOutputHelper output)
             await network.Clock.AdvanceAsync(TimeSpan.FromHours(2));
             Assert.Equal(expected, await Task.WhenAll(buckets.Select(static async bucket => (await bucket.DescribeAsync()).Blobs)));
         }
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_pack_of_public_files_keeps_its_blob_id(bool wasMarkedByRelease13)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await network.CreateBucketAsync("site", "compact", "x-amz-acl: public-read");
+        foreach (int size in (int[])[100, 200])
+        {
+            await bucket.PutSizesAsync(size, size + 1);
+            await bucket.WaitAsync(minutes: 5);
+        }
+
+        string blob = (await bucket.GetAsync("100")).Headers["x-walrus-blob-id"];
+        if (wasMarkedByRelease13)
+            await bucket.Service<CatalogDatabase>().WriteAsync(static db => db.Execute("UPDATE blob SET mergeable = compact"), default);
+        await network.Clock.AdvanceAsync(TimeSpan.FromHours(2));
+
+        Assert.Equal(blob, (await bucket.GetAsync("100")).Headers["x-walrus-blob-id"]);
     }
 
     [Theory]

@@ -1,0 +1,91 @@
+using System.Data;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>What depends on a blob object whose row says that it is unused.</summary>
+/// <param name="HasFiles">Whether an extent is in it. Versions, uploaded parts and the records of locks all consist of extents.</param>
+/// <param name="IsNeededByBlobId">Whether files, a hold or the last snapshot need the same bytes under another blob object.</param>
+/// <param name="Keeper">A blob object with the same bytes that the catalog keeps, or null.</param>
+internal sealed record BlobUses(long Id, ObjectId Object, bool HasFiles, bool IsHeld, bool IsNeededByBlobId, ObjectId? Keeper);
+
+/// <summary>The queries of <c>BlobDeleter</c>. They find candidates, report what still depends on them, and mark them.</summary>
+internal static class DeletableBlobs
+{
+    public const string Index = "blob_by_blob_id";
+
+    public const string CreateIndex = $"CREATE INDEX {Index} ON blob (blob_id) WHERE {MayNeedBytes}";
+
+    /// <summary>
+    /// Earlier releases did not mark the source of every move. If any file of the last snapshot has moved, this marks all possible sources.
+    /// </summary>
+    public const string MarkUnknownMoves = $"""
+        UPDATE blob SET moved = 1 WHERE released = 1 AND state = 0 AND id IN (SELECT row_id FROM change) AND EXISTS (
+            SELECT 1 FROM change c JOIN extent e ON e.id = c.row_id, state s
+            WHERE e.id <= s.snapshot_last_id AND e.blob > s.snapshot_last_id)
+        """;
+
+    private const string Kept = "0", Deleting = "1", Gone = "2";
+
+    private const string MayNeedBytes = "(live > 0 OR released = 0 OR purge_at IS NOT NULL)";
+
+    private const string Twins = $"FROM blob t WHERE t.blob_id = l.blob_id AND t.id <> l.id AND {MayNeedBytes}";
+
+    // The files of a lost blob object have been stored again, but the last snapshot still has them in the old place.
+    private const string IsJustRescued = $"t.state = {Gone} AND t.purge_at IS NOT NULL AND t.id IN (SELECT row_id FROM change)";
+
+    /// <summary>Whether any blob has lost its last reference, even if the last snapshot still needs it.</summary>
+    public static async Task<bool> HasReleasedBlobAsync(this SqlSession db) =>
+        await db.NumberAsync($"SELECT id FROM blob WHERE {BlobTable.IsDead} AND released = 1 LIMIT 1") != 0;
+
+    /// <summary>Finds the blobs of a bucket that have been unreferenced for the grace period.</summary>
+    public static Task<List<long>> FindDeadBlobsAsync(this SqlSession db, long bucket, TimeSpan grace, int limit) =>
+        db.FindOutsideSnapshotAsync("bucket = $2 AND touched <= $3", limit, bucket, db.Now - grace);
+
+    /// <summary>Finds unreferenced blobs in any bucket. The grace period applies only to those that an upload may still claim.</summary>
+    public static Task<List<long>> FindReleasedBlobsAsync(this SqlSession db, TimeSpan grace, int limit) =>
+        db.FindOutsideSnapshotAsync("(released = 1 OR touched <= $2)", limit, db.Now - grace);
+
+    /// <summary>Finds blobs whose files have all been deleted by users. The last snapshot may still name those files.</summary>
+    public static Task<List<long>> FindBlobsOfDeletedFilesAsync(this SqlSession db, int limit) => db.QueryAsync(
+        $"SELECT id FROM blob WHERE {BlobTable.IsDead} AND released = 1 AND moved = 0 LIMIT $1", static row => row.GetInt64(0), limit);
+
+    public static Task<List<BlobUses>> FindUsesAsync(this SqlSession db, List<long> blobs) => db.QueryAsync(
+        $"""
+        SELECT l.id, l.object_id, {HoldTable.IsHeld("l")} AS is_held,
+            EXISTS (SELECT 1 FROM extent e WHERE e.blob IS NOT NULL AND e.blob = l.id) AS has_files,
+            EXISTS (SELECT 1 {Twins} AND (t.live > 0 OR {HoldTable.IsHeld("t")} OR ({IsJustRescued}))) AS is_needed,
+            (SELECT t.object_id {Twins} AND (t.live > 0 OR {HoldTable.IsHeld("t")}) AND t.state = {Kept} LIMIT 1) AS keeper
+        FROM blob l WHERE l.id {db.InList}
+        """,
+        static row => new BlobUses(
+            row.GetInt64("id"), row.GetObjectId("object_id"), row.GetBoolean("has_files"), row.GetBoolean("is_held"),
+            row.GetBoolean("is_needed"), row.IsDBNull("keeper") ? null : row.GetObjectId("keeper")),
+        blobs.ToArray());
+
+    /// <summary>Marks blobs, so that no upload can claim them.</summary>
+    public static void MarkDeleting(this SqlSession db, long[] blobs) =>
+        db.Execute($"UPDATE blob SET state = {Deleting} WHERE id {db.InList}", blobs);
+
+    /// <summary>Corrects the rows of blobs that are still needed. They are renewed, and checked again after another grace period.</summary>
+    public static void KeepNeeded(this SqlSession db, long[] blobs) => db.Execute(
+        $"""
+        UPDATE blob SET state = {Kept}, released = 0, touched = $2, size = CASE WHEN size = 0 THEN 1 ELSE size END,
+            live = (SELECT coalesce(sum(e.length), 0) FROM extent e WHERE e.blob IS NOT NULL AND e.blob = blob.id)
+        WHERE id {db.InList}
+        """,
+        blobs, db.Now);
+
+    /// <summary>
+    /// Finds unreferenced blobs that the last snapshot does not need. A blob that is still in the change table may be live in that
+    /// snapshot, unless it was created later. Only the oldest blobs are examined, because there may be millions.
+    /// </summary>
+    private static Task<List<long>> FindOutsideSnapshotAsync(this SqlSession db, string filter, params object?[] values) => db.QueryAsync(
+        $"""
+        WITH dead AS (SELECT id, state FROM blob WHERE {BlobTable.IsDead} AND {filter} ORDER BY touched LIMIT 2000)
+        SELECT id FROM dead EXCEPT SELECT row_id FROM change WHERE EXISTS (SELECT 1 FROM dead)
+        UNION SELECT id FROM dead WHERE state = {Deleting} OR id > (SELECT snapshot_last_id FROM state WHERE snapshot_token IS NULL)
+        LIMIT $1
+        """,
+        static row => row.GetInt64(0), values);
+}

@@ -1,0 +1,52 @@
+using System.Data;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>A blob that may be rewritten. <c>Live</c> is the size of its remaining files.</summary>
+internal sealed record SparseBlob(long Id, long Bucket, long Live, BucketEncoding Encoding, bool IsHeld);
+
+/// <summary>Finds the blobs that maintenance rewrites. A random order keeps unreadable blobs from blocking the rest.</summary>
+internal static class SparseBlobs
+{
+    public const string CreateIndex = $"CREATE INDEX blob_wasteful ON blob (({LivePercent})) WHERE {IsWasteful}";
+
+    private const string LivePercent = "live * 100 / size";
+
+    // To free one byte of a blob with less waste, over 99 bytes would have to be written.
+    private const string IsWasteful = "size * 99 - live * 100 >= 0 AND live > 0 AND state = 0 AND locked_epoch IS NULL";
+
+    private static readonly string IsHeld = HoldTable.IsHeld("blob");
+
+    public static Task<List<SparseBlob>> ListBlobsToPurgeAsync(this SqlSession db, long bucket, int limit) =>
+        db.ListAsync(_ => $"{BlobTable.IsPurging} AND bucket = $1 AND purge_at <= $2 ORDER BY random() LIMIT $3", bucket, db.Now, limit);
+
+    public static Task<List<SparseBlob>> ListMostlyDeadBlobsAsync(
+        this SqlSession db, long bucket, TimeSpan settling, bool skipsHeld, int limit) => db.ListAsync(
+        _ => $"""
+            {BlobTable.IsMostlyDead} AND bucket + 0 = $1 AND touched <= $2 {(skipsHeld ? $"AND NOT {IsHeld}" : "")}
+            ORDER BY random() LIMIT $3
+            """,
+        bucket, db.Now - settling, limit);
+
+    /// <summary>Lists the blobs with the largest share of deleted files, except those that a backup holds.</summary>
+    public static Task<List<SparseBlob>> ListEmptiestBlobsAsync(
+        this SqlSession db, DateTimeOffset untouchedSince, bool skipsCompact, long[] except, int limit) => db.ListAsync(
+        compact => $"""
+            {IsWasteful} AND NOT (id {db.InList}) AND touched <= $2 AND NOT {IsHeld} {(skipsCompact ? $"AND {compact} = 0" : "")}
+            ORDER BY {LivePercent} LIMIT $3
+            """,
+        except, untouchedSince, limit);
+
+    /// <summary>Runs a query. Its condition receives the expression for the column <c>compact</c>, which older schemas lack.</summary>
+    private static async Task<List<SparseBlob>> ListAsync(this SqlSession db, Func<string, string> condition, params object?[] values)
+    {
+        string compact = await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion ? "compact" : "0";
+        return await db.QueryAsync(
+            $"SELECT id, bucket, live, {compact} AS encoding, {IsHeld} AS is_held FROM blob WHERE {condition(compact)}",
+            static row => new SparseBlob(
+                row.GetInt64("id"), row.GetInt64("bucket"), row.GetInt64("live"), (BucketEncoding)row.GetInt64("encoding"),
+                row.GetBoolean("is_held")),
+            values);
+    }
+}

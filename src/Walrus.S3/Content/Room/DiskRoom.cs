@@ -1,0 +1,49 @@
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Health;
+using Walrus.Grains.Time;
+
+namespace Walrus.S3.Content.Room;
+
+/// <summary>
+/// Tells <see cref="StoreBudget"/> how much a write may put on the disks of this process's nodes. Each disk has a reserve that uploads
+/// leave alone. Moves may use half of it, and snapshots all of it.
+/// </summary>
+internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
+{
+    // The disks are measured once a second, and a conversion can fill them faster than that.
+    private static readonly TimeSpan MeasurementDelay = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _lock = new();
+    private readonly Queue<(long Timestamp, long Bytes)> _recentMoves = [];
+
+    public double MeasureFor(StorePlan plan)
+    {
+        double shareOfReserve = plan switch
+        {
+            { Purpose: StorePurpose.Snapshot } => 1,
+            { Purpose: StorePurpose.Upload } or { Grows: true } => 0,
+            _ => 0.5,
+        };
+
+        // A store that cannot wait falls back to a full blob, which needs room on only a quorum of the nodes.
+        return plan.CanWait
+            ? meter.MeasureRoom(BlobSizes.TypeOf(plan.Encoding), shareOfReserve) - CountRecentBytes()
+            : meter.MeasureRoom(EncodingType.RS2, shareOfReserve);
+    }
+
+    public void RecordMove(long diskBytes)
+    {
+        lock (_lock)
+            _recentMoves.Enqueue((clock.Underlying.GetTimestamp(), diskBytes));
+    }
+
+    private long CountRecentBytes()
+    {
+        lock (_lock)
+        {
+            while (_recentMoves.TryPeek(out var oldest) && clock.Underlying.GetElapsedTime(oldest.Timestamp) > MeasurementDelay)
+                _recentMoves.Dequeue();
+            return _recentMoves.Sum(static move => move.Bytes);
+        }
+    }
+}

@@ -1,0 +1,310 @@
+using Walrus.Core.Parameters;
+using Walrus.Grains.Health;
+using Walrus.S3.Catalog;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Content.Room;
+
+/// <summary>
+/// Decides whether a write fits in the capacity, on the disks and in the funds. Freeing the space of a deleted file takes a rewrite and a
+/// snapshot, so uploads leave a reserve for one of each. They also leave enough WAL to keep all data for 14 more days. Usage is measured
+/// every few seconds, and this process's writes are counted immediately.
+/// </summary>
+internal sealed class StoreBudget(
+    S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, LockTerms terms, DiskRoom disks, SpaceMeter meter)
+{
+    public static readonly TimeSpan FundedTime = TimeSpan.FromDays(14);
+
+    // These are shares of the capacity. A move that grows leaves the second one for uploads.
+    private const double MaxReserveShare = 0.1, UploadShare = 0.03, PlentifulShare = 0.2;
+
+    // The approximate size of a small file's rows, in the database and in a snapshot.
+    private const long RowBytes = 256;
+
+    private static readonly StorePlan Uploading = new(StorePurpose.Upload);
+
+    private readonly Lock _lock = new();
+    private readonly HashSet<Claim> _claims = [];
+    private volatile Backlog _backlog = Backlog.None;
+    private volatile Demand? _refused;
+    private long _unitsInFlight, _inlineBytesInFlight, _claimedBytes;
+    private long _bytesPerEntry = RowBytes;
+
+    /// <summary>The capacity that uploads leave for one rewrite and one snapshot.</summary>
+    public long Reserve => Math.Min(sizes.LargestBlob + sizes.SnapshotRoom + RoomForEntries(_backlog.Entries), Share(MaxReserveShare));
+
+    /// <summary>What the last refused upload would still lack, or null.</summary>
+    public Shortage? Refusal => _refused is { } demand ? FindShortage(demand) : null;
+
+    /// <summary>What uploads lack if most of the reserve is gone, as on a server that an earlier release has filled.</summary>
+    public Shortage? MissingReserve => account.HasSpaceFor(Reserve / 4) ? null : FindShortage(DemandOfBlob(0, Uploading));
+
+    /// <summary>Whether the disks refuse every upload, or would refuse the last one again.</summary>
+    public bool AreDisksFull => disks.MeasureFor(Uploading) < (_refused?.DiskBytes ?? 1);
+
+    /// <summary>Whether there is room to copy files out of blobs that a backup holds. That frees nothing until the hold ends.</summary>
+    public bool IsPlentiful =>
+        Fits(new Demand(Share(PlentifulShare), (long)(PlentifulShare * _backlog.Usage.Units * BlobSizes.UnitBytes), Uploading));
+
+    /// <summary>Whether the waiting files must be packed now, because there is no room to copy them into a snapshot as well.</summary>
+    public bool MustPack => _backlog.Usage.PendingFiles > 0 && !Fits(new Demand(RoomForWaitingFiles, RoomForWaitingFiles, Uploading));
+
+    /// <summary>Whether so many rows have changed that uploads must leave extra room for the next snapshot.</summary>
+    public bool MustSave => RoomForEntries(_backlog.UnsavedEntries) > RoomForChanges;
+
+    /// <summary>An estimate of the room that a full snapshot needs.</summary>
+    public Demand FullSnapshot =>
+        DemandOfFiles(_backlog.Entries * _bytesPerEntry + _backlog.Usage.PendingBytes, new StorePlan(StorePurpose.Snapshot));
+
+    private bool IsMeasured => !ReferenceEquals(_backlog, Backlog.None);
+
+    // The part of the reserve that is meant for changed rows.
+    private long RoomForChanges => Reserve / 8;
+
+    private long RoomForWaitingFiles => sizes.SliverBytes(_backlog.Usage.PendingBytes, BucketEncoding.Full);
+
+    private long RoomForBacklog => _backlog.PackingBytes + Math.Min(RoomForWaitingFiles, Reserve)
+        + Math.Max(RoomForEntries(_backlog.UnsavedEntries) - RoomForChanges, 0);
+
+    // The snapshot after a move also has the rows of the moved files.
+    private long RoomForNextSnapshot => sizes.SnapshotRoom + RoomForWaitingFiles
+        + Math.Min(RoomForEntries(_backlog.UnsavedEntries) + RoomForChanges, RoomForEntries(_backlog.Entries));
+
+    // A rewrite is never larger than what is stored.
+    private ulong CostOfReserve => account.CostOfStoring(Math.Min(Reserve / BlobSizes.UnitBytes, _backlog.Usage.Units) + sizes.UnitsFor(0));
+
+    public async Task<BucketUsage> MeasureAsync()
+    {
+        await catalog.RefreshUsageAsync();
+        Backlog backlog = await catalog.ReadAsync(db => Backlog.ReadAsync(db, sizes));
+        lock (_lock)
+            _backlog = backlog;
+        meter.ReservedCapacity = Reserve;
+        return backlog.Usage;
+    }
+
+    /// <summary>Corrects the estimate for later snapshots, because keys and metadata vary in length.</summary>
+    public void RecordFullSnapshot(long length)
+    {
+        // A few entries say little, because the buckets and the column names would count as theirs.
+        if (_backlog is { Usage.PendingFiles: 0, Entries: >= 100 and var entries })
+            _bytesPerEntry = length / entries + 1;
+    }
+
+    /// <summary>Returns the maximum total size of the files that share a blob. Its rewrite must fit in the reserve.</summary>
+    public long PackBytes(BucketEncoding encoding) =>
+        Math.Clamp(sizes.ContentBytes(Share(MaxReserveShare / 2), encoding), 2 * sizes.SmallBytes(encoding), sizes.ExtentBytes(encoding));
+
+    public Demand DemandOfBlob(long length, StorePlan plan) =>
+        new(sizes.EncodedLength(length, plan.Encoding), sizes.DiskBytes(length, blobs: 1, plan.Encoding, account.CommitteeSize), plan);
+
+    /// <summary>Returns the demand of bytes that may need several blobs.</summary>
+    public Demand DemandOfFiles(long length, StorePlan plan)
+    {
+        long blobBytes = plan.Purpose == StorePurpose.Snapshot ? sizes.ExtentBytes(plan.Encoding) : PackBytes(plan.Encoding);
+        long onDisks = sizes.DiskBytes(length, blobs: length / blobBytes + 1, plan.Encoding, account.CommitteeSize);
+        return new Demand(sizes.EncodedTotal(length, blobBytes, plan.Encoding), onDisks, plan);
+    }
+
+    public bool Fits(Demand demand) => FindShortage(demand) is null;
+
+    /// <summary>Returns what a write lacks, or null if it fits. Stores that the ledger has not seen yet are ignored.</summary>
+    public Shortage? FindShortage(Demand demand)
+    {
+        long needed = demand.Bytes + RoomToLeave(demand.Plan);
+        if (!account.HasSpaceFor(needed))
+        {
+            // If renewals have oversold the epoch, the account's reservations do not show how much is missing.
+            long missing = needed - account.UnsoldBytes - account.SpareBytes;
+            return new Shortage(missing > 0 ? missing : needed, IsOnDisks: false);
+        }
+
+        double missingOnDisks = demand.DiskBytes - disks.MeasureFor(demand.Plan);
+        return missingOnDisks > 0 ? new Shortage((long)Math.Ceiling(missingOnDisks), IsOnDisks: true) : null;
+    }
+
+    /// <summary>Whether uploads would have little room left even after this much capacity has been freed.</summary>
+    public bool IsShort(long freeing = 0) =>
+        !Fits(new Demand(Math.Max(Share(UploadShare), _refused?.Bytes ?? 0) - freeing, (_refused?.DiskBytes ?? 1) - freeing, Uploading));
+
+    /// <summary>Sets room aside for a blob until the result is disposed. Returns null if it does not fit beside the other claims.</summary>
+    public IDisposable? TryClaim(Demand demand)
+    {
+        lock (_lock)
+        {
+            if (!Fits(demand with { Bytes = demand.Bytes + _claimedBytes }))
+                return null;
+            if (demand.Plan.Purpose == StorePurpose.Upload && demand.Bytes >= _refused?.Bytes)
+                _refused = null;
+            Claim claim = new(this, demand);
+            _claims.Add(claim);
+            _claimedBytes += demand.Bytes;
+            return claim;
+        }
+    }
+
+    /// <summary>Waits for the running stores. Until they end, their room may be counted both here and on the ledger.</summary>
+    public Task WaitForClaimsAsync(CancellationToken cancellationToken)
+    {
+        lock (_lock)
+            return Task.WhenAll(_claims.Select(static claim => claim.Ended.Task)).WaitAsync(cancellationToken);
+    }
+
+    /// <summary>Returns the error for a write that does not fit. A refused upload is remembered for <c>/health</c>.</summary>
+    public S3Exception Refuse(Demand demand, Shortage shortage, string? advice)
+    {
+        if (demand.Plan.Purpose == StorePurpose.Upload)
+            _refused = demand;
+        string message = Explain(shortage, advice);
+        S3Exception refusal = shortage.IsOnDisks ? S3Exception.SlowDown(message) : S3Exception.QuotaExceeded(message);
+        refusal.IsOutOfRoom = true;
+        return refusal;
+    }
+
+    public string Explain(Shortage shortage, string? advice)
+    {
+        string cause = shortage.IsOnDisks ? "The disks of storage nodes are full." : "The network has no free space left.";
+        string remedy = shortage.IsOnDisks ? "You can also free space there, or add a disk with --disks." : account.CapacityRemedy;
+        return $"{cause} S3 needs {shortage}. {advice ?? "Deleting objects makes room."} {remedy}";
+    }
+
+    /// <summary>Records that room was made for an upload, so that an earlier refusal is no longer reported.</summary>
+    public void ForgetRefusal() => _refused = null;
+
+    /// <summary>
+    /// Returns the balance that is needed to finish the uploads in progress, and then to keep all data for the given time.
+    /// </summary>
+    public ulong BalanceFor(TimeSpan time, long newUnits = 0)
+    {
+        lock (_lock)
+        {
+            BucketUsage usage = _backlog.Usage;
+            long packing = sizes.UnitsFor(usage.PendingBytes) + usage.PendingFiles / sizes.FilesPerQuilt * sizes.UnitsFor(0);
+            long unpaid = _unitsInFlight + packing + newUnits;
+            double epochs = Math.Ceiling(time / account.EpochDuration);
+            return ulong.CreateSaturating(account.CostOfStoring(unpaid) + epochs * account.CostPerEpoch(usage.Units + unpaid));
+        }
+    }
+
+    /// <summary>Throws unless the account can pay for a write. A move that can wait does not spend the funds for renewals.</summary>
+    public async ValueTask RequireFundsAsync(Demand demand)
+    {
+        if (!IsMeasured || demand.Plan.CanWait)
+            await MeasureAsync();
+        long units = RedStuffParameters.StorageUnits(demand.Bytes);
+        ulong cost = account.CostOfStoring(units, terms.LifetimeFor(demand.Plan.LockedEpoch));
+        if (!demand.Plan.CanWait)
+            await account.RequireFundsAsync(cost, "that is the cost of this store");
+        else if (demand.Plan.Grows)
+            await RequireRenewalFundsAsync(CostOfReserve, units);
+        else
+            await RequireRenewalFundsAsync(cost, newUnits: 0);
+    }
+
+    /// <summary>Admits or rejects an upload of the given length. Dispose the result when the upload has finished.</summary>
+    public async Task<Admission> AdmitAsync(long length, StorePlan plan)
+    {
+        if (!IsMeasured)
+            await MeasureAsync();
+        Admission admission = Add(length, plan);
+        try
+        {
+            await RequireRenewalFundsAsync(CostOfReserve, newUnits: 0);
+            return admission;
+        }
+        catch
+        {
+            admission.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Returns the capacity that must still be free after a write. This is the order of precedence on a full network.</summary>
+    private long RoomToLeave(StorePlan plan) => plan switch
+    {
+        { Purpose: StorePurpose.Snapshot } => 0,
+        { Purpose: StorePurpose.Packing } => sizes.SnapshotRoom,
+        { Purpose: StorePurpose.Lock } => Reserve * 3 / 4,
+        { Purpose: StorePurpose.Upload } => Reserve + RoomForBacklog,
+        { Grows: true } => Math.Max(Reserve + RoomForBacklog, RoomForNextSnapshot) + Share(UploadShare),
+        _ => RoomForNextSnapshot,
+    };
+
+    private long Share(double share) => (long)(share * account.Capacity);
+
+    private long RoomForEntries(long entries) => sizes.SliverBytes(entries * _bytesPerEntry, BucketEncoding.Full);
+
+    private ValueTask RequireRenewalFundsAsync(ulong cost, long newUnits) => account.RequireFundsAsync(
+        ulong.CreateSaturating((UInt128)BalanceFor(FundedTime, newUnits) + cost),
+        $"a store must leave enough to keep all objects for {FundedTime.Days} days");
+
+    private Admission Add(long length, StorePlan plan)
+    {
+        lock (_lock)
+        {
+            bool isInline = length <= setup.Settings.InlineBytes && CanWaitInDatabase(length);
+
+            // A lock cannot be undone, so the funds for its record are checked first.
+            long units = (isInline ? 0 : sizes.UnitsFor(length, plan.Encoding)) + (plan.LockedEpoch is null ? 0 : sizes.UnitsFor(0));
+            Admission admission = new(this, isInline ? length : 0, isInline, units);
+            _unitsInFlight += units;
+            _inlineBytesInFlight += admission.InlineBytes;
+            return admission;
+        }
+    }
+
+    /// <summary>A waiting file needs room twice, because a snapshot may copy it before it is packed.</summary>
+    private bool CanWaitInDatabase(long length)
+    {
+        BucketUsage usage = _backlog.Usage;
+        long room = sizes.EncodedLength(0, BucketEncoding.Full) + 2 * sizes.SliverBytes(_inlineBytesInFlight + length, BucketEncoding.Full);
+        return usage.PendingBytes + usage.PendingFiles * RowBytes < setup.MaxPendingBytes
+            && account.HasSpaceFor(room + _claimedBytes + RoomForWaitingFiles + RoomToLeave(Uploading));
+    }
+
+    private void Release(Claim claim, Demand demand)
+    {
+        if (demand.Plan.CanWait)
+            disks.RecordMove(demand.DiskBytes);
+        lock (_lock)
+        {
+            _claims.Remove(claim);
+            _claimedBytes -= demand.Bytes;
+        }
+    }
+
+    private void Count(BucketUsage upload)
+    {
+        lock (_lock)
+            _backlog = _backlog.Add(upload, sizes);
+    }
+
+    /// <summary>
+    /// An upload in progress. <c>IsInline</c> indicates that its bytes may be stored in the database until they are packed.
+    /// </summary>
+    internal sealed record Admission(StoreBudget Budget, long InlineBytes, bool IsInline, long Units) : IDisposable
+    {
+        public void CountAsStored() =>
+            Budget.Count(IsInline ? new(PendingFiles: Math.Min(InlineBytes, 1), PendingBytes: InlineBytes) : new(Units: Units));
+
+        public void Dispose()
+        {
+            lock (Budget._lock)
+            {
+                Budget._unitsInFlight -= Units;
+                Budget._inlineBytesInFlight -= InlineBytes;
+            }
+        }
+    }
+
+    private sealed class Claim(StoreBudget budget, Demand demand) : IDisposable
+    {
+        public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public void Dispose()
+        {
+            budget.Release(this, demand);
+            Ended.SetResult();
+        }
+    }
+}

@@ -1,0 +1,145 @@
+using System.Threading.RateLimiting;
+using Walrus.Client.Text;
+using Walrus.Grains.Time;
+using Walrus.Http;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Maintenance.Moving;
+
+/// <summary>
+/// Frees the space of deleted files by moving the other files out of their blob. With enough room, it waits until most of a blob is dead.
+/// When room is short, it also takes fuller blobs, the emptiest first. Each method returns the number of files that it moved.
+/// </summary>
+internal sealed class BlobRewriter(
+    CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, MoveWriter writer, CompactStores compact,
+    NetworkClock clock)
+{
+    private const int MaxPurges = 10, MaxCandidates = 64;
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(10);
+
+    private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
+
+    // Blobs that are unreadable or blocked are skipped until these times, so that they do not hold up the rest.
+    private readonly Dictionary<long, DateTimeOffset> _skipped = [];
+
+    /// <summary>Empties public blobs that still expose a deleted file, and blobs that the account no longer owns.</summary>
+    public async Task<int> PurgeAsync(long bucket, CancellationToken cancellationToken)
+    {
+        List<SparseBlob> due = await catalog.ReadAsync(db => db.ListBlobsToPurgeAsync(bucket, MaxPurges));
+        if (due is [])
+            return 0;
+
+        // If the files of several blobs were mixed, the room could run out before any of those blobs is empty.
+        StorePlan plan = new(StorePurpose.Purge);
+        List<SparseBlob> batch = budget.Fits(budget.DemandOfFiles(2 * due.Sum(static blob => blob.Live), plan)) ? due : due[..1];
+        plan = plan with { Grows = batch.Exists(static blob => blob.IsHeld) };
+        return await mover.EmptyAsync(IdsOf(batch), plan, cancellationToken);
+    }
+
+    /// <summary>Rewrites a bucket's blobs that are mostly dead.</summary>
+    public async Task<int> RewriteAsync(long bucket, CancellationToken cancellationToken)
+    {
+        if (await ListAsync() is [])
+            return 0;
+        using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
+        return await EmptyAsync(await ChooseAsync(await ListAsync(), cancellationToken), cancellationToken);
+
+        Task<List<SparseBlob>> ListAsync() => catalog.ReadAsync(
+            db => db.ListMostlyDeadBlobsAsync(bucket, BlobMaintenance.SettlingTime, skipsHeld: !budget.IsPlentiful, MaxCandidates));
+    }
+
+    /// <summary>Rewrites the emptiest blobs of any bucket if uploads are about to run out of room.</summary>
+    public async Task<int> RewriteIfShortAsync(CancellationToken cancellationToken)
+    {
+        if (!budget.IsShort())
+            return 0;
+        List<SpaceRow> groups = catalog.IsUpgraded ? await catalog.QueryAsync(SpaceTable.ListSpaceAsync) : [];
+        long freeing = groups.Sum(static group => group.Kind == BlobKind.Released ? group.Units : 0) * BlobSizes.UnitBytes;
+        return budget.IsShort(freeing)
+            ? await RewriteEmptiestAsync(untouchedSince: clock.GetUtcNow() - BlobMaintenance.SettlingTime, cancellationToken)
+            : 0;
+    }
+
+    /// <summary>Rewrites the emptiest blobs of any bucket for an upload that is waiting.</summary>
+    public Task<int> RewriteNowAsync(CancellationToken cancellationToken) =>
+        RewriteEmptiestAsync(untouchedSince: DateTimeOffset.MaxValue, cancellationToken);
+
+    /// <summary>Explains why deleted objects still take space, or returns null if nothing prevents freeing it.</summary>
+    public async Task<string?> ExplainWasteAsync(CancellationToken cancellationToken)
+    {
+        List<SparseBlob> blobs = await catalog.ReadAsync(
+            db => db.ListEmptiestBlobsAsync(DateTimeOffset.MaxValue, skipsCompact: false, except: [], MaxCandidates));
+        string? holds = await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync) is []
+            ? null
+            : "Deleted objects that a backup holds keep their space until the hold ends, or until 'walrus s3 hold release'.";
+        if (blobs.MinBy(blob => DemandOf([blob]).Bytes) is not { } smallest)
+            return holds;
+        if (budget.FindShortage(DemandOf([smallest])) is { } shortage)
+        {
+            string size = HumanText.Size(sizes.ContentBytes(shortage.Bytes, BucketEncoding.Compact) + 1);
+            return $"Deleted objects share blobs with others, and rewriting the first of those needs {shortage}. Add that much, or delete "
+                + $"{size} of objects that are larger than 16 MiB, or most of the objects that were uploaded together. {holds}".TrimEnd();
+        }
+
+        return smallest.Encoding == BucketEncoding.Compact && await compact.FindObstacleAsync(cancellationToken) is { } obstacle
+            ? $"The space of deleted objects is freed when compact blobs can be stored again: {obstacle}"
+            : holds;
+    }
+
+    private static long[] IdsOf(List<SparseBlob> blobs) => [.. blobs.Select(static blob => blob.Id)];
+
+    // A rewrite keeps the encoding, because a full copy of a compact blob would take more space than it frees.
+    private static StorePlan PlanFor(SparseBlob blob) => new(StorePurpose.Rewrite, blob.Encoding) { Grows = blob.IsHeld };
+
+    private Demand DemandOf(List<SparseBlob> batch) => budget.DemandOfFiles(batch.Sum(static blob => blob.Live), PlanFor(batch[0]));
+
+    private async Task<int> EmptyAsync(List<SparseBlob> batch, CancellationToken cancellationToken) =>
+        batch is [] ? 0 : await mover.EmptyAsync(IdsOf(batch), PlanFor(batch[0]), cancellationToken);
+
+    private async Task<int> RewriteEmptiestAsync(DateTimeOffset untouchedSince, CancellationToken cancellationToken)
+    {
+        using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
+        foreach (long blob in _skipped.Keys.Where(blob => _skipped[blob] <= clock.GetUtcNow()))
+            _skipped.Remove(blob);
+        bool skipsCompact = compact.FallbackCause is not null && await compact.FindObstacleAsync(cancellationToken) is not null;
+        List<SparseBlob> candidates = await catalog.ReadAsync(
+            db => db.ListEmptiestBlobsAsync(untouchedSince, skipsCompact, except: [.. _skipped.Keys], MaxCandidates));
+        List<SparseBlob> batch = await ChooseAsync(candidates, cancellationToken);
+        int moved = 0;
+        try
+        {
+            return moved = await EmptyAsync(batch, cancellationToken);
+        }
+        finally
+        {
+            if (moved == 0)
+                batch.ForEach(blob => _skipped[blob.Id] = clock.GetUtcNow() + RetryPause);
+        }
+    }
+
+    /// <summary>Returns the first blob whose files fit, and those of its kind that fit in the same new blob.</summary>
+    private async Task<List<SparseBlob>> ChooseAsync(List<SparseBlob> candidates, CancellationToken cancellationToken)
+    {
+        if (candidates.Exists(IsCompact) && await compact.FindObstacleAsync(cancellationToken) is not null)
+            candidates.RemoveAll(IsCompact);
+        if (candidates is [])
+            return [];
+        await budget.MeasureAsync();
+        await writer.MakeRoomAsync(DemandOf(candidates[..1]), cancellationToken);
+
+        List<SparseBlob> batch = [];
+        foreach (SparseBlob blob in candidates.Where(blob => CanJoin(batch, blob) && budget.Fits(DemandOf([.. batch, blob]))))
+            batch.Add(blob);
+        return batch;
+
+        static bool IsCompact(SparseBlob blob) => blob.Encoding == BucketEncoding.Compact;
+    }
+
+    private bool CanJoin(List<SparseBlob> batch, SparseBlob blob) => batch is [] || (
+        batch[0].Bucket == blob.Bucket && PlanFor(batch[0]) == PlanFor(blob)
+        && batch.Sum(static other => other.Live) + blob.Live <= budget.PackBytes(blob.Encoding));
+}

@@ -1,0 +1,50 @@
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
+
+namespace Walrus.S3.Maintenance.Moving;
+
+/// <summary>Moves small files from the database to the network. Each method packs one bounded batch, and returns its size.</summary>
+internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover)
+{
+    private const int QuiltsPerBatch = 10;
+
+    private static readonly TimeSpan MaxWaitForFullQuilt = TimeSpan.FromMinutes(5);
+
+    /// <summary>Packs a bucket's files. A partially filled quilt is stored only if its files have waited too long.</summary>
+    public async Task<int> PackAsync(long bucket, CancellationToken cancellationToken)
+    {
+        (List<ExtentSummary> files, DateTimeOffset now) = await catalog.ReadAsync(
+            async db => (await ListAsync(db, bucket, createdBy: db.Now - BlobMaintenance.SettlingTime), db.Now));
+        bool isOverdue = files is [var oldest, ..] && now - oldest.Created >= MaxWaitForFullQuilt;
+        int count = isOverdue ? files.Count : files.Count - files.Count % sizes.FilesPerQuilt;
+        return await mover.PackAsync(bucket, files[..count], cancellationToken);
+    }
+
+    /// <summary>Packs files of any bucket and age if they would make the next snapshot too large.</summary>
+    public async Task<int> PackBeforeSnapshotAsync(CancellationToken cancellationToken)
+    {
+        await budget.MeasureAsync();
+        return budget.MustPack ? await PackNowAsync(cancellationToken) : 0;
+    }
+
+    /// <summary>Packs files of any bucket and age.</summary>
+    public async Task<int> PackNowAsync(CancellationToken cancellationToken)
+    {
+        Dictionary<long, BucketUsage> usage = await catalog.QueryAsync(UsageTable.MeasureUsageAsync);
+        foreach (long bucket in usage.Keys.Where(bucket => usage[bucket].PendingFiles > 0))
+        {
+            if (await catalog.ReadAsync(db => ListAsync(db, bucket, createdBy: DateTimeOffset.MaxValue)) is [_, ..] files)
+                return await mover.PackAsync(bucket, files, cancellationToken);
+        }
+
+        return 0;
+    }
+
+    private async Task<List<ExtentSummary>> ListAsync(SqlSession db, long bucket, DateTimeOffset createdBy)
+    {
+        // Maintenance will encrypt the files of a bucket that became private. They must not reach the network before that.
+        bool onlyEncrypted = await db.FindBucketAsync(bucket) is { IsOpen: false, Settings.HasExposedObjects: true };
+        return await db.ListPendingAsync(bucket, createdBy, onlyEncrypted, limit: QuiltsPerBatch * sizes.FilesPerQuilt);
+    }
+}

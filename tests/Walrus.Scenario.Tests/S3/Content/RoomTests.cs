@@ -1,0 +1,164 @@
+using Walrus.Client.S3;
+using Walrus.Grains.Health;
+using Walrus.Ledger.Commands;
+using Walrus.S3.Content;
+using Walrus.S3.Tests.Maintenance;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Content;
+
+/// <summary>Tests that uploads leave room for the server's own work, and that deleting makes room on a full network.</summary>
+public sealed class RoomTests(Networks networks)
+{
+    // The network then holds 10 MB.
+    private const long NodeCapacity = 12_000_000;
+    private const int FileBytes = 20_000;
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public Task Deleting_a_fifth_of_each_pack_makes_room_at_once(Database database) => RefillAsync(database, "compact");
+
+    [Fact]
+    public Task Deleting_a_fifth_of_each_quilt_makes_room_at_once() => RefillAsync(Database.Sqlite, "full");
+
+    [Fact]
+    public async Task Concurrent_uploads_leave_the_reserve_and_the_status_does_not_show_it_as_free()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: NodeCapacity);
+        TestBucket[] buckets = await Task.WhenAll("abcd".Select(letter => network.CreateBucketAsync($"bucket-{letter}", "full")));
+
+        await Task.WhenAll(buckets.Select(static bucket => FillAsync(bucket, "a", bytes: 100_000)));
+
+        BlobAccount account = buckets[0].Service<BlobAccount>();
+        Assert.InRange(account.UnsoldBytes + account.SpareBytes, account.Capacity / 10, account.Capacity / 10 + 410_000);
+        Assert.InRange((await buckets[0].GetStatusAsync()).Room!.FullBytes, 0, 105_000);
+    }
+
+    [Fact]
+    public async Task A_network_without_the_reserve_says_what_it_lacks_and_recovers_when_one_rewrite_fits()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: NodeCapacity);
+        TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
+        await bucket.PutSizesAsync(400_000);
+        List<string> keys = await FillAsync(bucket, "a");
+        await bucket.WaitAsync(minutes: 60);
+        await TakeAllRoomAsync(bucket);
+
+        List<string> kept = await DeleteEveryAsync(bucket, keys, 2);
+        await bucket.WaitAsync(minutes: 5);
+
+        Assert.Matches(@"rewriting the first of those needs [\d.]+ KiB more capacity", FindReason(bucket, "s3_network_full"));
+        await bucket.DeleteAsync("400000");
+        Assert.InRange((await FillAsync(bucket, "b")).Count, keys.Count / 3, keys.Count);
+        await AssertReadsAsync(bucket, kept);
+    }
+
+    [Fact]
+    public async Task Deleting_held_files_takes_no_room_when_room_is_short()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: NodeCapacity);
+        TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
+        for (int file = 0; file < 270; file++)
+            await bucket.PutAsync($"{file}", TestBucket.Bytes(FileBytes, file));
+        await bucket.WaitAsync(minutes: 60);
+        S3HoldBody hold = (await bucket.SendAsync("POST /_walrus/holds?seconds=100000")).Is("200").Json(S3Json.Default.S3HoldBody);
+        long charged = bucket.ChargedBytes();
+
+        foreach (int file in Enumerable.Range(0, 270).Where(static file => file % 4 > 0))
+            await bucket.DeleteAsync($"{file}");
+        await bucket.WaitAsync(minutes: 10);
+
+        Assert.Equal(charged, bucket.ChargedBytes());
+        Reply refusal = (await bucket.SendAsync("PUT large", TestBucket.Bytes(1_500_000))).Is("403 QuotaExceeded");
+        Assert.Contains("walrus s3 hold release", refusal.Text, StringComparison.Ordinal);
+        await bucket.DeleteAsync($"/_walrus/holds/{hold.Id}");
+        await bucket.PutSizesAsync(1_500_000);
+    }
+
+    [Fact]
+    public async Task The_blobs_of_a_refused_upload_do_not_block_the_next_upload()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: NodeCapacity);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+
+        (await bucket.SendAsync("PUT large", TestBucket.Bytes(3_400_000))).Is("403 QuotaExceeded");
+
+        await bucket.PutSizesAsync(1_500_000);
+    }
+
+    [Fact]
+    public async Task A_conversion_waits_instead_of_spending_the_funds_for_renewals()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, TimeSpan.FromDays(1));
+        TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
+        BlobAccount account = bucket.Service<BlobAccount>();
+        await bucket.PutSizesAsync([.. Enumerable.Range(600_000, 12)]);
+        await network.Holder.SubmitAsync(new BurnWal(network.Holder.Balance));
+        await account.SubmitAsync([new BurnWal(account.Balance - 40 * account.CostPerEpoch(13))], CancellationToken.None);
+
+        await bucket.SetEncodingAsync("full");
+        await bucket.WaitAsync(minutes: 5);
+
+        Assert.InRange((await bucket.GetStatusAsync()).EpochsCovered!.Value, 14UL, 45UL);
+        Assert.Contains("14 days", FindReason(bucket, "s3_maintenance_failing"), StringComparison.Ordinal);
+    }
+
+    private static string? FindReason(TestBucket bucket, string problem) => bucket.Service<HealthRegistry>().FindReason(problem);
+
+    private static byte[] ContentOf(string key, int bytes = FileBytes) =>
+        TestBucket.Bytes(bytes, key.GetHashCode(StringComparison.Ordinal));
+
+    /// <summary>Stores objects until one is refused, and returns their keys.</summary>
+    private static async Task<List<string>> FillAsync(TestBucket bucket, string prefix, int bytes = FileBytes)
+    {
+        List<string> keys = [];
+        Reply reply;
+        while ((reply = await bucket.SendAsync($"PUT {prefix}{keys.Count}", ContentOf($"{prefix}{keys.Count}", bytes))).Status == 200)
+        {
+            keys.Add($"{prefix}{keys.Count}");
+            Assert.InRange((long)keys.Count * bytes, 0, bucket.Service<BlobAccount>().Capacity);
+        }
+
+        reply.Is("403 QuotaExceeded");
+        return keys;
+    }
+
+    /// <summary>Deletes every nth key, and returns the others.</summary>
+    private static async Task<List<string>> DeleteEveryAsync(TestBucket bucket, List<string> keys, int n)
+    {
+        string[] deleted = [.. keys.Where((_, index) => index % n == 0)];
+        foreach (string key in deleted)
+            await bucket.DeleteAsync(key);
+        return [.. keys.Except(deleted)];
+    }
+
+    private static async Task AssertReadsAsync(TestBucket bucket, IEnumerable<string> keys)
+    {
+        foreach (string key in keys)
+            await bucket.AssertHoldsAsync(key, ContentOf(key));
+    }
+
+    /// <summary>Leaves S3 without any room, as a release without the reserve did.</summary>
+    private static async Task TakeAllRoomAsync(TestBucket bucket)
+    {
+        BlobAccount account = bucket.Service<BlobAccount>();
+        (await bucket.SendAsync("PUT large", TestBucket.Bytes(1_500_000))).Is("403 QuotaExceeded");
+        await bucket.Network.Holder.SubmitAsync(new ReserveSpace((ulong)account.UnsoldBytes, 53));
+        await account.SubmitAsync([.. account.ListSpareSpace().Select(static space => new DestroyReservation(space.Id))], default);
+    }
+
+    private async Task RefillAsync(Database database, string encoding)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database, nodeCapacity: NodeCapacity);
+        TestBucket bucket = await network.CreateBucketAsync("bucket", encoding);
+        List<string> keys = await FillAsync(bucket, "a");
+        List<string> kept = await DeleteEveryAsync(bucket, keys, 5);
+
+        List<string> added = await FillAsync(bucket, "b");
+
+        Assert.InRange(added.Count, (keys.Count - kept.Count) * 3 / 4, keys.Count);
+        await bucket.WaitAsync(minutes: 20);
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+        (await bucket.SendAsync("POST /_walrus/restore")).Is("200");
+        await AssertReadsAsync(bucket, [.. kept, .. added]);
+    }
+}

@@ -1,0 +1,78 @@
+using Walrus.Core.Identifiers;
+using Walrus.S3.Catalog;
+using Walrus.S3.Maintenance;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Maintenance;
+
+public sealed class BlobDeleterTests(Networks networks)
+{
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task An_unknown_blob_object_stays_while_a_locked_version_needs_its_bytes(Database database)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutSizesAsync(100_000);
+
+        // After the ledger is restored, the row of a version that was locked later names an object that the ledger lacks.
+        await ChangeRowsAsync(bucket, "UPDATE blob SET object_id = blob_id, locked_epoch = 10 WHERE bucket <> 0");
+        await bucket.WaitAsync(minutes: 80);
+
+        await bucket.AssertSizesAsync("full", 100_000);
+        await bucket.DeleteAsync("100000");
+        await bucket.WaitAsync(minutes: 50);
+        Assert.Empty(bucket.OwnedBlobs());
+    }
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task Wrong_rows_delete_neither_an_object_nor_the_last_snapshot(Database database)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutSizesAsync(100_000);
+        await bucket.WaitAsync(minutes: 25);
+
+        await ChangeRowsAsync(bucket, "UPDATE blob SET live = 0, released = 1, state = 1");
+        await GiveUpAllAsync(bucket);
+
+        await RestoreAsync(bucket);
+        await bucket.AssertSizesAsync("full", 100_000);
+    }
+
+    [Theory, InlineData("rewrite"), InlineData("lock"), InlineData("encrypt")]
+    public async Task The_source_of_a_move_is_not_given_up_for_a_snapshot(string move)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network, isPublic: move == "encrypt");
+        await bucket.PutSizesAsync(20_000, 20_001, 20_002);
+        await bucket.WaitAsync(minutes: 5);
+        (await bucket.SendAsync("POST /_walrus/snapshot")).Is("200");
+        BlobId source = Assert.Single(bucket.OwnedBlobs()).BlobId;
+
+        await bucket.DeleteAsync("20001");
+        await bucket.DeleteAsync("20002");
+        if (move == "lock")
+            (await (await bucket.EnableLockAsync()).RetainAsync("20000", days: 5)).Is("200");
+        else if (move == "encrypt")
+            await bucket.PutAsync("?acl", [], "x-amz-acl: private");
+        await bucket.WaitAsync(minutes: 2);
+        Assert.DoesNotContain($"{source}", (await bucket.LocateAsync("20000")).BlobIds);
+        await GiveUpAllAsync(bucket);
+
+        await RestoreAsync(bucket);
+        await bucket.AssertSizesAsync("full", 20_000);
+    }
+
+    private static Task ChangeRowsAsync(TestBucket bucket, string update) =>
+        bucket.Service<CatalogDatabase>().WriteAsync(db => db.Execute(update), CancellationToken.None);
+
+    /// <summary>Frees everything that a snapshot without room would free.</summary>
+    private static Task GiveUpAllAsync(TestBucket bucket) =>
+        Until("nothing is left to free", async () => !await bucket.Service<CatalogSnapshots>().ReclaimAsync(CancellationToken.None));
+
+    private static async Task RestoreAsync(TestBucket bucket)
+    {
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+        (await bucket.SendAsync("POST /_walrus/restore")).Is("200");
+    }
+}
