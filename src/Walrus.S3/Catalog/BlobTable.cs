@@ -128,7 +128,7 @@ internal static class BlobTable
         foreach (Placement stray in strays)
         {
             await db.RecordStrayBlobAsync(stray);
-            db.Execute("UPDATE blob SET released = 1 WHERE object_id = $1 AND live = 0 AND touched <= $2", stray.Location.Object, db.Now);
+            db.Execute("UPDATE blob SET released = 1 WHERE object_id = $1 AND live = 0", stray.Location.Object);
         }
     }
 

@@ -47,7 +47,8 @@ internal sealed class StoreBudget(
         Fits(new Demand(Share(PlentifulShare), (long)(PlentifulShare * _backlog.Usage.Units * BlobSizes.UnitBytes), Uploading));
 
     /// <summary>Whether the waiting files must be packed now, because there is no room to copy them into a snapshot as well.</summary>
-    public bool MustPack => _backlog.Usage.PendingFiles > 0 && !Fits(new Demand(RoomForWaitingFiles, RoomForWaitingFiles, Uploading));
+    public bool MustPack => _backlog.Usage.PendingFiles > 0
+        && (!HasRoomToWait(setup.Settings.InlineBytes) || disks.MeasureFor(Uploading) < 2 * RoomForWaitingFiles);
 
     /// <summary>Whether so many rows have changed that uploads must leave extra room for the next snapshot.</summary>
     public bool MustSave => RoomForEntries(_backlog.UnsavedEntries) > RoomForChanges;
@@ -253,13 +254,15 @@ internal sealed class StoreBudget(
         }
     }
 
+    private bool CanWaitInDatabase(long length) =>
+        _backlog.Usage.PendingBytes + _backlog.Usage.PendingFiles * RowBytes < setup.MaxPendingBytes
+        && HasRoomToWait(_inlineBytesInFlight + length);
+
     /// <summary>A waiting file needs room twice, because a snapshot may copy it before it is packed.</summary>
-    private bool CanWaitInDatabase(long length)
+    private bool HasRoomToWait(long length)
     {
-        BucketUsage usage = _backlog.Usage;
-        long room = sizes.EncodedLength(0, BucketEncoding.Full) + 2 * sizes.SliverBytes(_inlineBytesInFlight + length, BucketEncoding.Full);
-        return usage.PendingBytes + usage.PendingFiles * RowBytes < setup.MaxPendingBytes
-            && account.HasSpaceFor(room + _claimedBytes + RoomForWaitingFiles + RoomToLeave(Uploading));
+        long room = sizes.EncodedLength(0, BucketEncoding.Full) + 2 * sizes.SliverBytes(length, BucketEncoding.Full);
+        return account.HasSpaceFor(room + _claimedBytes + RoomForWaitingFiles + RoomToLeave(Uploading));
     }
 
     private void Release(Claim claim, Demand demand)

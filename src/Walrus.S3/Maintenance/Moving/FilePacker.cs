@@ -35,7 +35,7 @@ internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, Bl
         foreach (long bucket in usage.Keys.Where(bucket => usage[bucket].PendingFiles > 0))
         {
             if (await catalog.ReadAsync(db => ListAsync(db, bucket, createdBy: DateTimeOffset.MaxValue)) is [_, ..] files)
-                return await mover.PackAsync(bucket, files, cancellationToken);
+                return await mover.PackAsync(bucket, TakeFirstBlob(files), cancellationToken);
         }
 
         return 0;
@@ -46,5 +46,12 @@ internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, Bl
         // Maintenance will encrypt the files of a bucket that became private. They must not reach the network before that.
         bool onlyEncrypted = await db.FindBucketAsync(bucket) is { IsOpen: false, Settings.HasExposedObjects: true };
         return await db.ListPendingAsync(bucket, createdBy, onlyEncrypted, limit: QuiltsPerBatch * sizes.FilesPerQuilt);
+    }
+
+    /// <summary>Returns the files for one blob. An upload may be waiting, and the files that a restore leaves can be large.</summary>
+    private List<ExtentSummary> TakeFirstBlob(List<ExtentSummary> files)
+    {
+        StorePlan pack = new(StorePurpose.Packing) { MakesPack = true };
+        return sizes.Group(files, static file => file.Length, pack, sizes.ExtentBytes(pack.Encoding)).First();
     }
 }

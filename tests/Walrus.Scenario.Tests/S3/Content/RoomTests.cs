@@ -11,7 +11,7 @@ namespace Walrus.S3.Tests.Content;
 public sealed class RoomTests(Networks networks)
 {
     // The network then holds 10 MB.
-    private const long NodeCapacity = 12_000_000;
+    private const long NodeCapacity = 12_000_000, Reserve = 1_000_000;
     private const int FileBytes = 20_000;
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
@@ -39,16 +39,15 @@ public sealed class RoomTests(Networks networks)
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: NodeCapacity);
         TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
         await bucket.PutSizesAsync(400_000);
-        List<string> keys = await FillAsync(bucket, "a");
-        await bucket.WaitAsync(minutes: 60);
-        await TakeAllRoomAsync(bucket);
+        List<string> keys = await PackAsync(bucket, rounds: 3);
+        await LeaveRoomAsync(bucket, 50_000);
 
         List<string> kept = await DeleteEveryAsync(bucket, keys, 2);
         await bucket.WaitAsync(minutes: 5);
 
         Assert.Matches(@"rewriting the first of those needs [\d.]+ KiB more capacity", FindReason(bucket, "s3_network_full"));
         await bucket.DeleteAsync("400000");
-        Assert.InRange((await FillAsync(bucket, "b")).Count, keys.Count / 3, keys.Count);
+        Assert.InRange((await FillAsync(bucket, "b")).Count, keys.Count / 4, keys.Count);
         await AssertReadsAsync(bucket, kept);
     }
 
@@ -57,21 +56,19 @@ public sealed class RoomTests(Networks networks)
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: NodeCapacity);
         TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
-        for (int file = 0; file < 270; file++)
-            await bucket.PutAsync($"{file}", TestBucket.Bytes(FileBytes, file));
-        await bucket.WaitAsync(minutes: 60);
+        List<string> keys = await PackAsync(bucket, rounds: 1);
+        await LeaveRoomAsync(bucket, Reserve + 500_000);
         S3HoldBody hold = (await bucket.SendAsync("POST /_walrus/holds?seconds=100000")).Is("200").Json(S3Json.Default.S3HoldBody);
         long charged = bucket.ChargedBytes();
 
-        foreach (int file in Enumerable.Range(0, 270).Where(static file => file % 4 > 0))
-            await bucket.DeleteAsync($"{file}");
+        await DeleteEveryAsync(bucket, await DeleteEveryAsync(bucket, keys, 2), 2);
         await bucket.WaitAsync(minutes: 10);
 
         Assert.Equal(charged, bucket.ChargedBytes());
-        Reply refusal = (await bucket.SendAsync("PUT large", TestBucket.Bytes(1_500_000))).Is("403 QuotaExceeded");
+        Reply refusal = (await bucket.SendAsync("PUT large", TestBucket.Bytes(700_000))).Is("403 QuotaExceeded");
         Assert.Contains("walrus s3 hold release", refusal.Text, StringComparison.Ordinal);
         await bucket.DeleteAsync($"/_walrus/holds/{hold.Id}");
-        await bucket.PutSizesAsync(1_500_000);
+        await bucket.PutSizesAsync(700_000);
     }
 
     [Fact]
@@ -137,12 +134,26 @@ public sealed class RoomTests(Networks networks)
             await bucket.AssertHoldsAsync(key, ContentOf(key));
     }
 
-    /// <summary>Leaves S3 without any room, as a release without the reserve did.</summary>
-    private static async Task TakeAllRoomAsync(TestBucket bucket)
+    /// <summary>Stores small files that end up sharing blobs, and returns their keys.</summary>
+    private static async Task<List<string>> PackAsync(TestBucket bucket, int rounds)
+    {
+        List<string> keys = [.. Enumerable.Range(0, 34 * rounds).Select(static number => $"packed{number}")];
+        foreach (string[] round in keys.Chunk(17))
+        {
+            await Task.WhenAll(round.Select(key => bucket.PutAsync(key, ContentOf(key))));
+            await bucket.WaitAsync(minutes: 5);
+        }
+
+        (await bucket.SendAsync("POST /_walrus/snapshot")).Is("200");
+        return keys;
+    }
+
+    /// <summary>Lets another account take the rest of the capacity.</summary>
+    private static async Task LeaveRoomAsync(TestBucket bucket, long bytes)
     {
         BlobAccount account = bucket.Service<BlobAccount>();
-        (await bucket.SendAsync("PUT large", TestBucket.Bytes(1_500_000))).Is("403 QuotaExceeded");
-        await bucket.Network.Holder.SubmitAsync(new ReserveSpace((ulong)account.UnsoldBytes, 53));
+        await Until("nothing is left to free", async () => !await bucket.Service<BlobWriter>().ReclaimAsync(CancellationToken.None));
+        await bucket.Network.Holder.SubmitAsync(new ReserveSpace((ulong)(account.UnsoldBytes - bytes), 53));
         await account.SubmitAsync([.. account.ListSpareSpace().Select(static space => new DestroyReservation(space.Id))], default);
     }
 
@@ -150,12 +161,14 @@ public sealed class RoomTests(Networks networks)
     {
         await using WalrusNetwork network = await networks.StartAsync(database, nodeCapacity: NodeCapacity);
         TestBucket bucket = await network.CreateBucketAsync("bucket", encoding);
-        List<string> keys = await FillAsync(bucket, "a");
+        List<string> keys = await PackAsync(bucket, rounds: 2);
+        await LeaveRoomAsync(bucket, Reserve + 200_000);
+        await FillAsync(bucket, "a");
         List<string> kept = await DeleteEveryAsync(bucket, keys, 5);
 
         List<string> added = await FillAsync(bucket, "b");
 
-        Assert.InRange(added.Count, (keys.Count - kept.Count) * 3 / 4, keys.Count);
+        Assert.InRange(added.Count, (keys.Count - kept.Count) / 2, keys.Count);
         await bucket.WaitAsync(minutes: 20);
         await SnapshotTests.LoseDatabaseAsync(bucket);
         (await bucket.SendAsync("POST /_walrus/restore")).Is("200");

@@ -75,9 +75,11 @@ public sealed class HoldTests(Networks networks)
     [Fact]
     public async Task Full_network_accepts_a_hold_and_rejects_uploads_to_preserve_it()
     {
-        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 4_000_000);
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 8_000_000);
         TestBucket bucket = await TestBucket.CreateAsync(network);
-        string quilt = await PackAsync(bucket, "file", length: 60_000);
+        string quilt = await PackAsync(bucket, "file", length: 25_000);
+        for (int more = 0; more < 3; more++)
+            await PackAsync(bucket, $"more {more}", length: 25_000);
         await network.Holder.SubmitAsync(
             new ReserveSpace(network.Ledger.Read(static machine => machine.TotalCapacity - machine.UsedCapacity), 9));
 

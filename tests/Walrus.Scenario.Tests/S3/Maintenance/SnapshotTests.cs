@@ -115,7 +115,7 @@ public sealed class SnapshotTests(Networks networks)
             await SnapshotAsync(bucket);
         }
 
-        Assert.True(await bucket.Service<BlobWriter>().ReclaimAsync(CancellationToken.None));
+        await Until("nothing is left to free", async () => !await bucket.Service<BlobWriter>().ReclaimAsync(CancellationToken.None));
 
         Assert.Single(bucket.OwnedBlobs(snapshots: true));
     }

@@ -1,7 +1,11 @@
+using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
+using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
+using Walrus.S3.Model;
 using Walrus.Server.Tests.Backups;
 using Walrus.Support.Stores;
 
@@ -26,7 +30,8 @@ public sealed class SpaceStatusTests
             "all nodes have the object", static status => (ulong)status.OnDisk!.Bytes >= Size * Expansion);
         S3StatusBody s3 = await network.Management.GetStatusAsync(CancellationToken.None);
 
-        double room = ((ulong)status.Capacity.TotalBytes - (ulong)status.Capacity.UsedBytes) / Expansion;
+        long reserve = network.Services.GetRequiredService<StoreBudget>().Reserve;
+        double room = ((ulong)status.Capacity.TotalBytes - (ulong)status.Capacity.UsedBytes - (ulong)reserve) / Expansion;
         Assert.Equal(1, (ulong)status.Room!.FullBytes / room, tolerance: 0.05);
         Assert.Equal(1, s3.Room!.FullBytes / room, tolerance: 0.05);
         Assert.Equal(1, (double)s3.DiskBytes! / (ulong)status.OnDisk!.Bytes, tolerance: 0.1);
@@ -74,6 +79,26 @@ public sealed class SpaceStatusTests
         disks[0].Unplug();
         status = await server.Gateway.WaitForAsync("no compact blob fits", static status => (ulong)status.Room!.CompactBytes!.Value == 0);
         Assert.InRange((ulong)status.Room!.FullBytes, 1UL, (ulong)(small * 10 / shards / Expansion));
+    }
+
+    [Fact, LinuxOnly]
+    public async Task Uploads_and_conversions_leave_room_for_a_snapshot_on_disks_that_another_program_fills()
+    {
+        await using SimulatedServer server = new();
+        SimulatedDisk[] disks = [.. "abcd".Select(name => server.Hardware.Add($"{name}", 100 << 20))];
+        await server.RestartAsync(disks, "--capacity", "1TiB", "--roles", "node,gateway,s3", "--s3-port", $"{FreePorts.Take()}");
+        await server.WaitUntilHealthyAsync();
+        StoreBudget budget = server.Services.GetRequiredService<StoreBudget>();
+        StorePlan[] plans = [new(StorePurpose.Upload), new(StorePurpose.Conversion, BucketEncoding.Compact), new(StorePurpose.Snapshot)];
+
+        // Each disk has a reserve of 5 MiB.
+        foreach ((int mebibytes, int refused) in new[] { (8, 0), (4, 1), (2, 2), (0, 3) })
+        {
+            Array.ForEach(disks, disk => disk.Fill(leaving: mebibytes << 20));
+            await Until(
+                $"{refused} kinds of writes are refused",
+                () => plans.Where(plan => budget.Fits(budget.DemandOfBlob(500_000, plan))).SequenceEqual(plans[refused..]));
+        }
     }
 
     [Fact]
