@@ -77,9 +77,9 @@ public sealed class HoldTests(Networks networks)
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 8_000_000);
         TestBucket bucket = await TestBucket.CreateAsync(network);
-        string quilt = await PackAsync(bucket, "file", length: 25_000);
-        for (int more = 0; more < 3; more++)
-            await PackAsync(bucket, $"more {more}", length: 25_000);
+        string[] quilts = new string[4];
+        for (int number = 0; number < quilts.Length; number++)
+            quilts[number] = await PackAsync(bucket, $"quilt {number}", length: 25_000);
         await network.Holder.SubmitAsync(
             new ReserveSpace(network.Ledger.Read(static machine => machine.TotalCapacity - machine.UsedCapacity), 9));
 
@@ -87,7 +87,7 @@ public sealed class HoldTests(Networks networks)
         Assert.NotNull(hold.SnapshotFailure);
         await EmptyAsync(bucket);
         (await bucket.SendAsync("PUT more", TestBucket.Bytes(70_000))).Is("403 QuotaExceeded");
-        await AssertKeepsAsync(bucket, quilt);
+        await AssertKeepsAsync(bucket, quilts);
 
         await bucket.DeleteAsync($"/_walrus/holds/{hold.Id}");
         await bucket.PutAsync("more", TestBucket.Bytes(70_000));
