@@ -20,7 +20,7 @@ internal static class DeletableBlobs
     /// Earlier releases did not mark the source of every move. If any file of the last snapshot has moved, this marks all possible sources.
     /// </summary>
     public const string MarkUnknownMoves = $"""
-        UPDATE blob SET moved = 1 WHERE released = 1 AND state = 0 AND id IN (SELECT row_id FROM change) AND EXISTS (
+        UPDATE blob SET moved = 1 WHERE {BlobTable.IsDead} AND id IN (SELECT row_id FROM change) AND EXISTS (
             SELECT 1 FROM change c JOIN extent e ON e.id = c.row_id, state s
             WHERE e.id <= s.snapshot_last_id AND e.blob > s.snapshot_last_id)
         """;

@@ -18,13 +18,17 @@ internal static class SparseBlobs
 
     private static readonly string IsHeld = HoldTable.IsHeld("blob");
 
+    // A hold's number is its start in seconds. Later holds need none of the deleted files, and each new one would keep the blob again.
+    private static readonly string HasHeldDeletions =
+        $"({IsHeld} AND (SELECT min(number) FROM backup_hold WHERE ended = 0) * 1000 <= touched)";
+
     public static Task<List<SparseBlob>> ListBlobsToPurgeAsync(this SqlSession db, long bucket, int limit) =>
         db.ListAsync(_ => $"{BlobTable.IsPurging} AND bucket = $1 AND purge_at <= $2 ORDER BY random() LIMIT $3", bucket, db.Now, limit);
 
     public static Task<List<SparseBlob>> ListMostlyDeadBlobsAsync(
         this SqlSession db, long bucket, TimeSpan settling, bool skipsHeld, int limit) => db.ListAsync(
         _ => $"""
-            {BlobTable.IsMostlyDead} AND bucket + 0 = $1 AND touched <= $2 {(skipsHeld ? $"AND NOT {IsHeld}" : "")}
+            {BlobTable.IsMostlyDead} AND bucket + 0 = $1 AND touched <= $2 {(skipsHeld ? $"AND NOT {HasHeldDeletions}" : "")}
             ORDER BY random() LIMIT $3
             """,
         bucket, db.Now - settling, limit);

@@ -14,6 +14,9 @@ internal sealed class BlobSizes
     // A file in a quilt starts with a header and its name.
     private const int FileOverhead = 32;
 
+    // The column names and the rows of a few buckets.
+    private const int SmallSnapshotBytes = 2048;
+
     // Up to this size, the columns of a compact blob are short enough for a node to read a range from all of them with one seek.
     private const long CompactExtentBytes = (12 << 20) - FrameCipher.FrameBytes;
 
@@ -34,7 +37,7 @@ internal sealed class BlobSizes
     public int FilesPerQuilt => Parameters.SecondarySymbols - 1;
 
     /// <summary>The capacity that a small snapshot takes. A blob whose files have moved is deleted only after a snapshot.</summary>
-    public long SnapshotRoom => 2 * EncodedLength(0, BucketEncoding.Full);
+    public long SnapshotRoom => EncodedLength(SmallSnapshotBytes, BucketEncoding.Full) * 17 / 16;
 
     /// <summary>The capacity that the largest new blob takes.</summary>
     public long LargestBlob => EncodedLength(_fullExtentBytes, BucketEncoding.Full);

@@ -46,9 +46,11 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
     /// <summary>Frees space until a write fits. Returns what the write still lacks if that is not possible.</summary>
     public async Task<Shortage?> MakeRoomAsync(Demand demand, CancellationToken cancellationToken)
     {
-        if (budget.Fits(demand))
+        if (budget.FindShortage(demand) is not { } shortage)
             return null;
         await budget.WaitForClaimsAsync(cancellationToken);
+        if (shortage.IsOnDisks && demand.Plan.CanWait)
+            await budget.WaitForDisksAsync(cancellationToken);
         return await ReclaimUntilItFitsAsync(demand, () => ReclaimAsync(cancellationToken), cancellationToken);
     }
 
@@ -84,6 +86,8 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
     private async Task<Placement[]?> TryStoreAsync(NewBlob blob, CancellationToken cancellationToken)
     {
         Demand demand = budget.DemandOfBlob(blob.Source.Length, blob.Plan);
+        if (blob.Existing is not null)
+            demand = demand with { DiskBytes = 0 };
         await budget.RequireFundsAsync(demand);
         await PrepareAsync(demand, cancellationToken);
         for (int attempt = 1; ; attempt++)

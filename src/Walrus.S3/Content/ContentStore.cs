@@ -57,6 +57,10 @@ internal sealed class ContentStore(
         return new Upload(this, target, blobBytes: Math.Max((length + blobs - 1) / blobs, 1), admission, slot, cancellationToken);
     }
 
+    /// <summary>Admits an object that stores no new bytes. Its name still takes room in snapshots.</summary>
+    public Task AdmitNameAsync(CancellationToken cancellationToken) =>
+        writer.RequireRoomAsync(new Demand(Bytes: 0, DiskBytes: 0, new StorePlan(StorePurpose.Upload)), cancellationToken);
+
     /// <summary>Tells maintenance that an upload still needs these blobs, although no object references them yet.</summary>
     public Task ProtectAsync(Bucket bucket, IEnumerable<NewExtent> extents, CancellationToken cancellationToken) => catalog.WriteAsync(
         async db =>
@@ -153,7 +157,11 @@ internal sealed class ContentStore(
         public async Task<NewContent> FinishAsync()
         {
             if (_buffer.Length == 0)
+            {
+                await store.AdmitNameAsync(cancellationToken);
                 return new NewContent(Stored: [], Shared: []);
+            }
+
 
             await WaitForTurnAsync();
             NewExtent last = await store.StoreLastAsync(target, _buffer, admission.IsInline, cancellationToken);

@@ -5,6 +5,7 @@ using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Moving;
 
 namespace Walrus.S3.Maintenance;
@@ -31,7 +32,7 @@ internal sealed class BucketGrain(
     FilePacker packer, ObjectMaintenance objects, VersionLocker locks, Reconciler reconciler, CatalogSnapshots snapshots,
     BackupHolds holds, DiskRelief relief, S3Health health, S3Metrics metrics, LedgerReplica replica, NetworkClock clock,
     SharingCheck sharing, BucketConverter converter, BlobMerger merger, BlobDeleter deleter, Traffic traffic,
-    BlobRewriter rewriter, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
+    BlobRewriter rewriter, StoreBudget budget, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
 {
     // Retries are delayed because an upload that fails to reach a quorum still pays for its registration. The delay doubles up to three
     // times.
@@ -54,9 +55,10 @@ internal sealed class BucketGrain(
             done += await RunAsync("relieve", () => relief.RelieveAsync(stopping), RetryPause);
             done += await RunAsync("share", () => _pacer.RunAsync(() => sharing.StepAsync(stopping)), TimeSpan.Zero);
             done += await RunAsync("rewrite", () => _pacer.RunAsync(() => rewriter.RewriteIfShortAsync(stopping)), RetryPause);
-            done += await RunAsync("pack", () => packer.PackBeforeSnapshotAsync(stopping), RetryPause) is > 0 and var packed
-                ? packed
-                : await RunAsync("snapshot", async () => await snapshots.TakeIfDueAsync(stopping) ? 1 : 0, RetryPause);
+            int packed = await RunAsync("pack", () => packer.PackBeforeSnapshotAsync(stopping), RetryPause);
+            done += packed;
+            if (packed == 0 || !budget.HasManyWaitingFiles)
+                done += await RunAsync("snapshot", async () => await snapshots.TakeIfDueAsync(stopping) ? 1 : 0, RetryPause);
             return done + await RunAsync("sweep", () => reconciler.SweepAsync(stopping), TimeSpan.Zero) > 0;
         }
 

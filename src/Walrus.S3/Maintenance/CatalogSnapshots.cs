@@ -49,7 +49,7 @@ internal sealed class CatalogSnapshots(
     private volatile Approval? _approval;
     private long _restoredRows;
     private Misfit? _misfit;
-    private ObjectId? _shrunkHead;
+    private long _smallestChain;
 
     /// <summary>The forms that a snapshot may take, from the one that needs the most room to the one that needs the least.</summary>
     private enum Scope { Full, Any, Incremental, OnlyNewChanges }
@@ -103,14 +103,21 @@ internal sealed class CatalogSnapshots(
     /// </summary>
     public async Task<bool> ShrinkAsync(CancellationToken cancellationToken)
     {
+        long before = SizeOfChain(await catalog.QueryAsync(SnapshotState.ReadAsync));
         if (!await TakeIfAsync(IsOversized, Scope.Full, cancellationToken))
             return false;
-        _shrunkHead = (await catalog.QueryAsync(SnapshotState.ReadAsync)).Head;
+
+        // If the estimate was too low, the next attempt waits until the chain has grown.
+        long after = SizeOfChain(await catalog.QueryAsync(SnapshotState.ReadAsync));
+        _smallestChain = before > WithMargin(after) ? 0 : after;
         return true;
 
-        bool IsOversized(SnapshotState state) => (state.Head != _shrunkHead || state.HasChanges) && Budget.Fits(Budget.FullSnapshot)
-            && index.ChainOf(state.Head).Sum(static link => (long)link.Blob.Storage.Size)
-            > Budget.FullSnapshot.Bytes * 5 / 4 + sizes.SnapshotRoom;
+        bool IsOversized(SnapshotState state) =>
+            SizeOfChain(state) > WithMargin(Math.Max(Budget.FullSnapshot.Bytes, _smallestChain)) && Budget.Fits(Budget.FullSnapshot);
+
+        long SizeOfChain(SnapshotState state) => index.ChainOf(state.Head).Sum(static link => (long)link.Blob.Storage.Size);
+
+        long WithMargin(long bytes) => bytes * 5 / 4 + sizes.SnapshotRoom / 2;
     }
 
     /// <summary>
@@ -331,11 +338,19 @@ internal sealed class CatalogSnapshots(
         return Budget.DemandOfFiles(file.Length + tags, new StorePlan(StorePurpose.Snapshot));
     }
 
+    private Scope ChooseScope()
+    {
+        // The increment of a small catalog takes about as much room as a full snapshot, but it cannot replace the chain.
+        Demand full = Budget.FullSnapshot;
+        if (full.Bytes < 2 * sizes.SnapshotRoom && !Budget.IsPlentiful)
+            return Scope.Full;
+        return Budget.Fits(full) ? Scope.Any : Scope.Incremental;
+    }
+
     /// <summary>Writes the snapshot that is due. If that does not fit, it writes the smallest possible one instead.</summary>
     private async Task<(SnapshotState, SnapshotLabel)> WriteWhatFitsAsync(FileStream file, Scope scope, CancellationToken cancellationToken)
     {
-        (SnapshotState State, SnapshotLabel) written =
-            await WriteAsync(scope == Scope.Any && !Budget.Fits(Budget.FullSnapshot) ? Scope.Incremental : scope);
+        (SnapshotState State, SnapshotLabel) written = await WriteAsync(scope == Scope.Any ? ChooseScope() : scope);
         do
         {
             if (Budget.Fits(DemandOf(file)))
@@ -405,7 +420,7 @@ internal sealed class CatalogSnapshots(
             LastHold: state.LastHold);
         if (!onlyChanges)
         {
-            Budget.RecordFullSnapshot(file.Length);
+            Budget.RecordFullSnapshot(file.Length, rows);
             return (state, label);
         }
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
@@ -9,10 +10,44 @@ namespace Walrus.S3.Maintenance;
 /// <summary>Does at once what maintenance would do later, because an upload needs the space. The cheapest steps come first.</summary>
 internal sealed partial class RoomMaker(
     CatalogDatabase catalog, BlobAccount account, BlobDeleter deleter, FilePacker packer, MoveWriter moves, BlobRewriter rewriter,
-    BlobMerger merger, CatalogSnapshots snapshots, ILogger<RoomMaker> logger)
+    BlobMerger merger, CatalogSnapshots snapshots, IHostApplicationLifetime lifetime, ILogger<RoomMaker> logger)
 {
-    /// <summary>Takes the first step that makes progress. Returns false if there is none.</summary>
-    public async Task<bool> StepAsync(CancellationToken cancellationToken)
+    private readonly Lock _lock = new();
+    private Task<bool>? _step;
+
+    /// <summary>
+    /// Takes the first step that makes progress, and returns false if there is none. Concurrent uploads share a step. A client cannot
+    /// cancel it, because half a rewrite would occupy the reserve.
+    /// </summary>
+    public async Task<bool> StepAsync()
+    {
+        Task<bool> step;
+        bool wasRunning;
+        lock (_lock)
+        {
+            wasRunning = _step is { IsCompleted: false };
+            step = _step = wasRunning ? _step! : Task.Run(() => TakeStepAsync(lifetime.ApplicationStopping));
+        }
+
+        // A step that began earlier may have missed the client's deletions.
+        return await step || wasRunning;
+    }
+
+    /// <inheritdoc cref="BlobMerger.MergeBeforeAsync"/>
+    public async Task MergeBeforeAsync(Demand upload)
+    {
+        try
+        {
+            await merger.MergeBeforeAsync(upload, lifetime.ApplicationStopping);
+        }
+        catch (Exception failure) when (failure is S3Exception || ContentReader.IsUnreadable(failure))
+        {
+            // The upload may still fit. Maintenance repeats the merge, and reports it if it fails again.
+            LogNotMoved(failure.Message);
+        }
+    }
+
+    private async Task<bool> TakeStepAsync(CancellationToken cancellationToken)
     {
         // Another gateway may have made room already.
         await account.CatchUpAsync(cancellationToken);
@@ -27,21 +62,21 @@ internal sealed partial class RoomMaker(
             || (await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync) && await moves.ReclaimAsync(cancellationToken));
     }
 
-    /// <inheritdoc cref="BlobMerger.MergeBeforeAsync"/>
-    public Task MergeBeforeAsync(Demand upload, CancellationToken cancellationToken) =>
-        TryMoveAsync(merger.MergeBeforeAsync(upload, cancellationToken));
-
     private async Task<bool> TryMoveAsync(Task<int> move)
     {
         try
         {
             return await move > 0;
         }
-        catch (Exception failure) when (failure is S3Exception || ContentReader.IsUnreadable(failure))
+        catch (S3Exception refusal) when (refusal.IsOutOfRoom)
         {
-            // The upload may still fit. Maintenance repeats the move, and reports it if it fails again.
-            LogNotMoved(failure.Message);
+            // A later step may need less room.
+            LogNotMoved(refusal.Message);
             return false;
+        }
+        catch (Exception failure) when (ContentReader.IsUnreadable(failure))
+        {
+            throw S3Exception.SlowDown($"The network is full, and a blob could not be read to make room: {failure.Message}");
         }
     }
 

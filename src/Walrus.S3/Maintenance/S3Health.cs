@@ -70,8 +70,8 @@ internal sealed partial class S3Health(
     {
         Shortage? shortage = budget.Refusal ?? budget.MissingReserve;
 
-        // An upload can take the space of released blobs at once.
-        if (shortage is null || await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync))
+        // An upload can take the space of released blobs at once, if the snapshot that frees them fits.
+        if (shortage is null || (budget.CanSave && await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync)))
             return null;
         return budget.Explain(shortage, await rewriter.ExplainWasteAsync(CancellationToken.None));
     }

@@ -1,13 +1,11 @@
-using System.Threading.RateLimiting;
 using Walrus.Grains.Time;
-using Walrus.Http;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Moving;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Stores the blobs of clients. On a full network, one upload at a time makes room while the others wait.</summary>
+/// <summary>Stores the blobs of clients. On a full network, an upload waits while room is made for it.</summary>
 internal sealed class UploadWriter(
     BlobNetwork network, StoreBudget budget, CompactStores compact, RoomMaker room, BlobRewriter rewriter, NetworkClock clock)
     : BlobWriter(network, budget, compact)
@@ -15,12 +13,10 @@ internal sealed class UploadWriter(
     // S3 clients usually wait 60 seconds for a response.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
-
-    public override Task<bool> ReclaimAsync(CancellationToken cancellationToken) => room.StepAsync(cancellationToken);
+    public override Task<bool> ReclaimAsync(CancellationToken cancellationToken) => room.StepAsync().WaitAsync(cancellationToken);
 
     protected override Task PrepareAsync(Demand demand, CancellationToken cancellationToken) =>
-        demand.Plan.Purpose == StorePurpose.Upload ? room.MergeBeforeAsync(demand, cancellationToken) : Task.CompletedTask;
+        demand.Plan.Purpose == StorePurpose.Upload ? room.MergeBeforeAsync(demand).WaitAsync(cancellationToken) : Task.CompletedTask;
 
     protected override Task<string?> AdviseAsync(CancellationToken cancellationToken) => rewriter.ExplainWasteAsync(cancellationToken);
 
@@ -28,14 +24,20 @@ internal sealed class UploadWriter(
         Demand demand, Func<Task<bool>> reclaim, CancellationToken cancellationToken)
     {
         long started = clock.Underlying.GetTimestamp();
-        using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
         Shortage? shortage = await base.ReclaimUntilItFitsAsync(demand, ReclaimInTimeAsync, cancellationToken);
         if (shortage is null)
             Budget.ForgetRefusal();
         return shortage;
 
-        Task<bool> ReclaimInTimeAsync() => clock.Underlying.GetElapsedTime(started) < Patience
-            ? reclaim()
-            : throw S3Exception.SlowDown("The network is full, and the space of deleted objects is still being freed.");
+        async Task<bool> ReclaimInTimeAsync()
+        {
+            TimeSpan left = Patience - clock.Underlying.GetElapsedTime(started);
+            Task<bool> step = reclaim();
+            if (left > TimeSpan.Zero)
+                await ((Task)step.WaitAsync(left, clock.Underlying)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return step.IsCompleted
+                ? await step
+                : throw S3Exception.SlowDown("The network is full, and the space of deleted objects is still being freed.");
+        }
     }
 }

@@ -12,8 +12,8 @@ internal sealed record Backlog(BucketUsage Usage, long PackingBytes, long Entrie
 {
     public static readonly Backlog None = new(new BucketUsage(), 0, 0, 0);
 
-    // A new version writes its own row and that of its extent.
-    private const int ChangesPerEntry = 2;
+    /// <summary>A version has its own row and that of its extent.</summary>
+    public const int RowsPerEntry = 2;
 
     public static async Task<Backlog> ReadAsync(SqlSession db, BlobSizes sizes)
     {
@@ -24,7 +24,7 @@ internal sealed record Backlog(BucketUsage Usage, long PackingBytes, long Entrie
 
         SnapshotState state = await SnapshotState.ReadAsync(db);
         long entries = await db.CountVersionsAsync() + usage.Blobs;
-        long unsaved = state.Head is null ? entries : Math.Min(state.Changes / ChangesPerEntry, entries);
+        long unsaved = state.Head is null ? entries : Math.Min(state.Changes / RowsPerEntry, entries);
         return new Backlog(usage, packing, entries, unsaved);
     }
 

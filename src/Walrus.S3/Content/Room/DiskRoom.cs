@@ -31,6 +31,10 @@ internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
             : meter.MeasureRoom(EncodingType.RS2, shareOfReserve);
     }
 
+    /// <summary>Waits until the measurements include the recent moves. Until then, their bytes may be counted twice.</summary>
+    public Task SettleAsync(CancellationToken cancellationToken) =>
+        CountRecentBytes() == 0 ? Task.CompletedTask : Task.Delay(MeasurementDelay, clock.Underlying, cancellationToken);
+
     public void RecordMove(long diskBytes)
     {
         lock (_lock)

@@ -27,7 +27,8 @@ internal sealed class StoreBudget(
     private readonly HashSet<Claim> _claims = [];
     private volatile Backlog _backlog = Backlog.None;
     private volatile Demand? _refused;
-    private long _unitsInFlight, _inlineBytesInFlight, _claimedBytes;
+    private long _unitsInFlight, _inlineBytesInFlight, _claimedBytes, _claimedDiskBytes;
+    private double _lastRoomOnDisks;
     private long _bytesPerEntry = RowBytes;
 
     /// <summary>The capacity that uploads leave for one rewrite and one snapshot.</summary>
@@ -47,8 +48,12 @@ internal sealed class StoreBudget(
         Fits(new Demand(Share(PlentifulShare), (long)(PlentifulShare * _backlog.Usage.Units * BlobSizes.UnitBytes), Uploading));
 
     /// <summary>Whether the waiting files must be packed now, because there is no room to copy them into a snapshot as well.</summary>
-    public bool MustPack => _backlog.Usage.PendingFiles > 0
-        && (!HasRoomToWait(setup.Settings.InlineBytes) || disks.MeasureFor(Uploading) < 2 * RoomForWaitingFiles);
+    public bool MustPack => _backlog.Usage.PendingFiles > 0 && !HasRoomToWait(setup.Settings.InlineBytes);
+
+    /// <summary>Whether a copy of the waiting files in a snapshot would take much of the reserve.</summary>
+    public bool HasManyWaitingFiles => RoomForWaitingFiles > Reserve / 2;
+
+    public bool CanSave => account.HasSpaceFor(RoomForNextSnapshot);
 
     /// <summary>Whether so many rows have changed that uploads must leave extra room for the next snapshot.</summary>
     public bool MustSave => RoomForEntries(_backlog.UnsavedEntries) > RoomForChanges;
@@ -80,21 +85,26 @@ internal sealed class StoreBudget(
         Backlog backlog = await catalog.ReadAsync(db => Backlog.ReadAsync(db, sizes));
         lock (_lock)
             _backlog = backlog;
+        _lastRoomOnDisks = disks.MeasureFor(Uploading);
         meter.ReservedCapacity = Reserve;
         return backlog.Usage;
     }
 
     /// <summary>Corrects the estimate for later snapshots, because keys and metadata vary in length.</summary>
-    public void RecordFullSnapshot(long length)
+    public void RecordFullSnapshot(long length, long rows)
     {
-        // A few entries say little, because the buckets and the column names would count as theirs.
-        if (_backlog is { Usage.PendingFiles: 0, Entries: >= 100 and var entries })
-            _bytesPerEntry = length / entries + 1;
+        // A snapshot says little about its rows if it consists mostly of column names or of waiting files.
+        long rowBytes = length - _backlog.Usage.PendingBytes;
+        if (rows >= 200 && rowBytes > length / 2)
+            _bytesPerEntry = Backlog.RowsPerEntry * rowBytes / rows + 1;
     }
 
     /// <summary>Returns the maximum total size of the files that share a blob. Its rewrite must fit in the reserve.</summary>
-    public long PackBytes(BucketEncoding encoding) =>
-        Math.Clamp(sizes.ContentBytes(Share(MaxReserveShare / 2), encoding), 2 * sizes.SmallBytes(encoding), sizes.ExtentBytes(encoding));
+    public long PackBytes(BucketEncoding encoding)
+    {
+        long slivers = Math.Min(Share(MaxReserveShare / 2), Share(MaxReserveShare) - RoomForChanges - sizes.SnapshotRoom);
+        return Math.Clamp(sizes.ContentBytes(slivers, encoding), 2 * sizes.SmallBytes(encoding), sizes.ExtentBytes(encoding));
+    }
 
     public Demand DemandOfBlob(long length, StorePlan plan) =>
         new(sizes.EncodedLength(length, plan.Encoding), sizes.DiskBytes(length, blobs: 1, plan.Encoding, account.CommitteeSize), plan);
@@ -133,13 +143,14 @@ internal sealed class StoreBudget(
     {
         lock (_lock)
         {
-            if (!Fits(demand with { Bytes = demand.Bytes + _claimedBytes }))
+            if (!Fits(demand.Plus(new Demand(_claimedBytes, _claimedDiskBytes, demand.Plan))))
                 return null;
             if (demand.Plan.Purpose == StorePurpose.Upload && demand.Bytes >= _refused?.Bytes)
                 _refused = null;
             Claim claim = new(this, demand);
             _claims.Add(claim);
             _claimedBytes += demand.Bytes;
+            _claimedDiskBytes += demand.DiskBytes;
             return claim;
         }
     }
@@ -150,6 +161,9 @@ internal sealed class StoreBudget(
         lock (_lock)
             return Task.WhenAll(_claims.Select(static claim => claim.Ended.Task)).WaitAsync(cancellationToken);
     }
+
+    /// <inheritdoc cref="DiskRoom.SettleAsync"/>
+    public Task WaitForDisksAsync(CancellationToken cancellationToken) => disks.SettleAsync(cancellationToken);
 
     /// <summary>Returns the error for a write that does not fit. A refused upload is remembered for <c>/health</c>.</summary>
     public S3Exception Refuse(Demand demand, Shortage shortage, string? advice)
@@ -166,7 +180,7 @@ internal sealed class StoreBudget(
     {
         string cause = shortage.IsOnDisks ? "The disks of storage nodes are full." : "The network has no free space left.";
         string remedy = shortage.IsOnDisks ? "You can also free space there, or add a disk with --disks." : account.CapacityRemedy;
-        return $"{cause} S3 needs {shortage}. {advice ?? "Deleting objects makes room."} {remedy}";
+        return $"{cause} {advice ?? $"S3 needs {shortage}. Deleting objects makes room."} {remedy}";
     }
 
     /// <summary>Records that room was made for an upload, so that an earlier refusal is no longer reported.</summary>
@@ -262,7 +276,8 @@ internal sealed class StoreBudget(
     private bool HasRoomToWait(long length)
     {
         long room = sizes.EncodedLength(0, BucketEncoding.Full) + 2 * sizes.SliverBytes(length, BucketEncoding.Full);
-        return account.HasSpaceFor(room + _claimedBytes + RoomForWaitingFiles + RoomToLeave(Uploading));
+        return 2 * (RoomForWaitingFiles + sizes.SliverBytes(length, BucketEncoding.Full)) <= _lastRoomOnDisks
+            && account.HasSpaceFor(room + _claimedBytes + RoomForWaitingFiles + RoomToLeave(Uploading));
     }
 
     private void Release(Claim claim, Demand demand)
@@ -273,6 +288,7 @@ internal sealed class StoreBudget(
         {
             _claims.Remove(claim);
             _claimedBytes -= demand.Bytes;
+            _claimedDiskBytes -= demand.DiskBytes;
         }
     }
 

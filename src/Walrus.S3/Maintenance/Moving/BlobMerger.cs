@@ -57,19 +57,15 @@ internal sealed class BlobMerger(
     }
 
     /// <summary>Merges before an upload takes the room that merging needs. The reserve of a tiny network is too small for that.</summary>
-    public async Task<int> MergeBeforeAsync(Demand upload, CancellationToken cancellationToken)
+    public async Task MergeBeforeAsync(Demand upload, CancellationToken cancellationToken)
     {
         Demand merge = SmallestMerge(upload.Plan.Encoding);
         Demand both = merge with { Bytes = merge.Bytes + upload.Bytes, DiskBytes = 0 };
-        int total = 0;
         while (budget.Reserve < merge.Bytes + sizes.SnapshotRoom && budget.FindShortage(both) is { IsOnDisks: false }
-            && await MergeNowAsync(cancellationToken) is > 0 and var moved)
+            && await MergeNowAsync(cancellationToken) > 0)
         {
-            total += moved;
             await writer.MakeRoomAsync(both, cancellationToken);
         }
-
-        return total;
     }
 
     private bool IsSpaceShort(BucketEncoding encoding) => budget.FindShortage(SmallestMerge(encoding)) is { IsOnDisks: false };

@@ -75,14 +75,18 @@ internal sealed class BlobRewriter(
             db => db.ListEmptiestBlobsAsync(DateTimeOffset.MaxValue, skipsCompact: false, except: [], MaxCandidates));
         string? holds = await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync) is []
             ? null
-            : "Deleted objects that a backup holds keep their space until the hold ends, or until 'walrus s3 hold release'.";
+            : "Backups with a hold keep the space of deleted objects. To free it, end all holds with 'walrus s3 hold release'.";
         if (blobs.MinBy(blob => DemandOf([blob]).Bytes) is not { } smallest)
             return holds;
-        if (budget.FindShortage(DemandOf([smallest])) is { } shortage)
+
+        // The advice covers every listed blob, and a snapshot that may take some of the new room first.
+        SparseBlob largest = blobs.MaxBy(blob => DemandOf([blob]).Bytes)!;
+        if (!budget.Fits(DemandOf([smallest])) && budget.FindShortage(DemandOf([largest]).Plus(budget.FullSnapshot)) is { } shortage)
         {
-            string size = HumanText.Size(sizes.ContentBytes(shortage.Bytes, BucketEncoding.Compact) + 1);
-            return $"Deleted objects share blobs with others, and rewriting the first of those needs {shortage}. Add that much, or delete "
-                + $"{size} of objects that are larger than 16 MiB, or most of the objects that were uploaded together. {holds}".TrimEnd();
+            // The first and the last of the deleted objects may share their blobs with others.
+            string size = HumanText.Size(sizes.ContentBytes(shortage.Bytes, largest.Encoding) + 2 * largest.Live);
+            return $"Deleted objects share blobs with others, and freeing them needs {shortage} in total. Add that much, or delete "
+                + $"{size} of objects that were uploaded one after another. {holds}".TrimEnd();
         }
 
         return smallest.Encoding == BucketEncoding.Compact && await compact.FindObstacleAsync(cancellationToken) is { } obstacle
@@ -109,16 +113,20 @@ internal sealed class BlobRewriter(
         List<SparseBlob> candidates = await catalog.ReadAsync(
             db => db.ListEmptiestBlobsAsync(untouchedSince, skipsCompact, except: [.. _skipped.Keys], MaxCandidates));
         List<SparseBlob> batch = await ChooseAsync(candidates, cancellationToken);
-        int moved = 0;
         try
         {
-            return moved = await EmptyAsync(batch, cancellationToken);
-        }
-        finally
-        {
+            int moved = await EmptyAsync(batch, cancellationToken);
             if (moved == 0)
-                batch.ForEach(blob => _skipped[blob.Id] = clock.GetUtcNow() + RetryPause);
+                Skip();
+            return moved;
         }
+        catch (Exception failure) when (ContentReader.IsUnreadable(failure))
+        {
+            Skip();
+            throw;
+        }
+
+        void Skip() => batch.ForEach(blob => _skipped[blob.Id] = clock.GetUtcNow() + RetryPause);
     }
 
     /// <summary>Returns the first blob whose files fit, and those of its kind that fit in the same new blob.</summary>

@@ -35,7 +35,7 @@ internal sealed class BucketConverter(
 
         await budget.MeasureAsync();
         StorePlan plan = await PlanAsync(blobs, wanted, cancellationToken);
-        Demand demand = budget.DemandOfFiles(blobs[0].Live, plan);
+        Demand demand = budget.DemandOfFiles(blobs[0].Live, plan with { Grows = true });
         long bytes = blobs[0].Live;
         List<long> batch = [blobs[0].Id];
         foreach (MovableBlob blob in blobs.Skip(1))

@@ -100,6 +100,7 @@ internal sealed class PartReceiver(
             return new NewPart(digests.GetAll(), Wrap(await upload.FinishAsync(), key));
         }
 
+        await store.AdmitNameAsync(request.Aborted);
         (Part? known, _) = source.Object.LocateParts().FirstOrDefault(
             part => part.Range == range && part.Part.Checksums.ContainsKey(algorithm));
         if (known is null)

@@ -45,7 +45,7 @@ public sealed class RoomTests(Networks networks)
         List<string> kept = await DeleteEveryAsync(bucket, keys, 2);
         await bucket.WaitAsync(minutes: 5);
 
-        Assert.Matches(@"rewriting the first of those needs [\d.]+ KiB more capacity", FindReason(bucket, "s3_network_full"));
+        Assert.Matches(@"freeing them needs [\d.]+ KiB more capacity", FindReason(bucket, "s3_network_full"));
         await bucket.DeleteAsync("400000");
         Assert.InRange((await FillAsync(bucket, "b")).Count, keys.Count / 4, keys.Count);
         await AssertReadsAsync(bucket, kept);
@@ -69,6 +69,38 @@ public sealed class RoomTests(Networks networks)
         Assert.Contains("walrus s3 hold release", refusal.Text, StringComparison.Ordinal);
         await bucket.DeleteAsync($"/_walrus/holds/{hold.Id}");
         await bucket.PutSizesAsync(700_000);
+    }
+
+    [Fact]
+    public async Task A_pack_that_each_new_backup_holds_is_rewritten_once_no_hold_has_its_deleted_files()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: NodeCapacity);
+        TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
+        List<string> keys = await PackAsync(bucket, rounds: 1);
+        await LeaveRoomAsync(bucket, Reserve + 1_000_000);
+        long charged = bucket.ChargedBytes();
+
+        for (int backup = 0; backup < 6; backup++)
+        {
+            (await bucket.SendAsync("POST /_walrus/holds?seconds=5000")).Is("200");
+            if (backup == 0)
+                await DeleteEveryAsync(bucket, await DeleteEveryAsync(bucket, keys, 2), 2);
+            await network.Clock.AdvanceAsync(TimeSpan.FromHours(1));
+        }
+
+        Assert.InRange(bucket.ChargedBytes(), 1, charged / 2);
+    }
+
+    [Fact]
+    public async Task Copies_and_empty_objects_do_not_fill_the_reserve_with_their_names()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: NodeCapacity);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutSizesAsync(100_000);
+        await LeaveRoomAsync(bucket, Reserve - 50_000);
+
+        (await bucket.SendAsync("PUT copy", [], "x-amz-copy-source: bucket/100000")).Is("403 QuotaExceeded");
+        (await bucket.SendAsync("PUT empty", [])).Is("403 QuotaExceeded");
     }
 
     [Fact]
