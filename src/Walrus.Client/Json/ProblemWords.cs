@@ -12,6 +12,7 @@ internal static class ProblemWords
         "disk_read_only" => "A disk takes no writes.",
         "disk_full" => "A disk is full.",
         "data_disk_full" => "The disk of the data folder is full.",
+        "data_disk_stays_full" => "Even deleting may fail until other files are removed from the full disk.",
         "node_disk" => $"{node ?? "A node"} takes no uploads.",
         "node_rebuilding" => $"{node ?? "A node"} has lost data, and has not rebuilt it yet.",
         "node_read_errors" => $"{node ?? "A node"} has a disk with many read errors. Replace that disk.",

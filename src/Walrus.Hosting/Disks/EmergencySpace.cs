@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
+using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.S3.Protocol.Endpoints;
 
@@ -13,14 +14,18 @@ namespace Walrus.Hosting.Disks;
 /// <remarks>
 /// Half of the space is released when a disk stays full, so that the ledger can continue. The other program may use that up too, so the
 /// second half is kept for a deletion. The space is freed when the process exits, so a server that restarts on a full disk can use it.
+/// A release may bring no room: ext4 refills root's reserve first, and a file system that cannot preallocate has reserved nothing.
 /// </remarks>
-internal sealed partial class EmergencySpace(string[] folders, ILogger<EmergencySpace> logger) : IJob, IEmergencySpace, IDisposable
+internal sealed partial class EmergencySpace(string[] folders, HealthRegistry health, ILogger<EmergencySpace> logger)
+    : IJob, IEmergencySpace, IDisposable
 {
     private const long MaxHalfBytes = 32 << 20, NearlyFullBytes = 2 << 20;
     private const int HalvesPerDisk = 50;
 
     // Waiting this many checks gives the program that filled the disk time to fail and stop writing.
     private const int FullChecksBeforeRelease = 3;
+
+    private static readonly Problem StaysFull = new("data_disk_stays_full");
 
     private readonly Reserve[] _reserves = Array.ConvertAll(folders, static folder => new Reserve(folder));
 
@@ -46,6 +51,8 @@ internal sealed partial class EmergencySpace(string[] folders, ILogger<Emergency
                 SetAside(reserve, halfBytes);
         }
 
+        Reserve? useless = Array.Find(_reserves, static reserve => reserve.FullChecks > FullChecksBeforeRelease);
+        health.Report(StaysFull, useless is null ? null : Explain(useless.Folder));
         return Task.FromResult(StepResult.Done);
     }
 
@@ -63,6 +70,10 @@ internal sealed partial class EmergencySpace(string[] folders, ILogger<Emergency
         foreach (SafeFileHandle file in _reserves.SelectMany(static reserve => reserve.Halves))
             file.Dispose();
     }
+
+    private static string Explain(string folder) =>
+        $"The disk of {folder} is full, and the server's emergency space has made no room, so even deleting objects may fail. "
+        + "Remove other files from that disk until 'df' shows available space.";
 
     private static void SetAside(Reserve reserve, long bytes)
     {

@@ -65,7 +65,8 @@ internal static class OutlookServices
     private static void AddEmergencySpace(this IServiceCollection services, DiskUser[] users)
     {
         string[] folders = [.. DiskOutlook.GroupByDisk(users).Select(static disk => disk[0].Folder)];
-        services.AddSingleton(provider => new EmergencySpace(folders, provider.GetRequiredService<ILogger<EmergencySpace>>()));
+        services.AddSingleton(provider => new EmergencySpace(
+            folders, provider.GetRequiredService<HealthRegistry>(), provider.GetRequiredService<ILogger<EmergencySpace>>()));
         services.AddSingleton<IEmergencySpace>(static provider => provider.GetRequiredService<EmergencySpace>());
         services.AddJob<EmergencySpace>();
     }
