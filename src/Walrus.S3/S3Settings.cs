@@ -94,7 +94,7 @@ internal sealed class S3Setup
     public Ed25519Account? Sponsor { get; init; }
 
     /// <summary>Whether to take a snapshot at shutdown. False if the catalog does not outlive the process anyway.</summary>
-    public bool SavesAtStop { get; init; }
+    public bool SavesAtStop { get; set; }
 
     /// <summary>
     /// The maximum total size of small files in the database. Beyond it, files are stored on the network before they are acknowledged.

@@ -67,6 +67,9 @@ public enum Suite
     /// <summary>Tests that restore a backup after data loss or an intrusion.</summary>
     Backups,
 
+    /// <summary>Runs S3 for 20 minutes with new seeds, on small servers that fill up, are killed and are restored.</summary>
+    Space,
+
     /// <summary>Builds the NuGet packages from a fresh clone, and uses them as the documentation describes.</summary>
     Packages,
 

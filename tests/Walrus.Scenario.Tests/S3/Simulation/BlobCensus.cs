@@ -1,0 +1,68 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Objects;
+
+namespace Walrus.S3.Tests.Simulation;
+
+/// <summary>Works out how much of each blob is needed, from the public ledger and the headers of objects.</summary>
+internal sealed class BlobCensus(Site site, Requests requests, Timeline timeline)
+{
+    // The ledger does not tell a quilt's padding from its deleted files, so this keeps the most bytes that each was seen with.
+    private readonly Dictionary<string, long> _quiltBytes = [];
+
+    /// <summary>The encoded sizes of all permanent blobs. They keep their space even after a restore has removed their versions.</summary>
+    public Dictionary<ObjectId, long> Permanent { get; set; } = [];
+
+    public long Capacity => (long)Ledger.Read(static machine => machine.TotalCapacity);
+
+    private LedgerReplica Ledger => site.First.Services!.GetRequiredService<LedgerReplica>();
+
+    public async Task<BlobObject[]> ListBlobsAsync()
+    {
+        Assert.True(Address.TryParse((await site.GetStatusAsync()).Account, out Address account));
+        BlobObject[] blobs = Ledger.Read(
+            machine => machine.OwnedObjects(account, after: null).Select(machine.FindObject).OfType<BlobObject>().ToArray());
+        foreach (BlobObject blob in blobs.Where(static blob => !blob.Deletable))
+            Permanent[blob.Id] = (long)blob.Storage.Size;
+        return blobs;
+    }
+
+    public async Task<HashSet<string>> ListBlobIdsAsync() => [.. (await ListBlobsAsync()).Select(static blob => $"{blob.BlobId}")];
+
+    /// <summary>Finds the versions of one bucket, or of all. Call it before a deletion, to learn how full the quilts were.</summary>
+    public async Task<IReadOnlyDictionary<ObjectVersion, Place>> LocateAsync(string? bucket = null)
+    {
+        IReadOnlyDictionary<ObjectVersion, Place> places =
+            await requests.LocateAsync(timeline.Now.Listed.Where(version => bucket is null || version.Bucket == bucket));
+        foreach ((string quilt, long bytes) in SumByBlob(places.Where(static file => file.Value.QuiltPatch is not null)))
+            _quiltBytes[quilt] = Math.Max(bytes, _quiltBytes.GetValueOrDefault(quilt));
+        return places;
+    }
+
+    /// <summary>Returns the encoded bytes that are needed. The files of a blob share its metadata and its padding.</summary>
+    public async Task<long> MeasureNeededAsync(IReadOnlyDictionary<ObjectVersion, Place> places, IReadOnlySet<string?> held)
+    {
+        Dictionary<string, long> live = SumByBlob(places);
+        BlobObject[] blobs = await ListBlobsAsync();
+        HashSet<BlobId> locked = [.. from blob in blobs where !blob.Deletable select blob.BlobId];
+        double deletable = blobs.Where(static blob => blob.Deletable).Sum(blob => blob.Storage.Size * FindNeededShare(blob));
+        return (long)deletable + Permanent.Values.Sum();
+
+        double FindNeededShare(BlobObject blob)
+        {
+            string id = $"{blob.BlobId}";
+            if (held.Contains(id))
+                return 1;
+            double filled = _quiltBytes.GetValueOrDefault(id, (long)blob.Size);
+            return locked.Contains(blob.BlobId) ? 0 : live.GetValueOrDefault(id) / filled;
+        }
+    }
+
+    /// <summary>Sums the lengths of the files in each blob. Copies at the same place count once.</summary>
+    private static Dictionary<string, long> SumByBlob(IEnumerable<KeyValuePair<ObjectVersion, Place>> places) => places
+        .Where(static file => file.Value.Blob is not null)
+        .DistinctBy(static file => file.Value)
+        .GroupBy(static file => file.Value.Blob!, static file => (long)file.Key.Payload.Length)
+        .ToDictionary(static blob => blob.Key, Enumerable.Sum);
+}

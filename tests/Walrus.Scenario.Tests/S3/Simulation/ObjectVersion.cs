@@ -1,0 +1,30 @@
+using System.Security.Cryptography;
+using Walrus.Support.Stores;
+
+namespace Walrus.S3.Tests.Simulation;
+
+/// <summary>The bytes of one put, which only its copies share.</summary>
+internal sealed record Payload(int Seed, int Length)
+{
+    public string ETag { get; } = $"\"{Convert.ToHexStringLower(MD5.HashData(Bytes.Random(Seed, Length)))}\"";
+
+    public byte[] ToBytes() => Bytes.Random(Seed, Length);
+}
+
+/// <summary>A version that a client has tried to store.</summary>
+internal sealed class ObjectVersion(string bucket, string key, Payload payload)
+{
+    public string Bucket => bucket;
+
+    public string Key => key;
+
+    public Payload Payload => payload;
+
+    /// <summary>The id under which the version was last listed.</summary>
+    public string? Id { get; set; }
+
+    /// <summary>Whether a client has asked for a lock. A request that fails may still take effect.</summary>
+    public bool MayBeLocked { get; set; }
+
+    public override string ToString() => $"{bucket}/{key} ({payload.Length} bytes)";
+}

@@ -1,0 +1,159 @@
+using System.Net.Http.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Npgsql;
+using Walrus.Client.Founding;
+using Walrus.Client.S3;
+using Walrus.Core.Bcs;
+using Walrus.Grains.Time;
+
+namespace Walrus.S3.Tests.Simulation;
+
+/// <summary>
+/// The servers of a simulation, and their development controls. Without a database, it is one server on SQLite. With one, it is a cluster
+/// on PostgreSQL whose first host has the nodes, and whose two gateways take turns.
+/// </summary>
+internal sealed class Site : IAsyncDisposable
+{
+    /// <summary>The time after which a request counts as hung. A step of the clock hangs if maintenance never runs out of work.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+
+    // Maintenance runs after each step of the clock, and some tasks wait for the result of others.
+    private static readonly TimeSpan ClockStep = TimeSpan.FromMinutes(10);
+
+    private readonly TemporaryFolder _folder = TemporaryFolder.InMemory();
+    private readonly List<SiteHost> _hosts = [];
+    private readonly string? _database;
+    private DateTimeOffset _stoppedAt;
+    private int? _stoppedNode;
+    private int _requests;
+
+    public Site(Layout layout, string? database)
+    {
+        _database = database;
+        _hosts.Add(new SiteHost(PathOf("first"), "node,gateway"));
+        First.Options.AddRange(["--capacity", $"{layout.NodeMiB}MiB"]);
+        if (database is null)
+            First.Options.AddRange(["--nodes", $"{Layout.Nodes}", "--shards", $"{layout.Shards}", "--epoch", $"{Layout.EpochDays}d"]);
+        else
+            FoundCluster(layout, database);
+        _hosts.ForEach(host => host.Options.AddRange(["--s3-inline", $"{layout.InlineKiB}KiB"]));
+    }
+
+    public SiteHost First => _hosts[0];
+
+    public S3Client S3 => Interlocked.Increment(ref _requests) % 2 == 0 && _hosts[^1].Services is not null ? _hosts[^1].S3 : First.S3;
+
+    /// <summary>The network's time on the host that is furthest ahead.</summary>
+    public DateTimeOffset Now => _hosts.Max(static host => host.Services?.GetRequiredService<NetworkClock>().GetUtcNow()) ?? _stoppedAt;
+
+    public IEnumerable<string> Log => _hosts.SelectMany(static host => host.Log.TakeLast(15));
+
+    public string PathOf(string name) => _folder.Of(name);
+
+    public Task<S3StatusBody> GetStatusAsync() => First.S3.GetStatusAsync(CancellationToken.None);
+
+    public async Task StartAsync()
+    {
+        foreach (SiteHost host in _hosts)
+            await host.StartAsync();
+    }
+
+    public async Task StopAsync(bool withSnapshot = true)
+    {
+        (_stoppedAt, _stoppedNode) = (Now, null);
+        if (!withSnapshot)
+            _hosts.ForEach(static host => host.SkipLastSnapshot());
+        foreach (SiteHost host in Enumerable.Reverse(_hosts))
+            await host.StopAsync();
+    }
+
+    /// <summary>Repeats the steps of the development clock that a restored ledger has lost, so that S3 never sees time go back.</summary>
+    public async Task RestoreClockAsync()
+    {
+        await First.StartAsync(withS3: false);
+        if (_stoppedAt - Now is { Ticks: > 0 } lost)
+            await AdvanceAsync(lost);
+        await First.StopAsync();
+    }
+
+    public async Task WaitAsync(TimeSpan time)
+    {
+        for (TimeSpan left = time; left > TimeSpan.Zero; left -= ClockStep)
+            await AdvanceAsync(left < ClockStep ? left : ClockStep);
+    }
+
+    public Task AdvanceAsync(TimeSpan time) => ControlAsync("clock/advance", new { seconds = (long)Math.Ceiling(time.TotalSeconds) });
+
+    /// <summary>Stops a node, after starting the one that was stopped before.</summary>
+    public async Task StopNodeAsync(int index)
+    {
+        await StartNodeAsync();
+        await ControlAsync($"nodes/{index}/stop", new { });
+        _stoppedNode = index;
+    }
+
+    public async Task StartNodeAsync()
+    {
+        if (_stoppedNode is { } index)
+            await ControlAsync($"nodes/{index}/start", new { });
+        _stoppedNode = null;
+    }
+
+    public async Task LoseDatabaseAsync()
+    {
+        if (_database is null)
+        {
+            Directory.Delete(Path.Combine(First.Data, "s3"), recursive: true);
+            return;
+        }
+
+        await using var source = NpgsqlDataSource.Create(_database);
+        await using NpgsqlCommand drop = source.CreateCommand("DROP SCHEMA walrus_s3 CASCADE");
+        await drop.ExecuteNonQueryAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (SiteHost host in Enumerable.Reverse(_hosts))
+            await host.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    private async Task ControlAsync(string path, object body)
+    {
+        using HttpResponseMessage answer = await First.Gateway.PostAsJsonAsync($"/dev/v1/{path}", body);
+        Assert.True(answer.IsSuccessStatusCode, $"{path}: {await answer.Content.ReadAsStringAsync()}");
+    }
+
+    private void FoundCluster(Layout layout, string database)
+    {
+        _hosts.Add(new SiteHost(PathOf("second"), "gateway"));
+        NetworkPlan plan = new()
+        {
+            Name = "simulation",
+            Shards = layout.Shards,
+            Epoch = TimeSpan.FromDays(Layout.EpochDays),
+            NodeUrls = [.. Enumerable.Range(First.Ports.NodeBase, Layout.Nodes).Select(static port => new Uri($"http://127.0.0.1:{port}"))],
+            Capacity = layout.NodeMiB << 20,
+            Gateways = _hosts.Count,
+            Development = true,
+        };
+        string keys = PathOf("keys");
+        string genesis = _folder.Write("genesis.bin", BcsFormat.ToBytes(NetworkFounder.Found(plan, new KeyRing(keys, seed: null))));
+        foreach ((int index, SiteHost host) in _hosts.Index())
+        {
+            host.Options.AddRange(["--keys", keys, "--genesis", genesis, "--journal", "postgres"]);
+            host.Options.AddRange(["--account", NetworkFounder.GatewayName(index)]);
+            host.Settings["ConnectionStrings:walrusdb"] = database;
+            host.Settings["Orleans:ClusterId"] = plan.Name;
+            host.Settings["Orleans:ServiceId"] = plan.Name;
+            host.Settings["Orleans:Endpoints:SiloPort"] = $"{FreePorts.Take()}";
+            foreach (string section in new[] { "Clustering", "GrainStorage:Default", "Reminders" })
+            {
+                host.Settings[$"Orleans:{section}:ProviderType"] = "AdoNet";
+                host.Settings[$"Orleans:{section}:ConnectionName"] = "walrusdb";
+                host.Settings[$"Orleans:{section}:Invariant"] = "Npgsql";
+            }
+        }
+    }
+}

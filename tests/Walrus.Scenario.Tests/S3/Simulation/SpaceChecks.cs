@@ -1,0 +1,81 @@
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+
+namespace Walrus.S3.Tests.Simulation;
+
+/// <summary>Checks that deleting makes room, and that maintenance comes to rest.</summary>
+internal sealed class SpaceChecks(Layout layout, Site site, Clients clients, Timeline timeline, BlobCensus census)
+{
+    private const int ProbeBytes = 1 << 20, QuietHours = 3, MaxBusyHours = 24;
+
+    // An upper bound for the rows of a version, its extent and its blob in the last snapshot.
+    private const int SnapshotBytesPerVersion = 400;
+
+    private readonly RedStuffParameters _code = new(layout.Shards);
+
+    /// <summary>
+    /// Stores objects in half of the capacity that nothing needs, less four minimum blobs, and deletes them again. The server's reserve of
+    /// up to a tenth counts as needed.
+    /// </summary>
+    public async Task<string> RequireRoomAsync(IReadOnlySet<string?> held)
+    {
+        IReadOnlyDictionary<ObjectVersion, Place> places = await census.LocateAsync();
+        long waiting = places.Where(static file => file.Value.Blob is null).Sum(static file => (long)file.Key.Payload.Length);
+        long snapshot = (waiting + places.Count * SnapshotBytesPerVersion) * _code.EncodedLength(ProbeBytes) / ProbeBytes;
+        long needed = await census.MeasureNeededAsync(places, held) + snapshot + census.Capacity / 10;
+        long promised = (census.Capacity - needed) / 2 - 4 * _code.EncodedLength(0);
+        string figures = $"{needed >> 10} of {census.Capacity >> 10} KiB are needed";
+        if (promised <= _code.EncodedLength(0))
+            return figures;
+
+        int count = (int)(promised / ProbeBytes) + 1;
+        string? refusal = await TryStoreAsync(count, FindLength(promised / count));
+        Assert.True(refusal is null, $"Only {figures}, but {promised >> 10} KiB in {count} objects do not fit: {refusal}");
+        await clients.DeleteAsync(new Step.Delete(Layout.Probes, Percent: 100));
+        await clients.SettleAsync();
+        return $"{figures}, and {promised >> 10} KiB fitted";
+    }
+
+    /// <summary>Waits for some hours in a row in which S3 gets no new blob, and pays for none that it deletes again.</summary>
+    public async Task<string> RequireRestAsync()
+    {
+        int hours = 0;
+        for (int quiet = 0; quiet < QuietHours; hours++)
+        {
+            Assert.True(hours - quiet < MaxBusyHours, $"The server still stores blobs after {hours} idle hours.");
+            ulong balance = (await site.GetStatusAsync()).Balance;
+            HashSet<ObjectId> known = [.. (await census.ListBlobsAsync()).Select(static blob => blob.Id)];
+            await site.WaitAsync(TimeSpan.FromHours(1));
+            bool hasStored = (await census.ListBlobsAsync()).Any(blob => !known.Contains(blob.Id));
+            bool hasPaid = (await site.GetStatusAsync()).Balance != balance;
+            quiet = hasStored || hasPaid ? 0 : quiet + 1;
+        }
+
+        return $"at rest after {hours - QuietHours} hours";
+    }
+
+    /// <summary>Returns null if all objects were stored. Like any S3 client, it goes on when it is told to slow down.</summary>
+    private async Task<string?> TryStoreAsync(int count, int length)
+    {
+        int expected = timeline.Now.Listed.Count + count;
+        string outcome = "";
+        await Until("the server has finished making room", PutRestAsync, () => outcome);
+        return timeline.Now.Listed.Count == expected ? null : outcome;
+
+        async Task<bool> PutRestAsync()
+        {
+            await clients.PutAsync(Layout.Probes, Enumerable.Repeat(length, expected - timeline.Now.Listed.Count), clients: 1);
+            outcome = await clients.SettleAsync();
+            return !outcome.Contains("SlowDown", StringComparison.Ordinal);
+        }
+    }
+
+    /// <summary>Returns the length of an object that nearly fills this many encoded bytes.</summary>
+    private int FindLength(long encodedBytes)
+    {
+        long length = encodedBytes;
+        while (_code.EncodedLength(length) > encodedBytes)
+            length = length * 99 / 100;
+        return (int)length;
+    }
+}

@@ -1,0 +1,58 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Walrus.Support.Servers;
+
+namespace Walrus.S3.Tests.Simulation;
+
+[LinuxOnly]
+public sealed class SpaceSimulationTests
+{
+    // These seeds thin out the packs of a full server, restore the ledger under new locks, and lose the database after a rewrite.
+    // A change to the planner changes their steps, so choose them anew.
+    [Theory]
+    [InlineData(3807)]
+    [InlineData(617)]
+    [InlineData(2182)]
+    public async Task Deleting_makes_room_and_restores_keep_their_promises(int seed) =>
+        TestContext.Current.TestOutputHelper!.WriteLine(await SpaceSimulation.RunAsync(seed));
+}
+
+/// <summary>Runs new seeds. To repeat one, set <c>WALRUS_TEST_SEED</c> and run <see cref="Configured_seed_passes"/>.</summary>
+[Suite(Suite.Space), Needs(Tool.Postgres)]
+public sealed class SpaceSimulationCampaign(PostgresServer postgres)
+{
+    private static readonly TimeSpan Duration = TimeSpan.FromMinutes(20);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Configured_seed_passes(bool onPostgres) =>
+        TestContext.Current.TestOutputHelper!.WriteLine(await RunAsync(TestSeed.Value, onPostgres));
+
+    [Fact]
+    public async Task New_seeds_pass_on_both_databases_for_twenty_minutes()
+    {
+        ConcurrentQueue<string> failures = [];
+        await Task.WhenAll(RunSeedsAsync(onPostgres: false, failures), RunSeedsAsync(onPostgres: true, failures));
+        Assert.True(failures.IsEmpty, string.Join("\n\n", failures));
+    }
+
+    private async Task RunSeedsAsync(bool onPostgres, ConcurrentQueue<string> failures)
+    {
+        long start = Stopwatch.GetTimestamp();
+        string database = onPostgres ? "PostgreSQL" : "SQLite";
+        int first = Random.Shared.Next(1 << 30), seed = first;
+        for (; Stopwatch.GetElapsedTime(start) < Duration; seed++)
+        {
+            Exception? failure = await Record.ExceptionAsync(() => RunAsync(seed, onPostgres));
+            TestContext.Current.SendDiagnosticMessage(failure?.Message ?? $"Seed {seed} has passed on {database}.");
+            if (failure is not null)
+                failures.Enqueue(failure.Message);
+        }
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"{database}: {seed - first} seeds from {first} on");
+    }
+
+    private async Task<string> RunAsync(int seed, bool onPostgres) =>
+        await SpaceSimulation.RunAsync(seed, onPostgres ? await postgres.CreateDatabaseAsync($"space_{Guid.NewGuid():N}") : null);
+}

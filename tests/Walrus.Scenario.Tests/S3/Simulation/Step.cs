@@ -1,0 +1,51 @@
+namespace Walrus.S3.Tests.Simulation;
+
+/// <summary>Something that a client or an operator does, or a check. A percentage of a bucket means versions picked at random.</summary>
+internal abstract record Step
+{
+    /// <summary>Stores new objects until one is refused. Those of several clients share blobs.</summary>
+    internal sealed record Put(string Bucket, int Count, int Bytes, int Clients, bool IsLocked = false) : Step;
+
+    /// <summary>Stores new objects in a percentage of the room that the status shows, which may be over 100.</summary>
+    internal sealed record Fill(string Bucket, int Percent, int Bytes, int Clients) : Step;
+
+    internal sealed record Overwrite(string Bucket, int Percent) : Step;
+
+    internal sealed record Copy(string Bucket, int Percent, string Target) : Step;
+
+    internal sealed record Lock(int Percent) : Step;
+
+    internal sealed record Delete(string Bucket, int Percent) : Step;
+
+    internal sealed record SwitchEncoding(string Bucket) : Step;
+
+    internal sealed record Wait(int Minutes) : Step;
+
+    internal sealed record WaitDays(int Days) : Step;
+
+    internal sealed record StopNode(int Index) : Step;
+
+    internal sealed record StartNode : Step;
+
+    internal sealed record Restart : Step;
+
+    /// <summary>Kills the server after some more blocks of the ledger, while clients write and maintenance runs.</summary>
+    internal sealed record Kill(Step During, int Blocks) : Step;
+
+    internal sealed record Snapshot : Step;
+
+    internal sealed record BackUp(int? HoldDays) : Step;
+
+    internal sealed record ReleaseHold : Step;
+
+    /// <summary>Loses the database without a last snapshot, and runs <c>walrus s3 restore</c>.</summary>
+    internal sealed record RestoreSnapshot : Step;
+
+    internal sealed record RestoreArchive(int Number, bool WithLedger, bool WithNames) : Step;
+
+    internal sealed record CheckReads : Step;
+
+    internal sealed record CheckSpace : Step;
+
+    internal sealed record CheckIdle : Step;
+}
