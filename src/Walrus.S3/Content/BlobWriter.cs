@@ -57,7 +57,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
     public async Task RequireRoomAsync(Demand demand, CancellationToken cancellationToken)
     {
         if (await MakeRoomAsync(demand, cancellationToken) is { } shortage)
-            throw budget.Refuse(demand, shortage, await AdviseAsync(cancellationToken));
+            throw budget.Refuse(demand, shortage, await AdviseAsync(shortage, cancellationToken));
     }
 
     /// <summary>Frees some space now, instead of after the grace period. Returns false if there is nothing left to free.</summary>
@@ -67,7 +67,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
     protected virtual Task PrepareAsync(Demand demand, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Explains why deleted objects still take space, or returns null.</summary>
-    protected virtual Task<string?> AdviseAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+    protected virtual Task<string?> AdviseAsync(Shortage shortage, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
 
     protected virtual async Task<Shortage?> ReclaimUntilItFitsAsync(
         Demand demand, Func<Task<bool>> reclaim, CancellationToken cancellationToken)

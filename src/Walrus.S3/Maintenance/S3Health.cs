@@ -73,7 +73,7 @@ internal sealed partial class S3Health(
         // An upload can take the space of released blobs at once, if the snapshot that frees them fits.
         if (shortage is null || (budget.CanSave && await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync)))
             return null;
-        return budget.Explain(shortage, await rewriter.ExplainWasteAsync(CancellationToken.None));
+        return budget.Explain(shortage, await rewriter.ExplainWasteAsync(shortage, CancellationToken.None));
     }
 
     private void ReportFailures() => registry.Report(

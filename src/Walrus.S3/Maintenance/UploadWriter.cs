@@ -18,7 +18,8 @@ internal sealed class UploadWriter(
     protected override Task PrepareAsync(Demand demand, CancellationToken cancellationToken) =>
         demand.Plan.Purpose == StorePurpose.Upload ? room.MergeBeforeAsync(demand).WaitAsync(cancellationToken) : Task.CompletedTask;
 
-    protected override Task<string?> AdviseAsync(CancellationToken cancellationToken) => rewriter.ExplainWasteAsync(cancellationToken);
+    protected override Task<string?> AdviseAsync(Shortage shortage, CancellationToken cancellationToken) =>
+        rewriter.ExplainWasteAsync(shortage, cancellationToken);
 
     protected override async Task<Shortage?> ReclaimUntilItFitsAsync(
         Demand demand, Func<Task<bool>> reclaim, CancellationToken cancellationToken)

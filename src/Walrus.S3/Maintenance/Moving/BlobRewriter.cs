@@ -69,15 +69,16 @@ internal sealed class BlobRewriter(
         RewriteEmptiestAsync(untouchedSince: DateTimeOffset.MaxValue, cancellationToken);
 
     /// <summary>Explains why deleted objects still take space, or returns null if nothing prevents freeing it.</summary>
-    public async Task<string?> ExplainWasteAsync(CancellationToken cancellationToken)
+    public async Task<string?> ExplainWasteAsync(Shortage lacking, CancellationToken cancellationToken)
     {
         List<SparseBlob> blobs = await catalog.ReadAsync(
             db => db.ListEmptiestBlobsAsync(DateTimeOffset.MaxValue, skipsCompact: false, except: [], MaxCandidates));
         string? holds = await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync) is []
             ? null
             : "Backups with a hold keep the space of deleted objects. To free it, end all holds with 'walrus s3 hold release'.";
+        string? onlyHolds = holds is null ? null : $"S3 needs {lacking}. {holds}";
         if (blobs.MinBy(blob => DemandOf([blob]).Bytes) is not { } smallest)
-            return holds;
+            return onlyHolds;
 
         // The advice covers every listed blob, and a snapshot that may take some of the new room first.
         SparseBlob largest = blobs.MaxBy(blob => DemandOf([blob]).Bytes)!;
@@ -91,7 +92,7 @@ internal sealed class BlobRewriter(
 
         return smallest.Encoding == BucketEncoding.Compact && await compact.FindObstacleAsync(cancellationToken) is { } obstacle
             ? $"The space of deleted objects is freed when compact blobs can be stored again: {obstacle}"
-            : holds;
+            : onlyHolds;
     }
 
     private static long[] IdsOf(List<SparseBlob> blobs) => [.. blobs.Select(static blob => blob.Id)];

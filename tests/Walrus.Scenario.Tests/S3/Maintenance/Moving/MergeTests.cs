@@ -15,10 +15,10 @@ public sealed class MergeTests(Networks networks, ITestOutputHelper output)
     [Suite(Suite.Scale)]
     [InlineData("full", 100_000, 1927)]
     [InlineData("full", 2_000_000, 1927)]
-    [InlineData("full", 4_600_000, 1927)]
+    [InlineData("full", 4_700_000, 1927)]
     [InlineData("full", 100_000_000, 1927)]
     [InlineData("compact", 100_000, 96)]
-    [InlineData("compact", 400_000, 256)]
+    [InlineData("compact", 365_000, 1927)]
     [InlineData("compact", 2_000_000, 512)]
     [InlineData("compact", 100_000_000, 1024)]
     public Task Lone_objects_fill_70_percent_of_a_network_with_301_shards(string encoding, int size, long mebibytes) =>
