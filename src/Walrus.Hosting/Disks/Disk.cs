@@ -18,7 +18,7 @@ internal sealed record DiskSpace(long Total, long Free)
 {
     private const long MaxReserve = 256L << 20;
 
-    /// <summary>The space that is kept for uploads in progress, deletion records, and S3's rewrites and snapshots.</summary>
+    /// <summary>The space that is kept for uploads in progress and for deletion records.</summary>
     public long Reserve => Math.Min(MaxReserve, Total / 20);
 
     /// <summary>The space available for new blobs.</summary>

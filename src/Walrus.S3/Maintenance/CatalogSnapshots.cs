@@ -39,6 +39,9 @@ internal sealed class CatalogSnapshots(
         + "back. Otherwise run 'walrus s3 restore --locked' to recover the versions in compliance mode. If there are none, run "
         + "'walrus s3 restore --discard-snapshot' to give up the objects and start with empty buckets.";
 
+    // This names no amount, because /health reports how much uploads need, and that includes a snapshot.
+    private const string NoRoom = "A snapshot of the S3 database does not fit.";
+
     // Half the grace period, so that a snapshot records a blob's release before the blob is due to be deleted.
     private static readonly TimeSpan Period = BlobNetwork.GracePeriod / 2;
     private static readonly Problem Outdated = new("s3_database_outdated", Stops: ListenerRoles.S3);
@@ -240,6 +243,9 @@ internal sealed class CatalogSnapshots(
         await CheckAsync(newest);
     }
 
+    protected override Task<string?> AdviseAsync(Shortage shortage, CancellationToken cancellationToken) =>
+        Task.FromResult<string?>(NoRoom);
+
     private bool IsBehind(SnapshotState state) => state.HasChanges || IsMissing(state);
 
     /// <summary>Returns whether the last snapshot omits the catalog's holds, as snapshots from release 1.1 do.</summary>
@@ -320,7 +326,7 @@ internal sealed class CatalogSnapshots(
         {
             _misfit = scope == Scope.Full ? null : new Misfit(saved.Head, saved.LastChange, demand);
             await catalog.WriteAsync(db => SnapshotState.CancelAttempt(db, number, newToken), cancellationToken);
-            throw Budget.Refuse(demand, shortage, advice: null);
+            throw Budget.Refuse(demand, shortage, NoRoom);
         }
 
         await Budget.RequireFundsAsync(demand);

@@ -13,7 +13,7 @@ internal sealed partial class RoomMaker(
     BlobMerger merger, CatalogSnapshots snapshots, IHostApplicationLifetime lifetime, ILogger<RoomMaker> logger)
 {
     private readonly Lock _lock = new();
-    private Task<bool>? _step;
+    private volatile Task<bool>? _step;
 
     /// <summary>
     /// Takes the first step that makes progress, and returns false if there is none. Concurrent uploads share a step. A client cannot
@@ -21,16 +21,14 @@ internal sealed partial class RoomMaker(
     /// </summary>
     public async Task<bool> StepAsync()
     {
-        Task<bool> step;
-        bool wasRunning;
-        lock (_lock)
-        {
-            wasRunning = _step is { IsCompleted: false };
-            step = _step = wasRunning ? _step! : Task.Run(() => TakeStepAsync(lifetime.ApplicationStopping));
-        }
-
         // A step that began earlier may have missed the client's deletions.
-        return await step || wasRunning;
+        if (_step is { IsCompleted: false } earlier && await earlier)
+            return true;
+
+        Task<bool> step;
+        lock (_lock)
+            step = _step = _step is { IsCompleted: false } ? _step : Task.Run(() => TakeStepAsync(lifetime.ApplicationStopping));
+        return await step;
     }
 
     /// <inheritdoc cref="BlobMerger.MergeBeforeAsync"/>

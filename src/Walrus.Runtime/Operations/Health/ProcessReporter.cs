@@ -22,7 +22,7 @@ internal sealed record FreeSpace(long Bytes, string[] Nodes)
     /// <summary>All free bytes, including those of the reserve.</summary>
     public long Unused { get; init; }
 
-    /// <summary>The bytes that uploads should leave free, or 0 if the file system has not been measured.</summary>
+    /// <summary>The bytes that new blobs must leave free, or 0 if the file system has not been measured.</summary>
     public long Reserve { get; init; }
 }
 

@@ -73,10 +73,10 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
     }
 
     /// <summary>
-    /// Returns the encoded bytes that fit on this process's disks if a write may use this share of their reserves. A node without a working
-    /// disk sets no limit, because more space would not help it.
+    /// Returns the encoded bytes that fit on this process's disks if each keeps its reserve, and a margin of this share of the
+    /// reserve. The result is negative if space is missing. A node without a working disk sets no limit, because space would not help it.
     /// </summary>
-    public double MeasureRoom(EncodingType type, double shareOfReserve)
+    public double MeasureRoom(EncodingType type, double margin)
     {
         if (disks?.MeasureFreeSpace() is not { } measured)
             return double.PositiveInfinity;
@@ -84,10 +84,12 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
         [
             .. from part in measured
                where part.Reserve > 0
-               select part with { Bytes = Math.Max(part.Unused - (long)((1 - shareOfReserve) * part.Reserve), 0) },
+               select part with { Bytes = part.Unused - (long)((1 + margin) * part.Reserve) },
         ];
         Dictionary<string, int> shards = CountShards([.. nodes.All.Where(node => free.Any(part => part.Nodes.Contains(node.Name)))]);
-        return FindDiskLimit(Divide(free, shards), replica.Read(static machine => (int)machine.Genesis.Shards), type);
+        NodeSpaceBody[] spaces = Divide(Array.FindAll(free, static part => part.Bytes > 0), shards);
+        double room = FindDiskLimit(spaces, replica.Read(static machine => (int)machine.Genesis.Shards), type);
+        return room > 0 ? room : free.Sum(static part => Math.Min(part.Bytes, 0));
     }
 
     private Dictionary<string, int> CountShards(IReadOnlyList<LocalNode> local)

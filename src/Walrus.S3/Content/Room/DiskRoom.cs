@@ -5,8 +5,8 @@ using Walrus.Grains.Time;
 namespace Walrus.S3.Content.Room;
 
 /// <summary>
-/// Tells <see cref="StoreBudget"/> how much a write may put on the disks of this process's nodes. Each disk has a reserve that uploads
-/// leave alone. Moves may use half of it, and snapshots all of it.
+/// Tells <see cref="StoreBudget"/> how much a write may put on the disks of this process's nodes. Nodes refuse all blobs when only
+/// a disk's reserve is left. Uploads stop earlier, so that a rewrite and a snapshot still fit.
 /// </summary>
 internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
 {
@@ -18,17 +18,17 @@ internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
 
     public double MeasureFor(StorePlan plan)
     {
-        double shareOfReserve = plan switch
+        double margin = plan switch
         {
-            { Purpose: StorePurpose.Snapshot } => 1,
-            { Purpose: StorePurpose.Upload } or { Grows: true } => 0,
-            _ => 0.5,
+            { Purpose: StorePurpose.Snapshot } => 0,
+            { Purpose: StorePurpose.Upload } or { Grows: true } => 1.0 / 2,
+            _ => 1.0 / 16,
         };
 
         // A store that cannot wait falls back to a full blob, which needs room on only a quorum of the nodes.
         return plan.CanWait
-            ? meter.MeasureRoom(BlobSizes.TypeOf(plan.Encoding), shareOfReserve) - CountRecentBytes()
-            : meter.MeasureRoom(EncodingType.RS2, shareOfReserve);
+            ? meter.MeasureRoom(BlobSizes.TypeOf(plan.Encoding), margin) - CountRecentBytes()
+            : meter.MeasureRoom(EncodingType.RS2, margin);
     }
 
     /// <summary>Waits until the measurements include the recent moves. Until then, their bytes may be counted twice.</summary>

@@ -38,10 +38,13 @@ internal sealed class StoreBudget(
     public Shortage? Refusal => _refused is { } demand ? FindShortage(demand) : null;
 
     /// <summary>What uploads lack if most of the reserve is gone, as on a server that an earlier release has filled.</summary>
-    public Shortage? MissingReserve => account.HasSpaceFor(Reserve / 4) ? null : FindShortage(DemandOfBlob(0, Uploading));
+    public Shortage? MissingReserve => CanSave && account.HasSpaceFor(Reserve / 4) ? null : FindShortage(DemandOfBlob(0, Uploading));
+
+    /// <summary>The encoded bytes that uploads may still put on the disks.</summary>
+    public double RoomOnDisks => Math.Max(disks.MeasureFor(Uploading), 0);
 
     /// <summary>Whether the disks refuse every upload, or would refuse the last one again.</summary>
-    public bool AreDisksFull => disks.MeasureFor(Uploading) < (_refused?.DiskBytes ?? 1);
+    public bool AreDisksFull => RoomOnDisks < (_refused?.DiskBytes ?? 1);
 
     /// <summary>Whether there is room to copy files out of blobs that a backup holds. That frees nothing until the hold ends.</summary>
     public bool IsPlentiful =>
@@ -85,7 +88,7 @@ internal sealed class StoreBudget(
         Backlog backlog = await catalog.ReadAsync(db => Backlog.ReadAsync(db, sizes));
         lock (_lock)
             _backlog = backlog;
-        _lastRoomOnDisks = disks.MeasureFor(Uploading);
+        _lastRoomOnDisks = RoomOnDisks;
         meter.ReservedCapacity = Reserve;
         return backlog.Usage;
     }
@@ -131,7 +134,7 @@ internal sealed class StoreBudget(
         }
 
         double missingOnDisks = demand.DiskBytes - disks.MeasureFor(demand.Plan);
-        return missingOnDisks > 0 ? new Shortage((long)Math.Ceiling(missingOnDisks), IsOnDisks: true) : null;
+        return demand.DiskBytes > 0 && missingOnDisks > 0 ? new Shortage((long)Math.Ceiling(missingOnDisks), IsOnDisks: true) : null;
     }
 
     /// <summary>Whether uploads would have little room left even after this much capacity has been freed.</summary>

@@ -75,7 +75,8 @@ internal sealed class BlobRewriter(
             db => db.ListEmptiestBlobsAsync(DateTimeOffset.MaxValue, skipsCompact: false, except: [], MaxCandidates));
         string? holds = await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync) is []
             ? null
-            : "Backups with a hold keep the space of deleted objects. To free it, end all holds with 'walrus s3 hold release'.";
+            : "Backups with a hold keep the space of deleted objects. To free it, take a backup without --hold, and then give up the "
+            + "held ones with 'walrus s3 hold release'.";
         string? onlyHolds = holds is null ? null : $"S3 needs {lacking}. {holds}";
         if (blobs.MinBy(blob => DemandOf([blob]).Bytes) is not { } smallest)
             return onlyHolds;
@@ -86,7 +87,7 @@ internal sealed class BlobRewriter(
         {
             // The first and the last of the deleted objects may share their blobs with others.
             string size = HumanText.Size(sizes.ContentBytes(shortage.Bytes, largest.Encoding) + 2 * largest.Live);
-            return $"Deleted objects share blobs with others, and freeing them needs {shortage} in total. Add that much, or delete "
+            return $"Deleted objects share blobs with others, and freeing them needs {shortage} over all nodes. Add that much, or delete "
                 + $"{size} of objects that were uploaded one after another. {holds}".TrimEnd();
         }
 

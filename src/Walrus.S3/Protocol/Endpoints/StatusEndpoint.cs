@@ -54,7 +54,7 @@ internal sealed class StatusEndpoint(
             ReusableBytes = Math.Max(spare + Math.Min(unsold, 0), 0),
             FreeingBytes = freeing,
             DiskBytes = spaceByBucket is null ? null : EstimateDiskBytes(own.Keys.SelectMany(bucket => spaceByBucket[bucket])),
-            Room = EstimateRoom(Math.Max((double)unsold + spare + (freeing ?? 0), 0)),
+            Room = EstimateRoom(Math.Clamp((double)unsold + spare + (freeing ?? 0), 0, budget.RoomOnDisks)),
             Webhooks = space is null ? null : await webhooks.ReadAsync(db, includes: bucket => isRoot || own.ContainsKey(bucket)),
         };
     }

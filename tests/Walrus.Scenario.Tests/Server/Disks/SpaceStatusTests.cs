@@ -5,6 +5,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
+using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.Server.Tests.Backups;
 using Walrus.Support.Stores;
@@ -91,13 +92,15 @@ public sealed class SpaceStatusTests
         StoreBudget budget = server.Services.GetRequiredService<StoreBudget>();
         StorePlan[] plans = [new(StorePurpose.Upload), new(StorePurpose.Conversion, BucketEncoding.Compact), new(StorePurpose.Snapshot)];
 
-        // Each disk has a reserve of 5 MiB.
-        foreach ((int mebibytes, int refused) in new[] { (8, 0), (4, 1), (2, 2), (0, 3) })
+        // Nodes refuse all blobs when a disk has only 5,120 KiB left.
+        foreach ((int kibibytes, int refused) in new[] { (9000, 0), (7000, 1), (5400, 2), (5100, 3) })
         {
-            Array.ForEach(disks, disk => disk.Fill(leaving: mebibytes << 20));
+            Array.ForEach(disks, disk => disk.Fill(leaving: kibibytes << 10));
             await Until(
                 $"{refused} kinds of writes are refused",
-                () => plans.Where(plan => budget.Fits(budget.DemandOfBlob(500_000, plan))).SequenceEqual(plans[refused..]));
+                () => plans.Where(plan => budget.Fits(budget.DemandOfBlob(50_000, plan))).SequenceEqual(plans[refused..]));
+            if (refused < plans.Length)
+                await server.Services.GetRequiredService<CatalogSnapshots>().TakeAsync(CancellationToken.None);
         }
     }
 
