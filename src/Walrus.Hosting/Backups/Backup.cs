@@ -85,6 +85,8 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         SavedLedger? ledger = store is null
             ? null
             : await archive.AddAsync(BackupArchive.Ledger, content => SaveLedgerAsync(store, content, cancellationToken));
+        if (ledger is not null && options.DataFolder is { } data)
+            ledger = await new ArchivedState(data, archive, progress).AddAsync(ledger, store!, cancellationToken);
         await archive.AddAsync(BackupArchive.Genesis, BcsFormat.ToBytes(genesis));
         int keys = await SaveKeysAsync(archive, cancellationToken);
         if (options.ClusterSecret is { } secret)

@@ -15,7 +15,16 @@ internal sealed class BackupException(string message, Exception? cause = null) :
 internal sealed record BackupManifest(
     int Format, DateTimeOffset Taken, string Network, int Keys, bool NeedsClusterSecret, SavedLedger? Ledger, SavedNames? Names);
 
-internal sealed record SavedLedger(long Records, ulong Block, uint Epoch);
+internal sealed record SavedLedger(long Records, ulong Block, uint Epoch)
+{
+    /// <summary>The number of records that the saved snapshot covers, or null if there is no snapshot.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Snapshot { get; init; }
+
+    /// <summary>The number of saved hand-overs, or null if the archive has no entry for them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Handovers { get; init; }
+}
 
 /// <summary>
 /// Describes the saved S3 catalog. <c>PackedFiles</c> is the number of packed files whose content is in the backup, and <c>MissingFiles</c>

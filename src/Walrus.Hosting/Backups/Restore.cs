@@ -72,12 +72,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
 
         int keys = parts.HasFlag(BackupParts.Keys) ? RestoreKeys(obstacles.OtherKeys) : 0;
         if (withLedger)
-        {
-            _takeover.Remember();
-            _takeover.RememberNames();
-            Keep(await _store!.BeginRestoreAsync(obstacles.HasLedger ? _aside : null, cancellationToken));
-            await RestoreLedgerAsync(_store, cancellationToken);
-        }
+            await RestoreLedgerAsync(_store!, obstacles.HasLedger, cancellationToken);
 
         long unpacked = withNames ? await RestoreNamesAsync(catalog!, obstacles.HasNames, cancellationToken)
             : withLedger && catalog is not null ? await UndoMovesAsync(catalog, cancellationToken)
@@ -289,9 +284,24 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
             await registry.ImportAsync(options.KeysFolder!, genesis, cancellationToken);
     }
 
-    private async Task RestoreLedgerAsync(LedgerStore store, CancellationToken cancellationToken)
+    private async Task RestoreLedgerAsync(LedgerStore store, bool hasLedger, CancellationToken cancellationToken)
     {
+        SavedState state = ArchivedState.Read(archive);
+        _takeover.Remember();
+        _takeover.RememberNames();
+        if (options.DataFolder is not null)
+            await state.DropOtherEventsAsync(options.DataFolder, store, cancellationToken);
+        Keep(await store.BeginRestoreAsync(hasLedger ? _aside : null, cancellationToken));
+
         await using ILedgerJournal journal = store.OpenJournal();
+        await AppendRecordsAsync(journal, cancellationToken);
+        progress.Report($"Restoring the ledger's snapshot", cancellationToken);
+        if (options.DataFolder is not null)
+            await state.InstallAsync(options.DataFolder, journal, cancellationToken);
+    }
+
+    private async Task AppendRecordsAsync(ILedgerJournal journal, CancellationToken cancellationToken)
+    {
         await journal.AcquireWriterAsync(cancellationToken);
         using BinaryReader reader = new(archive.Open(BackupArchive.Ledger));
         for (long head = 0, records = Manifest.Ledger!.Records; head < records;)

@@ -33,7 +33,7 @@ internal sealed class Takeover(ServerOptions options)
 
     /// <summary>Whether no server has run in the data folder.</summary>
     public bool IsNewFolder => options.DataFolder is not { } data
-        || !(Directory.Exists(Path.Combine(data, "checkpoints")) || Directory.Exists(Path.Combine(data, "ledger", "events")));
+        || !(HasOwnCheckpoints(Path.Combine(data, "checkpoints")) || Directory.Exists(Path.Combine(data, "ledger", "events")));
 
     /// <summary>Builds the error message for a description such as "the slivers in …".</summary>
     public static string Explain(string data) =>
@@ -95,6 +95,15 @@ internal sealed class Takeover(ServerOptions options)
         }
 
         File.Delete(NamesFile);
+    }
+
+    /// <summary>Returns whether a server has created this folder. A restore creates it too, but only for hand-overs.</summary>
+    private static bool HasOwnCheckpoints(string folder)
+    {
+        if (!Directory.Exists(folder))
+            return false;
+        int handovers = Directory.GetFiles(folder, "handover-*").Length;
+        return handovers == 0 || Directory.GetFiles(folder).Length > handovers;
     }
 
     private bool IsKnownDisk(string disk)

@@ -225,10 +225,8 @@ internal sealed class LedgerComparison(ServerOptions options)
         {
             await using LocalCheckpointStore checkpoints = new(Path.Combine(data, "checkpoints"));
             await checkpoints.ForgetFromAsync(end?.Epoch ?? new Epoch(0));
-            // Delete the snapshots, because those of lost blocks would appear newer than the snapshots that are taken from now on.
-            string snapshots = Path.Combine(data, "ledger", "snapshots");
-            if (Directory.Exists(snapshots))
-                Directory.Delete(snapshots, recursive: true);
+            await using ILedgerJournal journal = OpenJournal()!;
+            await new SnapshotFolders(data).RollBackAsync(journal, cancellationToken);
         }
 
         // Rewind the bookmarks last, so that the next start repeats these steps if this one is interrupted.

@@ -1,0 +1,108 @@
+using System.Text;
+using Walrus.Core;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Process;
+using Walrus.Storage;
+using Walrus.Storage.Checkpoints;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Backups;
+
+/// <summary>Writes a data folder's newest snapshot and its hand-overs into an archive. Earlier releases ignore these entries.</summary>
+internal sealed class ArchivedState(string data, BackupArchive.Writer archive, ProgressLog progress)
+{
+    private const string HandoversEntry = "handovers";
+    private const int EndOfFrames = -1;
+
+    /// <summary>Reads the state from an archive. It is empty if the archive is from a release before 1.4.</summary>
+    public static SavedState Read(BackupArchive source)
+    {
+        SavedLedger ledger = source.Manifest.Ledger!;
+        return new SavedState(
+            ledger.Snapshot is { } position ? ReadFrames(source, position) : null,
+            ledger.Handovers is { } count ? [.. ReadHandovers(source, count)] : []);
+    }
+
+    /// <summary>Adds the entries, and returns the ledger's description with them.</summary>
+    public async Task<SavedLedger> AddAsync(SavedLedger ledger, LedgerStore store, CancellationToken cancellationToken)
+    {
+        await using ILedgerJournal journal = store.OpenJournal();
+        IEnumerable<SavedSnapshot> snapshots = await new SnapshotFolders(data).ListAsync(cancellationToken);
+        foreach (SavedSnapshot snapshot in snapshots.DistinctBy(static saved => saved.Position))
+        {
+            if (snapshot.Position > ledger.Records || !await TryAddAsync(snapshot, journal, cancellationToken))
+                continue;
+            ledger = ledger with { Snapshot = snapshot.Position };
+            break;
+        }
+
+        return ledger with { Handovers = await archive.AddAsync(HandoversEntry, entry => WriteHandoversAsync(entry, cancellationToken)) };
+    }
+
+    private static string SnapshotEntry(long position) => $"snapshots/{position}";
+
+    private static IEnumerable<ReadOnlyMemory<byte>> ReadFrames(BackupArchive source, long position)
+    {
+        using BinaryReader reader = new(source.Open(SnapshotEntry(position)));
+        while (reader.ReadInt32() is not EndOfFrames and var length)
+            yield return reader.ReadBytes(length);
+    }
+
+    private static IEnumerable<SavedHandover> ReadHandovers(BackupArchive source, int count)
+    {
+        using BinaryReader reader = new(source.Open(HandoversEntry));
+        for (int index = 0; index < count; index++)
+            yield return new SavedHandover(new Epoch(reader.ReadUInt32()), reader.ReadBytes(reader.ReadInt32()));
+    }
+
+    /// <summary>Returns false if the snapshot is unusable. An entry that was begun is still closed and gets its checksum.</summary>
+    private Task<bool> TryAddAsync(SavedSnapshot snapshot, ILedgerJournal journal, CancellationToken cancellationToken) =>
+        archive.AddAsync(SnapshotEntry(snapshot.Position), async entry =>
+        {
+            try
+            {
+                if (!await SnapshotFolders.MatchesAsync(await snapshot.ReadHeaderAsync(cancellationToken), journal, cancellationToken))
+                    return false;
+                await WriteFramesAsync(snapshot, entry, cancellationToken);
+                return true;
+            }
+            catch (Exception unusable) when (unusable is ProtocolException or StorageException or FileNotFoundException)
+            {
+                progress.Warn($"A snapshot of the ledger is left out, so a restore will take longer. {unusable.Message}");
+                return false;
+            }
+        });
+
+    private async Task WriteFramesAsync(SavedSnapshot snapshot, Stream entry, CancellationToken cancellationToken)
+    {
+        await using BinaryWriter writer = new(entry, Encoding.UTF8, leaveOpen: true);
+        await foreach (ReadOnlyMemory<byte> frame in snapshot.Folder.ReadAsync(snapshot.Position, cancellationToken))
+        {
+            progress.Report($"Saving the ledger's snapshot", cancellationToken);
+            writer.Write(frame.Length);
+            writer.Write(frame.Span);
+        }
+
+        writer.Write(EndOfFrames);
+    }
+
+    private async Task<int> WriteHandoversAsync(Stream entry, CancellationToken cancellationToken)
+    {
+        string folder = Path.Combine(data, "checkpoints");
+        if (!Directory.Exists(folder))
+            return 0;
+
+        await using LocalCheckpointStore checkpoints = new(folder);
+        await using BinaryWriter writer = new(entry, Encoding.UTF8, leaveOpen: true);
+        List<SavedHandover> handovers = await SavedHandover.ReadAllAsync(checkpoints, cancellationToken);
+        foreach ((Epoch epoch, byte[] bytes) in handovers)
+        {
+            writer.Write(epoch.Value);
+            writer.Write(bytes.Length);
+            writer.Write(bytes);
+        }
+
+        return handovers.Count;
+    }
+}

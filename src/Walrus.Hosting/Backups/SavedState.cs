@@ -1,0 +1,75 @@
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Process;
+using Walrus.Ledger.Snapshots;
+using Walrus.Storage;
+using Walrus.Storage.Checkpoints;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Backups;
+
+/// <summary>The signatures with which an epoch's committee handed over to the next one.</summary>
+internal sealed record SavedHandover(Epoch Epoch, byte[] Bytes)
+{
+    /// <summary>Reads the intact hand-overs of a store.</summary>
+    public static async Task<List<SavedHandover>> ReadAllAsync(ICheckpointStore store, CancellationToken cancellationToken)
+    {
+        List<SavedHandover> found = [];
+        foreach (Epoch epoch in store.ListHandovers())
+        {
+            if (await store.FindHandoverAsync(epoch, cancellationToken) is { } bytes)
+                found.Add(new SavedHandover(epoch, bytes));
+        }
+
+        return found;
+    }
+}
+
+/// <summary>A snapshot and the hand-overs before it. With these, a restored server replays only the end of its journal.</summary>
+/// <param name="Frames">The snapshot, which may be read several times. Null if there is no snapshot.</param>
+internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IReadOnlyList<SavedHandover> Handovers)
+{
+    private SnapshotHeader? Header => Frames is null ? null : BcsFormat.FromBytes<SnapshotHeader>(Frames.First().Span);
+
+    /// <summary>
+    /// Deletes the event log unless the journal that is being replaced leads to the snapshot. A start keeps the events before its snapshot,
+    /// so they must belong to the same history.
+    /// </summary>
+    public async Task DropOtherEventsAsync(string data, LedgerStore replaced, CancellationToken cancellationToken)
+    {
+        string events = Path.Combine(data, "ledger", "events");
+        if (Directory.Exists(events) && Header is { } header && !await LeadsToAsync(replaced, header, cancellationToken))
+            Array.ForEach(Directory.GetFiles(events), File.Delete);
+    }
+
+    /// <summary>Writes the state into a data folder, after the journal has been restored.</summary>
+    public async Task InstallAsync(string data, ILedgerJournal journal, CancellationToken cancellationToken)
+    {
+        Epoch end = (await JournalBlocks.FindLastAsync(journal, cancellationToken))?.Header.Epoch ?? default;
+        foreach (SavedHandover handover in Handovers.Where(handover => handover.Epoch < end))
+        {
+            await using LocalCheckpointStore checkpoints = new(Path.Combine(data, "checkpoints"));
+            await checkpoints.PutHandoverAsync(handover.Epoch, handover.Bytes);
+        }
+
+        if (Header is not { } header)
+            return;
+        SnapshotFolders snapshots = new(data);
+        await snapshots.RollBackAsync(journal, cancellationToken);
+        await snapshots.AddAsync((long)header.JournalPosition, Frames!, cancellationToken);
+    }
+
+    private static async Task<bool> LeadsToAsync(LedgerStore store, SnapshotHeader header, CancellationToken cancellationToken)
+    {
+        await using ILedgerJournal journal = store.OpenJournal();
+        try
+        {
+            return await SnapshotFolders.MatchesAsync(header, journal, cancellationToken);
+        }
+        catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
+        {
+            return false;
+        }
+    }
+}

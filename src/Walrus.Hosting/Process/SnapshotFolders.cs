@@ -1,0 +1,71 @@
+using Walrus.Core;
+using Walrus.Core.Bcs;
+using Walrus.Core.Files;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Journals;
+using Walrus.Ledger.Snapshots;
+using Walrus.Storage;
+using Walrus.Storage.Journals;
+using Walrus.Storage.Snapshots;
+
+namespace Walrus.Hosting.Process;
+
+/// <summary>The ledger's snapshots in a data folder.</summary>
+internal sealed class SnapshotFolders(string data)
+{
+    private readonly string _root = Path.Combine(data, "ledger", "snapshots");
+
+    private IEnumerable<string> StateFolders => new[] { _root, Path.Combine(_root, "epochs") }.Where(Directory.Exists);
+
+    /// <summary>Returns whether a journal has the last block of a snapshot. That block's hash covers all earlier ones.</summary>
+    public static async Task<bool> MatchesAsync(SnapshotHeader header, ILedgerJournal journal, CancellationToken cancellationToken) =>
+        await journal.FindAsync((long)header.JournalPosition - 1, cancellationToken) is { } record
+        && BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended last
+        && last.Block.Header == header.Head;
+
+    /// <summary>Lists the snapshots, newest first, without creating a folder.</summary>
+    public Task<IEnumerable<SavedSnapshot>> ListAsync(CancellationToken cancellationToken) =>
+        SavedSnapshot.ListAsync([.. StateFolders.Select(static folder => new LocalLedgerSnapshots(folder))], cancellationToken);
+
+    public async Task AddAsync(long position, IEnumerable<ReadOnlyMemory<byte>> frames, CancellationToken cancellationToken) =>
+        await new LocalLedgerSnapshots(_root).WriteAsync(position, frames, cancellationToken);
+
+    /// <summary>
+    /// Deletes the snapshots of blocks that a restored journal lacks. They would appear newer than the snapshots that are taken later.
+    /// </summary>
+    public async Task RollBackAsync(ILedgerJournal journal, CancellationToken cancellationToken)
+    {
+        foreach (string folder in StateFolders)
+        {
+            foreach (SavedSnapshot snapshot in await SavedSnapshot.ListAsync([new LocalLedgerSnapshots(folder)], cancellationToken))
+            {
+                SnapshotHeader? header = await FindHeaderAsync(snapshot, cancellationToken);
+                if (header is not null && await MatchesAsync(header, journal, cancellationToken))
+                    continue;
+                Delete(Path.Combine(_root, "certificates"), snapshot.Position);
+                Delete(folder, snapshot.Position);
+            }
+        }
+    }
+
+    /// <summary>Returns null if the snapshot is damaged.</summary>
+    private static async Task<SnapshotHeader?> FindHeaderAsync(SavedSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await snapshot.ReadHeaderAsync(cancellationToken);
+        }
+        catch (Exception damage) when (damage is ProtocolException or StorageException)
+        {
+            return null;
+        }
+    }
+
+    private static void Delete(string folder, long position)
+    {
+        if (!Directory.Exists(folder))
+            return;
+        PortableFile.Delete(Path.Combine(folder, SnapshotFile.Name(position)));
+        DurableFile.SyncFolder(folder);
+    }
+}
