@@ -15,6 +15,7 @@ using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Outlook;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.Recovery;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Tls;
 using Walrus.Ledger.Stores;
@@ -191,6 +192,7 @@ public static class WalrusServer
         ImpliedSettings.AddTo(builder.Configuration, options);
         KeyedAzureClients.Add(builder, options.AzureSettings);
         builder.Services.AddDisks(options, process.Parts);
+        builder.Services.AddRecovery(options, process.Parts);
         builder.Services.AddDiskOutlook(options, process.Parts);
         ReplacementMonitor.AddIfNoted(builder.Services, options, process.Parts);
         OrleansDefaults.Apply(builder.Configuration, options.DataFolder, static warning => Console.Error.WriteLine(warning));

@@ -13,6 +13,7 @@ using Walrus.S3.Protocol;
 using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Endpoints;
 using Walrus.S3.Protocol.Requests;
+using Walrus.S3.Recovery;
 using Walrus.Storage.Spooling;
 
 namespace Walrus.S3;
@@ -47,6 +48,10 @@ internal static class S3Services
         services.AddSingleton<BlobRenewals>().AddJob<RenewalDriver>().AddJob<MaintenanceDriver>();
         if (setup.Settings.Buckets.Count > 0)
             services.AddJob<DeclaredBuckets>();
+
+        services.AddSingleton<ChangeGate>().AddSingleton<NameSteps>();
+        if (new RecoveredNames(setup.Folder).Exists)
+            services.AddJob<NameRecovery>();
 
         services.AddSingleton<WebhookClient>().AddJob<WebhookDriver>();
         services.AddJob<WebhookMonitor>().AddJob<EventFeed>();

@@ -10,6 +10,8 @@ namespace Walrus.Cli.Backups;
 /// </summary>
 internal static class BackupCommands
 {
+    private const string FromDisks = "--from-disks";
+
     public static Command CreateBackup(CommandConsole console) => Forward(
         console,
         new Command("backup", "Writes the keys, the ledger and S3's names into one archive, while the server runs."),
@@ -22,7 +24,9 @@ internal static class BackupCommands
 
     public static Command CreateRestore(CommandConsole console) => Forward(
         console,
-        new Command("restore", "Restores a backup. The server must be stopped."),
+        new Command("restore", "Restores a backup, or the recovery copies on the disks. The server must be stopped."),
+        Flag.Create(FromDisks, "Rebuild the data folder from the server's --disks. FILE is then optional, and gives only the keys."),
+        Flag.Create("--discard-newer", "Go back although the disks or the data folder have a newer ledger."),
         new Option<string>("--only") { Description = "Restore one part.", HelpName = "keys|ledger|names" }
             .Accept(static text => text is "keys" or "ledger" or "names", "keys, ledger or names"),
         Flag.Create("--replace", "Move an existing ledger, existing names and different keys aside."),
@@ -39,6 +43,8 @@ internal static class BackupCommands
         };
         Option<string> server =
             new("--server") { Description = "Server executable; by default, the one beside walrus.", HelpName = "FILE" };
+        if (Array.Find(options, static option => option.Name == FromDisks) is { } fromDisks)
+            RequireEither(command, file, fromDisks);
         command.Arguments.Add(file);
         command.Arguments.Add(serverOptions);
         foreach (Option option in options.Append(server))
@@ -48,10 +54,22 @@ internal static class BackupCommands
         {
             Option<string> json = parsed.GlobalOption(SharedOptions.JsonName);
             IEnumerable<string> own = options.Append(json).SelectMany(option => Repeat(parsed, option));
-            string[] arguments = [command.Name, parsed.GetRequiredValue(file), .. parsed.GetValue(serverOptions) ?? [], .. own];
+            // Without an archive, FILE is the first of the server's options.
+            string[] first = parsed.GetValue(file) is { } given ? [given] : [];
+            string[] arguments = [command.Name, .. first, .. parsed.GetValue(serverOptions) ?? [], .. own];
             return Run(console, parsed.GetValue(server) ?? DevelopmentServer.Find(AppContext.BaseDirectory), arguments);
         });
         return command;
+    }
+
+    private static void RequireEither(Command command, Argument<string> file, Option<string> fromDisks)
+    {
+        file.Arity = ArgumentArity.ZeroOrOne;
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(file) is not { Tokens.Count: > 0 } && result.GetResult(fromDisks) is not { Implicit: false })
+                result.AddError($"Name the archive as FILE, or use {FromDisks}.");
+        });
     }
 
     private static string[] Repeat(ParseResult parsed, Option<string> option) =>

@@ -70,6 +70,8 @@ internal static class StatusCommand
             .Add("status", status.Status)
             .Add("redundancy", status.Tolerance.Describe())
             .Add("disks", status.DescribeDiskTolerance())
+            .Add("recovery", status.DescribeRecovery())
+            .Add("backup", status.DescribeBackup())
             .Add("ledger", $"epoch {status.Epoch}, block {ledger.Height}, {ledger.LagSeconds} s old{(ledger.IsStalled ? ", stalled" : "")}")
             .Add("orderer", ledger.DescribeOrderer())
             .Add("proposer", ledger.Proposer)

@@ -7,7 +7,7 @@ namespace Walrus.Client.Json;
 /// <summary>A forecast for one resource that can run out, with the recommended action.</summary>
 internal sealed record OutlookBody(
     [Description("disk, capacity, account, gas, renewals, site, collection, endowment, challenge, repair, handover, webhook, "
-        + "redundancy or process.")]
+        + "backup, redundancy or process.")]
     string Kind,
     string Name,
     string Title,

@@ -22,6 +22,9 @@ internal static class ProblemWords
         "nodes_impaired" => "Some nodes respond, but count as failed.",
         "compact_at_risk" => "Compact blobs may not survive another failure.",
         "s3_compact_fallback" => "Compact buckets get full blobs for now.",
+        "recovery_behind" => "No disk has a current recovery copy.",
+        "recovery_copy_failing" => "The recovery copy on a disk cannot be kept up to date.",
+        "recovery_keys_failing" => "The keys on the disks cannot be kept up to date.",
         "running_out" => "The outlook has a warning.",
         _ => null,
     };

@@ -73,6 +73,25 @@ internal sealed record NetworkStatusBody(
         ? $"{DiskTolerance.Describe("disk")} The ledger's disk is not counted."
         : DiskTolerance?.Describe("disk");
 
+    /// <summary>Says whether a lost data folder or database can be rebuilt from the disks. Returns null if no process reports it.</summary>
+    public string? DescribeRecovery()
+    {
+        RecoveryBody[] reports = [.. Processes.Select(static process => process.Recovery).OfType<RecoveryBody>()];
+        if (reports is not [{ State: RecoveryBody.Cluster }, ..])
+            return reports.FirstOrDefault()?.Describe((DiskTolerance ?? Tolerance).Reads);
+        int hosts = reports.Count(static report => report.Copies > 0);
+        return hosts == 0
+            ? "No host has a current copy of the ledger, so the database needs a backup."
+            : $"The ledger can be rebuilt without its database. {HumanText.Count(hosts, "host has", "hosts have")} a current copy.";
+    }
+
+    /// <summary>Says when the last backup was taken. Returns null if no process reports it.</summary>
+    public string? DescribeBackup() => Processes.Min(static process => process.Recovery?.BackupSecondsAgo) switch
+    {
+        { } seconds => $"The last backup was taken {HumanText.RoundDuration(seconds)} ago.",
+        null => Processes.Any(static process => process.Recovery is not null) ? "No backup is recorded." : null,
+    };
+
     /// <summary>
     /// Returns a copy without disk paths and without the reasons for problems and failed jobs, which name hosts and folders.
     /// </summary>
@@ -191,7 +210,8 @@ internal sealed record ProcessStatusBody(
     [OmitNull, Description("Absent if it runs without --disks.")] DiskBody[]? Disks = null,
     [OmitNull, Description("Sent only between processes, for the disk tolerance.")] NodeDeviceBody[]? Devices = null,
     [OmitNull, Description("The ids of some blobs that its nodes cannot recover.")] string[]? UnreadableBlobs = null,
-    [OmitNull, Description("Sent only between processes, for the network's disk usage and room.")] ProcessSpaceBody? Space = null)
+    [OmitNull, Description("Sent only between processes, for the network's disk usage and room.")] ProcessSpaceBody? Space = null,
+    [OmitNull, Description("Absent if it has no ledger to lose, or runs a release before 1.4.")] RecoveryBody? Recovery = null)
 {
     public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
 

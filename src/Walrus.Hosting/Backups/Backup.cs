@@ -6,7 +6,6 @@ using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
-using Walrus.Ledger.Founding;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.S3.Catalog;
@@ -88,7 +87,7 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         if (ledger is not null && options.DataFolder is { } data)
             ledger = await new ArchivedState(data, archive, progress).AddAsync(ledger, store!, cancellationToken);
         await archive.AddAsync(BackupArchive.Genesis, BcsFormat.ToBytes(genesis));
-        int keys = await SaveKeysAsync(archive, cancellationToken);
+        KeyFiles keys = await SaveKeysAsync(archive);
         if (options.ClusterSecret is { } secret)
             await SaveClusterAsync(archive, secret, cancellationToken);
 
@@ -110,8 +109,9 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
 
         progress.Report($"Writing the archive to disk", cancellationToken);
         int format = saved?.LastHold is not null ? BackupArchive.FormatWithHolds : BackupArchive.Format;
-        BackupManifest manifest = new(format, taken, network, keys, options.ClusterSecret is not null, ledger, saved);
+        BackupManifest manifest = new(format, taken, network, keys.Count, options.ClusterSecret is not null, ledger, saved);
         await archive.FinishAsync(manifest);
+        BackupRecord.Save(options.DataFolder, taken, keys, progress);
         return new BackupResult(manifest, gap, isFaulty);
 
         BackupEntry Entry(string name) => write => archive.AddAsync(name, write);
@@ -204,17 +204,15 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         return new SavedLedger(records, Block: 0, Epoch: 0);
     }
 
-    private async Task<int> SaveKeysAsync(BackupArchive.Writer archive, CancellationToken cancellationToken)
+    private async Task<KeyFiles> SaveKeysAsync(BackupArchive.Writer archive)
     {
-        string[] files = Directory.Exists(options.KeysFolder)
-            ? [.. Directory.GetFiles(options.KeysFolder, "*.key"), .. Directory.GetFiles(options.KeysFolder, $"*{OperatorNote.Extension}")]
-            : [];
-        if (files.Length == 0 && options is { ClusterSecret: null, Seed: null })
+        KeyFiles keys = KeyFiles.Read(options.KeysFolder);
+        if (keys.Count == 0 && options is { ClusterSecret: null, Seed: null })
             throw new BackupException($"There are no keys in {options.KeysFolder ?? "a folder"}. {SameOptions}");
 
-        foreach (string file in files.Order(StringComparer.Ordinal))
-            await archive.AddAsync(BackupArchive.KeyPrefix + Path.GetFileName(file), await File.ReadAllBytesAsync(file, cancellationToken));
-        return files.Length;
+        foreach ((string name, byte[] content) in keys)
+            await archive.AddAsync(BackupArchive.KeyPrefix + name, content);
+        return keys;
     }
 
     /// <summary>

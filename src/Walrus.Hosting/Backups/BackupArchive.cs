@@ -84,7 +84,7 @@ internal sealed class BackupArchive : IDisposable
             zip = await ZipFile.OpenReadAsync(path, cancellationToken);
             await VerifyAsync(zip, cancellationToken);
             BackupArchive archive = new(zip, await ReadManifestAsync(zip, cancellationToken));
-            if (archive.Keys.FirstOrDefault(static name => Path.GetFileName(name) != name || name is "" or "." or "..") is not null)
+            if (!archive.Keys.All(KeyFiles.IsFileName))
                 throw new InvalidDataException("The name of a key is not a file name.");
             zip = null;
             return archive;
@@ -107,6 +107,14 @@ internal sealed class BackupArchive : IDisposable
         using MemoryStream bytes = new();
         source.CopyTo(bytes);
         return bytes.ToArray();
+    }
+
+    public KeyFiles ReadKeys()
+    {
+        KeyFiles keys = [];
+        foreach (string name in Keys)
+            keys[name] = Read(KeyPrefix + name);
+        return keys;
     }
 
     public void Dispose() => _zip.Dispose();

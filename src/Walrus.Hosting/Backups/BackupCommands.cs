@@ -10,6 +10,7 @@ using Walrus.Client.Text;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.Recovery;
 
 namespace Walrus.Hosting.Backups;
 
@@ -21,12 +22,20 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
 {
     private const int Done = 0, Failed = 1, WrongUsage = 2;
 
-    private static readonly string[] ShownOptions = ["data", "keys", "genesis", "journal", "ledger-folder"];
+    private static readonly string[] ShownOptions = ["data", "disks", "keys", "genesis", "journal", "ledger-folder"];
 
     private readonly Argument<string> _file = new("FILE") { Description = "The archive." };
     private readonly Option<bool> _json = new("--json") { Description = "Print the result as JSON." };
     private readonly Option<bool> _withoutPacked = new("--without-packed") { Description = "Leave out the bytes of S3 files in quilts." };
     private readonly Option<bool> _replace = new("--replace") { Description = "Move an existing ledger, names or different keys aside." };
+    private readonly Option<bool> _fromDisks = new("--from-disks")
+    {
+        Description = "Rebuild the data folder from the server's --disks. FILE is then optional, and gives only the keys.",
+    };
+
+    private readonly Option<bool> _discardNewer =
+        new("--discard-newer") { Description = "Go back although the disks or the data folder have a newer ledger." };
+
     private readonly Option<string> _only =
         new Option<string>("--only") { Description = "Restore one part." }.AcceptOnlyFromAmong("keys", "ledger", "names");
 
@@ -47,7 +56,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         bool isBackup = args[0] == "backup";
         Command command = isBackup
             ? new("backup", "Writes the keys, the ledger and S3's names into one archive. The server may be running.") { _file, _hold }
-            : new("restore", "Restores a backup. The server must be stopped.") { _file, _only, _replace };
+            : CreateRestore();
         _file.Validators.Add(RequireFile);
         command.Options.Add(_withoutPacked);
         command.Options.Add(_json);
@@ -66,6 +75,24 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
 
         await error.WriteLineAsync($"Error: {ServerArguments.DescribeError(result, args)} See --help.");
         return WrongUsage;
+    }
+
+    private Command CreateRestore()
+    {
+        Command command = new("restore", "Restores a backup, or the recovery copies on the disks. The server must be stopped.")
+        {
+            _file, _fromDisks, _only, _replace, _discardNewer,
+        };
+        _file.Arity = ArgumentArity.ZeroOrOne;
+        command.Validators.Add(result =>
+        {
+            bool fromDisks = result.GetValue(_fromDisks);
+            if (!fromDisks && result.GetResult(_file) is not { Tokens.Count: > 0 })
+                result.AddError("Name the archive as FILE, or use --from-disks.");
+            else if (fromDisks && result.GetResult(_only) is { Tokens: [{ Value: not "keys" }] })
+                result.AddError("--from-disks restores the ledger and the names together. Leave out --only, or use --only keys.");
+        });
+        return command;
     }
 
     /// <summary>Rejects pipes, because an archive is renamed when it is complete and is verified in full before a restore.</summary>
@@ -145,24 +172,55 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
     private async Task<int> RestoreAsync(ServerOptions options, ParseResult parsed, CancellationToken cancellationToken)
     {
         BackupParts? only = parsed.GetValue(_only) is { } part ? Enum.Parse<BackupParts>(part, ignoreCase: true) : null;
+        bool fromDisks = parsed.GetValue(_fromDisks);
         RestoreResult result = await WithProgressAsync(async progress =>
         {
-            progress.Report($"Verifying the archive", cancellationToken);
-            using BackupArchive archive = await BackupArchive.OpenAsync(parsed.GetRequiredValue(_file), cancellationToken);
-            Restore restore = new(options, archive, TimeProvider.System, progress)
+            RestoreRequest request = new(options, TimeProvider.System, progress)
             {
                 Only = only,
                 Replaces = parsed.GetValue(_replace),
+                DiscardsNewer = parsed.GetValue(_discardNewer),
                 SkipsPackedFiles = parsed.GetValue(_withoutPacked),
             };
+            using BackupArchive? archive = await OpenArchiveAsync(parsed.GetValue(_file), progress, cancellationToken);
+            Restore restore = fromDisks
+                ? await DiskRestore.PrepareAsync(request, archive, cancellationToken)
+                : new ArchiveRestore(request, archive!);
             return await RunForOwnerAsync(restore, options, cancellationToken);
         });
+        await (fromDisks ? ReportRecoveryAsync(options, parsed, result) : ReportRestoreAsync(options, parsed, result, only));
+        return Done;
+    }
+
+    private static async Task<BackupArchive?> OpenArchiveAsync(string? file, ProgressLog progress, CancellationToken cancellationToken)
+    {
+        if (file is null)
+            return null;
+        progress.Report($"Verifying the archive", cancellationToken);
+        return await BackupArchive.OpenAsync(file, cancellationToken);
+    }
+
+    private async Task ReportRecoveryAsync(ServerOptions options, ParseResult parsed, RestoreResult result)
+    {
+        Print(parsed, result,
+        [
+            ("copy", $"of {result.Backup.Taken.ToString("u", CultureInfo.InvariantCulture)}"),
+            .. DescribeKeysAndLedger(options, result),
+            ("s3", result.Names is null ? "names unchanged" : $"the next start loads the names into {result.Names}"),
+            .. result.SetAside.Select(static place => ("moved aside", place)),
+        ]);
+        await error.WriteLineAsync(options.IsCluster
+            ? "Start this host, and start each other host once with --ledger-was-restored. Then run 'walrus s3 restore'."
+            : "Start the server with the same --data and --disks.");
+    }
+
+    private async Task ReportRestoreAsync(ServerOptions options, ParseResult parsed, RestoreResult result, BackupParts? only)
+    {
         BackupManifest backup = result.Backup;
         Print(parsed, result,
         [
             ("backup", $"of {backup.Taken.ToString("u", CultureInfo.InvariantCulture)}"),
-            ("keys", result.Keys == 0 ? "unchanged" : $"{result.Keys} files in {options.KeysFolder}"),
-            ("ledger", result.Ledger is null ? "unchanged" : $"{Describe(backup.Ledger)}, in {result.Ledger}"),
+            .. DescribeKeysAndLedger(options, result),
             ("s3", result.Names is null ? "names unchanged" : $"{Describe(backup.Names!)}, in {result.Names}"),
             ("unpacked", $"{result.UnpackedFiles:N0} files, which the server will pack again"),
             .. result.SetAside.Select(static place => ("moved aside", place)),
@@ -170,7 +228,6 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
 
         if (only != BackupParts.Keys && backup.Names is not null)
             await error.WriteLineAsync("Start the server. Then 'walrus s3 verify' lists the objects that did not survive.");
-        return Done;
     }
 
     /// <summary>
@@ -196,6 +253,12 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
             owner?.TakeNewFiles();
         }
     }
+
+    private static (string, string)[] DescribeKeysAndLedger(ServerOptions options, RestoreResult result) =>
+    [
+        ("keys", result.Keys == 0 ? "unchanged" : $"{result.Keys} files in {options.KeysFolder}"),
+        ("ledger", result.Ledger is null ? "unchanged" : $"{Describe(result.Backup.Ledger)}, in {result.Ledger}"),
+    ];
 
     private static string? Describe(SavedLedger? ledger) => ledger is null ? null : $"up to block {ledger.Block}, epoch {ledger.Epoch}";
 

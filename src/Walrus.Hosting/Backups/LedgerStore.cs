@@ -80,6 +80,9 @@ internal abstract class LedgerStore(ServerOptions options)
             $"The restore of the ledger in {Place} has not finished. If it was interrupted, run 'walrus restore --replace' again.");
     }
 
+    public async Task<bool> IsRestoreUnfinishedAsync(CancellationToken cancellationToken) =>
+        await ReadNoteAsync(cancellationToken) == Unfinished;
+
     /// <summary>Prevents servers from starting. If <paramref name="aside"/> is given, moves the old journal there.</summary>
     /// <returns>The new location of the old journal.</returns>
     public abstract Task<string?> BeginRestoreAsync(string? aside, CancellationToken cancellationToken);

@@ -27,6 +27,8 @@ internal sealed class ProgressLog : IAsyncDisposable
         _latest = line;
     }
 
+    public void Tell(string text) => _output.WriteLine(text);
+
     public void Warn(string text) => _output.WriteLine($"Warning: {text}");
 
     public ValueTask DisposeAsync() => _timer.DisposeAsync();

@@ -78,7 +78,7 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
         try
         {
             string json = File.ReadAllText(file);
-            DiskRecord record = JsonSerializer.Deserialize<DiskRecord>(json, Format) ?? throw new JsonException("It is null.");
+            DiskRecord record = Parse(json);
             record._saved = json;
             return record;
         }
@@ -86,6 +86,16 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
         {
             throw new OptionException($"{file} is damaged. Delete it, and name every disk that has slivers in --disks. {damage.Message}");
         }
+    }
+
+    public static DiskRecord Parse(string json) =>
+        JsonSerializer.Deserialize<DiskRecord>(json, Format) ?? throw new JsonException("It is null.");
+
+    /// <summary>Returns the JSON for a recovery copy. It omits what changes with every upload, because that would be outdated.</summary>
+    public string DescribeForRecovery()
+    {
+        KnownDisk[] disks = Array.ConvertAll(Disks, static disk => disk with { LogEnds = [] });
+        return JsonSerializer.Serialize(this with { Disks = disks, Healing = Rebuilding }, JsonSerializerOptions.Web);
     }
 
     /// <summary>Writes the file if anything has changed.</summary>

@@ -49,19 +49,11 @@ internal sealed partial class DiskSwaps(ProcessDisks disks, ILogger<DiskSwaps> l
     public async Task StopAsync(CancellationToken cancellationToken) =>
         await Task.WhenAll(_running.Values).WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    /// <summary>Runs a method on a thread for disk calls, until it first waits.</summary>
-    private static async Task RunOnDiskThreadAsync(Func<Task> work)
-    {
-        Task started = Task.CompletedTask;
-        await DiskThreads.Shared.RunAsync(() => started = work());
-        await started;
-    }
-
     private async Task AttendAsync(Disk disk, DiskStore[] unused)
     {
-        await Task.WhenAll(unused.Select(static part => RunOnDiskThreadAsync(() => part.Store.DisposeAsync().AsTask())));
+        await Task.WhenAll(unused.Select(static part => DiskThreads.Shared.StartAsync(() => part.Store.DisposeAsync().AsTask())));
         if (disk is { IsListed: true, IsOutOfService: true } && unused.Length == disk.Tenants.Count)
-            await RunOnDiskThreadAsync(() => ReplaceAsync(disk));
+            await DiskThreads.Shared.StartAsync(() => ReplaceAsync(disk));
     }
 
     private async Task ReplaceAsync(Disk lost)

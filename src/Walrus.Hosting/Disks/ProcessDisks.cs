@@ -208,6 +208,13 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
+    /// <inheritdoc cref="DiskRecord.DescribeForRecovery"/>
+    public string DescribeForRecovery()
+    {
+        lock (_lock)
+            return _record.DescribeForRecovery();
+    }
+
     public ulong[]? FindAutomaticVotes(string node)
     {
         lock (_lock)

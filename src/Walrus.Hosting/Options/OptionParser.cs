@@ -73,6 +73,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             Slivers = slivers,
             Disks = Get(OptionTable.Disks)?.Select(DiskFolders.Normalize).ToArray(),
             DisksWereReplaced = Get(OptionTable.DisksWereReplaced),
+            KeysOnDisks = Get(OptionTable.KeysOnDisks),
             PostgresConnection = configuration.GetConnectionString(ServerOptions.PostgresName),
             AzureConnection = configuration.GetConnectionString(ServerOptions.AzureName),
             AzureSettings = AzureSettings.Read(configuration),

@@ -136,6 +136,9 @@ internal static class OptionTable
         "folders for slivers, one on each disk; a disk that is taken off the list is emptied");
     public static readonly TypedOption<bool> DisksWereReplaced = Add(
         "disks-were-replaced", Flag, false, "for one start: use blank or outdated disks although that may leave blobs unreadable");
+    public static readonly TypedOption<bool?> KeysOnDisks = Optional(
+        "keys-on-disks", Flag, "as at the last start; at first false",
+        "keep the keys on --disks, so that any two disks can restore or reveal them; false erases them there");
     public static readonly TypedOption<StorageKind?> Slivers = Optional(
         "slivers", OneOf(StorageKind.Local, StorageKind.Azure, StorageKind.Memory), "local",
         "where slivers are kept; azure uses ConnectionStrings:blobs");

@@ -217,6 +217,9 @@ public sealed record ServerOptions
     /// <summary>Whether to accept the current disks at startup, even if that leaves some blobs unreadable.</summary>
     internal bool DisksWereReplaced { get; init; }
 
+    /// <summary>Whether the disks hold shares of the keys, or null to keep the shares only if there are some.</summary>
+    internal bool? KeysOnDisks { get; init; }
+
     /// <summary>Provides access to <see cref="Disks"/>. Tests replace it to simulate disk failures.</summary>
     internal IDiskHardware Hardware { get; init; } = LocalHardware.Instance;
 
@@ -338,6 +341,8 @@ public sealed record ServerOptions
             throw new OptionException("--data memory: --journal and --slivers cannot be local without a data folder.");
         if (Disks is not null && Slivers != StorageKind.Local)
             throw new OptionException("--disks: only local slivers are kept on disks; see --slivers and --data.");
+        if (KeysOnDisks == true && (Disks is null || IsCluster || Ledger is not null || Journal == StorageKind.Memory))
+            throw new OptionException("--keys-on-disks: only a single server with --disks and a ledger of its own keeps its keys there.");
         if (Journal == StorageKind.Postgres && PostgresConnection is null)
             throw Unconnected("--journal postgres", PostgresName);
         bool sharesAccount = Slivers == StorageKind.Azure && AzureSettings.NodeAccounts.Count == 0;

@@ -4,6 +4,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Recovery.Copies;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
@@ -39,9 +40,11 @@ internal sealed class LedgerComparison(ServerOptions options)
     /// <exception cref="IOException">The ledger cannot be read.</exception>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
-        Outcome outcome = await CompareAsync(recovers: true, cancellationToken);
+        CopyComparison copies = await CopyComparison.ReadAsync(options, cancellationToken);
+        Outcome outcome = await CompareAsync(copies, recovers: true, cancellationToken);
         await CheckTakeoverAsync(outcome, cancellationToken);
         _takeover.CheckNames();
+        copies.Accept();
         if (outcome.Ahead.Count > 0)
             await ContinueFromAsync(outcome.End, outcome.Ahead, cancellationToken);
 
@@ -51,10 +54,10 @@ internal sealed class LedgerComparison(ServerOptions options)
         return outcome.Ahead.Count > 0;
     }
 
-    /// <summary>Performs the same checks as <see cref="RunAsync"/> without changing anything.</summary>
-    public Task CheckAsync(CancellationToken cancellationToken) => CompareAsync(recovers: false, cancellationToken);
+    /// <summary>Compares the ledger with the slivers and signatures, without changing anything.</summary>
+    public Task CheckAsync(CancellationToken cancellationToken) => CompareAsync(copies: null, recovers: false, cancellationToken);
 
-    private async Task<Outcome> CompareAsync(bool recovers, CancellationToken cancellationToken)
+    private async Task<Outcome> CompareAsync(CopyComparison? copies, bool recovers, CancellationToken cancellationToken)
     {
         // Read the data before the ledger, so that the data cannot appear to be ahead of a ledger that is still growing.
         IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(options).ReadAsync(cancellationToken);
@@ -72,7 +75,7 @@ internal sealed class LedgerComparison(ServerOptions options)
         if (journal is null || genesis is null)
         {
             if (refilledFrom is null)
-                RequireNew(traces);
+                RequireNew(traces, copies);
             return new Outcome(End: null, [], NewRestore: null);
         }
 
@@ -83,6 +86,9 @@ internal sealed class LedgerComparison(ServerOptions options)
                 $"The ledger in {Place} belongs to network {network}, but {foreign.Data} belong to network {foreign.Last!.Network}. "
                 + "Nothing was changed.");
         }
+
+        if (copies is not null && refilledFrom is null)
+            await copies.CheckAsync(journal, restored, isNewRestore: newRestore is not null, cancellationToken);
 
         List<LedgerTrace> ahead = [];
         ulong first = await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken);
@@ -188,8 +194,9 @@ internal sealed class LedgerComparison(ServerOptions options)
         _ => new StorageFactory(options).CreateJournal(),
     };
 
-    private void RequireNew(IReadOnlyList<LedgerTrace> traces)
+    private void RequireNew(IReadOnlyList<LedgerTrace> traces, CopyComparison? copies)
     {
+        copies?.RequireNone(Place);
         if (traces is [LedgerTrace { Data: string data, Last: var last }, ..])
         {
             string whose = last is null ? "an older network" : $"network {last.Network}, whose ledger had {last.Height} blocks";

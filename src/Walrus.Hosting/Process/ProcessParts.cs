@@ -80,6 +80,9 @@ public sealed record ProcessParts
     /// <summary>The disks of this process's nodes, or null if <c>--disks</c> is not set.</summary>
     internal ProcessDisks? Disks { get; init; }
 
+    /// <summary>The cluster's genesis and imported keys, sealed with its secret. Null without a secret.</summary>
+    internal byte[]? SealedFounding { get; init; }
+
     /// <summary>An error message for each component that could not be opened. The process runs without these components.</summary>
     public IReadOnlyList<string> Faults { get; init; } = [];
 

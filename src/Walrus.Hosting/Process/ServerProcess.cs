@@ -86,9 +86,10 @@ public sealed class ServerProcess : IAsyncDisposable
         new ReplacementNote(options).WriteIfFlagged();
         KeyRing keys = new(options.KeysFolder, options.Seed);
         Genesis? given = options.GenesisFile is { } file ? await OptionFiles.ReadGenesisAsync(file, cancellation) : null;
+        SealedFounding? founding = null;
         if (options.ClusterSecret is not null)
         {
-            (options, SealedFounding founding) = await new ClusterEntry(options, time, Console.Out).EnterAsync(given, cancellation);
+            (options, founding) = await new ClusterEntry(options, time, Console.Out).EnterAsync(given, cancellation);
             (keys, given) = (founding.Keys, founding.Genesis);
         }
 
@@ -96,6 +97,7 @@ public sealed class ServerProcess : IAsyncDisposable
         try
         {
             await process.OpenAsync(time, restored, cancellation);
+            process.Parts = process.Parts with { SealedFounding = founding?.Seal() };
             return process;
         }
         catch

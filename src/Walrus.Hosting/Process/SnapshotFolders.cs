@@ -27,6 +27,14 @@ internal sealed class SnapshotFolders(string data)
     public Task<IEnumerable<SavedSnapshot>> ListAsync(CancellationToken cancellationToken) =>
         SavedSnapshot.ListAsync([.. StateFolders.Select(static folder => new LocalLedgerSnapshots(folder))], cancellationToken);
 
+    /// <summary>Opens a snapshot's file. The server can still delete it while it is open.</summary>
+    public FileStream Open(long position)
+    {
+        string name = SnapshotFile.Name(position);
+        string folder = StateFolders.FirstOrDefault(candidate => File.Exists(Path.Combine(candidate, name)), _root);
+        return new FileStream(Path.Combine(folder, name), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+    }
+
     public async Task AddAsync(long position, IEnumerable<ReadOnlyMemory<byte>> frames, CancellationToken cancellationToken) =>
         await new LocalLedgerSnapshots(_root).WriteAsync(position, frames, cancellationToken);
 

@@ -8,15 +8,15 @@ namespace Walrus.Node.Expiry;
 
 /// <summary>
 /// The only place where a node deletes a blob. Deletion is deferred while a storage challenge may still need the blob and, if other
-/// operators order the ledger, until <see cref="LedgerRetention"/> allows it. The queue is kept in memory, so after a restart the blobs are
-/// found again through the index.
+/// operators order the ledger, until <see cref="LedgerRetention"/> allows it. It also waits for the <see cref="IErasureGate"/>. The queue
+/// is kept in memory, so after a restart the blobs are found again through the index.
 /// </summary>
 internal static class EndedBlobs
 {
     /// <summary>Deletes a blob that is no longer live, or queues it for later deletion. The caller must flush the store.</summary>
     public static async ValueTask DropAsync(this LocalNode node, LedgerReplica replica, BlobId blob)
     {
-        if (replica.Retention is null && !replica.Read(machine => machine.IsShown(blob)))
+        if (replica.Retention is null && node.ErasureGate is null && !replica.Read(machine => machine.IsShown(blob)))
         {
             await node.DeleteUnlessLiveAsync(replica, blob);
             return;
@@ -32,6 +32,7 @@ internal static class EndedBlobs
     public static IEnumerable<BlobId> ListDue(this LocalNode node, LedgerReplica replica) =>
         from waiting in node.Ended
         where replica.Retention?.Allows(waiting.Value.Height, waiting.Value.Epoch) ?? true
+        where node.ErasureGate?.AllowsBlock(waiting.Value.Height) ?? true
         where !replica.Read(machine => machine.IsShown(waiting.Key))
         select waiting.Key;
 

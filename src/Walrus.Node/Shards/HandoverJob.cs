@@ -84,6 +84,8 @@ internal sealed class HandoverJob(
             committee.Members.FirstOrDefault(member => machine.FindNode(member.NodeId)?.LastSyncDone != committee.Epoch));
         if (late is not null)
             return $"They are kept until every node has its shards, and {late.Name} does not.";
+        if (node.ErasureGate?.AllowsEpoch(committee.Epoch) == false)
+            return "They are kept until the recovery copies have this epoch.";
 
         string? obstacle = null;
         foreach (var owned in handover.Unconfirmed.GroupBy(shard => committee.HolderOf(shard.Index)))

@@ -76,6 +76,9 @@ public sealed class LocalNode
 
     internal RunningDeletions Deletions { get; } = new();
 
+    /// <summary>Delays deletions until the recovery copies know about them. Null if the process keeps no copies.</summary>
+    internal IErasureGate? ErasureGate { get; set; }
+
     /// <summary>The reason why the node is not following the ledger, or null if it is.</summary>
     internal string? FollowingFailure { get; set; }
 

@@ -26,29 +26,19 @@ internal static class SnapshotFormat
         return await SaveTablesAsync(db, destination, CatalogSchema.SavedTablesOf(CatalogSchema.Version, hasHolds), onlyChanges, progress);
     }
 
-    public static async Task<long> SaveTablesAsync(
-        SqlSession db, Stream destination, IReadOnlyList<(string Table, string Filter)> tables, bool onlyChanges, Action<long>? progress)
+    public static Task<long> SaveTablesAsync(
+        SqlSession db, Stream destination, IReadOnlyList<(string Table, string Filter)> tables, bool onlyChanges, Action<long>? progress) =>
+        WriteAsync(db, new GZipStream(destination, CompressionLevel.Fastest, leaveOpen: true), tables, onlyChanges ? 0 : null, progress);
+
+    /// <summary>
+    /// Saves the rows that have changed after a given change, or all rows if it is null. Changes are not compressed, because most of their
+    /// bytes are encrypted files.
+    /// </summary>
+    public static Task SaveStepAsync(SqlSession db, Stream destination, long? afterChange, CancellationToken cancellationToken)
     {
-        GZipStream compressed = new(destination, CompressionLevel.Fastest, leaveOpen: true);
-        await using BinaryWriter writer = new(new BufferedStream(compressed, BufferBytes));
-        long version = await db.ReadVersionAsync();
-        writer.Write((byte)version);
-        writer.Write(await db.NumberAsync("SELECT last_id FROM state"));
-
-        // A changed row is deleted, and inserted again if it still exists.
-        await WriteRowsAsync(db, $"SELECT DISTINCT row_id FROM change{(onlyChanges ? "" : " LIMIT 0")}", writer, new RowCounter(null));
-        writer.Write(tables.Count);
-        RowCounter rows = new(progress);
-        foreach ((string table, string filter) in tables)
-        {
-            writer.Write(table);
-            string changed = onlyChanges ? " AND id IN (SELECT row_id FROM change)" : "";
-
-            // The version is part of the text, because a prepared statement fails after its table has gained a column.
-            await WriteRowsAsync(db, $"SELECT * FROM {table} v{version} WHERE {filter} <> 0{changed}", writer, rows);
-        }
-
-        return rows.Count;
+        CompressionLevel level = afterChange is null ? CompressionLevel.Fastest : CompressionLevel.NoCompression;
+        GZipStream compressed = new(destination, level, leaveOpen: true);
+        return WriteAsync(db, compressed, CatalogSchema.SavedTables, afterChange, _ => cancellationToken.ThrowIfCancellationRequested());
     }
 
     /// <summary>
@@ -139,9 +129,37 @@ internal static class SnapshotFormat
         return lacksLocks;
     }
 
-    private static async Task WriteRowsAsync(SqlSession db, string query, BinaryWriter writer, RowCounter rows)
+    private static async Task<long> WriteAsync(
+        SqlSession db, GZipStream compressed, IReadOnlyList<(string Table, string Filter)> tables, long? afterChange,
+        Action<long>? progress)
     {
-        await using DbDataReader row = await db.OpenAsync(query);
+        string changes = afterChange > 0 ? "change WHERE id > $1" : "change";
+        object?[] values = afterChange > 0 ? [afterChange] : [];
+        await using BinaryWriter writer = new(new BufferedStream(compressed, BufferBytes));
+        long version = await db.ReadVersionAsync();
+        writer.Write((byte)version);
+        writer.Write(await db.NumberAsync("SELECT last_id FROM state"));
+
+        // A changed row is deleted, and inserted again if it still exists.
+        string limit = afterChange is null ? " LIMIT 0" : "";
+        await WriteRowsAsync(db, $"SELECT DISTINCT row_id FROM {changes}{limit}", values, writer, new RowCounter(null));
+        writer.Write(tables.Count);
+        RowCounter rows = new(progress);
+        foreach ((string table, string filter) in tables)
+        {
+            writer.Write(table);
+            string changed = afterChange is null ? "" : $" AND id IN (SELECT row_id FROM {changes})";
+
+            // The version is part of the text, because a prepared statement fails after its table has gained a column.
+            await WriteRowsAsync(db, $"SELECT * FROM {table} v{version} WHERE {filter} <> 0{changed}", values, writer, rows);
+        }
+
+        return rows.Count;
+    }
+
+    private static async Task WriteRowsAsync(SqlSession db, string query, object?[] values, BinaryWriter writer, RowCounter rows)
+    {
+        await using DbDataReader row = await db.OpenAsync(query, values);
         writer.Write(string.Join(',', Enumerable.Range(0, row.FieldCount).Select(row.GetName)));
         while (await row.ReadAsync())
         {

@@ -23,6 +23,14 @@ internal sealed class DiskThreads(TimeSpan idleTimeout)
         return call.Task;
     }
 
+    /// <summary>Runs a method on a thread for disk calls, until it first waits.</summary>
+    public async Task StartAsync(Func<Task> work)
+    {
+        Task started = Task.CompletedTask;
+        await RunAsync(() => started = work());
+        await started;
+    }
+
     private bool TryHandOver(Call call)
     {
         lock (_calls)

@@ -110,7 +110,14 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         long from, bool isUncached, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(from);
-        long head = await GetHeadAsync(cancellationToken);
+        await foreach (JournalRecord record in ReadAsync(from, await GetHeadAsync(cancellationToken), isUncached, cancellationToken))
+            yield return record;
+    }
+
+    /// <summary>Reads up to a head that the caller knows to be durable. The head file may lag behind it after a power failure.</summary>
+    internal async IAsyncEnumerable<JournalRecord> ReadAsync(
+        long from, long head, bool isUncached, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
         if (from >= head)
             yield break;
         List<long> segments = JournalFiles.ListSegments(_device);

@@ -43,6 +43,13 @@ public sealed class PostgresServer : IAsyncDisposable
         return connection.ConnectionString;
     }
 
+    /// <summary>Drops the database of a connection string, and ends its sessions.</summary>
+    public async Task DropDatabaseAsync(string connection)
+    {
+        string drop = $"DROP DATABASE \"{new NpgsqlConnectionStringBuilder(connection).Database}\" WITH (FORCE)";
+        await RunClientAsync("psql", await GetConnectionStringAsync(), "-c", drop);
+    }
+
     /// <summary>Dumps one schema of the default database as SQL.</summary>
     public async Task<string> DumpAsync(string schema) =>
         await RunClientAsync("pg_dump", await GetConnectionStringAsync(), "--schema", schema, "--no-owner");

@@ -29,10 +29,14 @@ internal sealed record FreeSpace(long Bytes, string[] Nodes)
 /// <summary>Lists examples of the blobs that this process's nodes cannot recover.</summary>
 internal sealed record LossReport(Func<BlobId[]> ListBlobs);
 
+/// <summary>Describes what this process could be rebuilt from, without waiting for a disk.</summary>
+internal sealed record RecoveryReport(Func<RecoveryBody?> Describe);
+
 /// <summary>Describes this process.</summary>
 internal sealed class ProcessReporter(
     ProcessIdentity identity, HealthRegistry registry, LedgerReplica replica, NetworkClock clock, SpaceMeter meter,
-    JobRegistry? jobs = null, OutlookRegistry? outlook = null, DiskReport? disks = null, LossReport? losses = null)
+    JobRegistry? jobs = null, OutlookRegistry? outlook = null, DiskReport? disks = null, LossReport? losses = null,
+    RecoveryReport? recovery = null)
 {
     public ProcessStatusBody Report()
     {
@@ -43,13 +47,14 @@ internal sealed class ProcessReporter(
         DiskBody[]? listed = disks?.ListDisks();
         NodeDeviceBody[]? devices = disks?.ListDevices();
         ProcessSpaceBody? space = meter.Measure();
+        RecoveryBody? copies = recovery?.Describe();
         bool hasLosses = problems.Any(static problem => problem.Name == NetworkSurvey.BlobsUnreadable.Name);
         string[]? unreadable = hasLosses ? losses?.ListBlobs().Select(static blob => blob.ToString()).ToArray() : null;
         return replica.Read(machine => new ProcessStatusBody(
             identity.Name, Answers: true, identity.Roles, replica.IsLed, machine.Head.Height,
             [.. identity.Accounts.Select(account =>
                 new FundsBody(account.Key, account.Value, machine.FindAccount(account.Value)?.Balance ?? 0))],
-            problems, running, entries, listed, devices, unreadable, space));
+            problems, running, entries, listed, devices, unreadable, space, copies));
     }
 
     private JobBody Describe(JobStatus job)

@@ -26,6 +26,7 @@ internal enum OutlookKind
     Repair,
     Handover,
     Webhook,
+    Backup,
 }
 
 /// <summary>A resource that can run out. The strings are public, so they must not contain paths, bucket names or private URLs.</summary>

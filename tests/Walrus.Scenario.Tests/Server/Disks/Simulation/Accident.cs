@@ -15,6 +15,12 @@ public enum Accident
     /// <summary>A disk dies, and is replaced after up to 60 epochs. That outlasts a declared repair and the lifetime of a blob.</summary>
     DeadForWeeks,
 
+    /// <summary>The data folder is lost, perhaps with a disk, and is rebuilt from the disks.</summary>
+    DataFolderLost,
+
+    /// <summary>The data folder is rebuilt from the disks, and the server is later started with the old one by mistake.</summary>
+    OldDataFolderReturns,
+
     /// <summary>A full and a compact bucket swap their encodings. A simulation with this scenario stores both from the start.</summary>
     Convert,
 

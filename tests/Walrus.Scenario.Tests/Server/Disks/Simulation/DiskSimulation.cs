@@ -1,4 +1,5 @@
 using Walrus.Client.Json;
+using Walrus.Server.Tests.Recovery;
 
 namespace Walrus.Server.Tests.Disks.Simulation;
 
@@ -91,6 +92,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
         Accident.BadSectors => SpoilAsync(PickDisks(1)[0]),
         Accident.DeadForDays => DieAsync(PickDisks(1)[0], epochs: 4),
         Accident.DeadForWeeks => DieAsync(PickDisks(1)[0], epochs: _story.Pick(10, 20, 40, 60)),
+        Accident.DataFolderLost => LoseDataFolderAsync(),
+        Accident.OldDataFolderReturns => BringBackOldDataFolderAsync(),
         Accident.Convert => ConvertAsync(),
         Accident.Crowding => CrowdAsync(percent: _story.Pick(60, 85, 90)),
         _ => PassTimeAsync(),
@@ -298,6 +301,41 @@ internal sealed class DiskSimulation : IAsyncDisposable
             await _users.RunThroughAsync(process.KillAsync);
         }
 
+        await _site.RestartAsync();
+    }
+
+    /// <summary>Loses the data folder in a crash or after a stop, and rebuilds it. Returns the path of the old folder.</summary>
+    private async Task<string> LoseDataFolderAsync()
+    {
+        await _site.Gateway.WaitForAsync("every disk has the new blobs and the keys", status =>
+            status.IsSettled() && status.Processes[0].Recovery?.KeyShares == _site.Layout.Disks);
+        if (_story.Pick(true, false))
+        {
+            _story.Tell("in a crash");
+            await _site.Services.WaitForCopiesAsync(Math.Min(4, _site.Layout.Disks));
+            _site.Listed.ForEach(static disk => disk.Failing = DiskCalls.Writes);
+        }
+
+        await _site.StopAsync();
+        _site.Listed.ForEach(static disk => disk.Failing = DiskCalls.None);
+        string old = _site.ExchangeDataFolder();
+        if (_site.Layout.WriteMargin > 0 && _story.Pick(true, false))
+            _site.Exchange(PickDisks(1), [_site.CreateSpare()]);
+
+        Assert.Contains("walrus restore --from-disks", await _site.TryRestartAsync(), StringComparison.Ordinal);
+        await _site.RestoreFromDisksAsync();
+        await _site.RestartAsync();
+        return old;
+    }
+
+    private async Task BringBackOldDataFolderAsync()
+    {
+        string old = await LoseDataFolderAsync();
+        await _auditor.CheckRecoveryAsync();
+        await _site.StopAsync();
+        string rebuilt = _site.ExchangeDataFolder(old);
+        Assert.False(await TryRestartAsync(), "The server has started with its old data folder.");
+        _site.ExchangeDataFolder(rebuilt);
         await _site.RestartAsync();
     }
 

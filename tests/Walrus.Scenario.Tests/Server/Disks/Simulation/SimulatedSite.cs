@@ -1,11 +1,10 @@
 using System.Net.Http.Json;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
-using Walrus.Hosting.Backups;
 using Walrus.Hosting.Process;
+using Walrus.Server.Tests.Recovery;
 
 namespace Walrus.Server.Tests.Disks.Simulation;
 
@@ -114,10 +113,22 @@ internal sealed class SimulatedSite : IAsyncDisposable
     public Task BackUpAsync()
     {
         File.Delete(Archive);
-        return RunAsync("backup");
+        return RunAsync("backup", Archive);
     }
 
-    public Task RestoreAsync() => RunAsync("restore", "--replace");
+    public Task RestoreAsync() => RunAsync("restore", Archive, "--replace", "--discard-newer");
+
+    public Task RestoreFromDisksAsync() => RunAsync("restore", "--from-disks");
+
+    /// <summary>Moves the data folder away, and returns its new path. Another folder may take its place.</summary>
+    public string ExchangeDataFolder(string? replacement = null)
+    {
+        string away = Path.Combine(_root.Path, $"data-{++_paths}");
+        Directory.Move(Data, away);
+        if (replacement is not null)
+            Directory.Move(replacement, Data);
+        return away;
+    }
 
     public Task<NetworkStatusBody> GetStatusAsync() => Gateway.WaitForAsync("the status responds", static _ => true);
 
@@ -147,13 +158,8 @@ internal sealed class SimulatedSite : IAsyncDisposable
     [
         .. ServerProcessHandle.Arguments(_ports, Data, "--roles", "node,gateway,s3", "--s3-port", $"{_s3Port}"),
         "--dev", isDevelopment ? "true" : "false", "--nodes", $"{Layout.Nodes}", "--shards", $"{Layout.Shards}",
-        .. SimulatedDisks.Option(Listed),
+        "--keys-on-disks", "true", .. SimulatedDisks.Option(Listed),
     ];
 
-    private async Task RunAsync(string command, params string[] options)
-    {
-        using StringWriter output = new(), error = new();
-        BackupCommands commands = new(output, error, static () => new ConfigurationBuilder());
-        Assert.True(await commands.InvokeAsync([command, Archive, .. ListArguments(), .. options]) == 0, $"{error}");
-    }
+    private async Task RunAsync(params string[] command) => (await RecoveryChecks.RunAsync([.. command, .. ListArguments()])).Succeeded();
 }

@@ -1,0 +1,35 @@
+using System.ComponentModel;
+using Walrus.Client.Text;
+
+namespace Walrus.Client.Json;
+
+/// <summary>Says what a process could be rebuilt from if its data folder, or its cluster's database, were lost now.</summary>
+internal sealed record RecoveryBody(
+    [Description("ready: the disks are enough; needs_keys: also a backup of the keys; needs_backup: there are too few disks; "
+        + "behind: no copy is current; cluster: the process copies only the ledger.")]
+    string State,
+    [Description("The disks whose recovery copy is at most five seconds old.")] int Copies,
+    [Description("The disks with a share of the current keys. Any two of them are enough.")] int KeyShares,
+    [Description("The age of the last backup that was taken with this data folder; null if none is recorded.")] long? BackupSecondsAgo)
+{
+    public const string Ready = "ready", NeedsKeys = "needs_keys", NeedsBackup = "needs_backup", Behind = "behind", Cluster = "cluster";
+
+    /// <summary>The number of shares that reveal the keys.</summary>
+    public const int SharesNeeded = 2;
+
+    /// <param name="sliverMargin">The number of disks whose loss the blobs survive.</param>
+    public string Describe(int sliverMargin) => State switch
+    {
+        Ready => $"The data folder can be rebuilt from the disks. {DescribeCopies(Math.Min(sliverMargin, KeyShares - SharesNeeded))}",
+        NeedsKeys => $"The data folder can be rebuilt only with a backup of its keys. {DescribeCopies(sliverMargin)}",
+        Behind => "No disk has a current copy of the data folder, so its latest changes would be lost with it.",
+        _ => "The data folder needs a backup. To be rebuilt without one, it needs three other disks with slivers.",
+    };
+
+    private string DescribeCopies(int otherMargin)
+    {
+        int margin = Math.Min(otherMargin, Copies - 1);
+        string spare = margin > 0 ? HumanText.Count(margin, "more disk") : "no other disk";
+        return $"{HumanText.Count(Copies, "disk has", "disks have")} a current copy, and {spare} may fail.";
+    }
+}

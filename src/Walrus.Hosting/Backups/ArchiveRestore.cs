@@ -1,0 +1,146 @@
+using Walrus.Client.Buffers;
+using Walrus.Hosting.Recovery.Copies;
+using Walrus.S3.Catalog;
+
+namespace Walrus.Hosting.Backups;
+
+/// <summary>Restores a backup.</summary>
+internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archive) : Restore(request, Describe(archive))
+{
+    private IReadOnlyList<HoldState> ExistingHolds => Existing?.Holds ?? [];
+
+    private bool HasHoldEnded => Manifest.Names?.Hold is { } hold
+        && (hold.Ends <= Request.Time.GetUtcNow() || ExistingHolds.Any(known => known.Number == hold.Id && known.HasEnded));
+
+    protected override async Task<List<StoredCopy>> CheckSourceAsync(BackupParts parts, CancellationToken cancellationToken)
+    {
+        bool withLedger = parts.HasFlag(BackupParts.Ledger);
+        List<StoredCopy> copies = withLedger ? await StoredCopy.FindAllAsync(Options, Progress.Warn, cancellationToken) : [];
+        List<StoredCopy> newer = copies is [] ? [] : await StoredCopy.ListOutsideAsync(ReadRecords(), copies);
+        if (newer is [var longest, ..] && !Request.DiscardsNewer)
+        {
+            throw Refuse(
+                $"The backup lacks blocks of {longest.Describe()}. To restore that copy instead, add --from-disks. To go back to the "
+                + "backup, add --discard-newer.");
+        }
+
+        if (parts != BackupParts.Keys)
+            WarnOfHolds(withLedger);
+        return newer;
+    }
+
+    protected override IAsyncEnumerable<ReadOnlyMemory<byte>> ReadRecords() => ReadLedger().ToAsyncEnumerable();
+
+    protected override SavedState ReadState() => ArchivedState.Read(archive);
+
+    /// <summary>
+    /// Imports S3's catalog. Files in quilts without a hold are restored as pending files, because those quilts may have been compacted
+    /// since the backup.
+    /// </summary>
+    protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
+    {
+        Progress.Report($"Restoring S3's names", cancellationToken);
+        await using Stream holds = ExistingHolds.Count == 0 ? Stream.Null : await SaveExistingHoldsAsync(catalog);
+        if (hasNames)
+            Keep(await catalog.MoveAsideAsync(Aside));
+        return await catalog.ImportAsync(
+            DescribeNames(ReadFiles(cancellationToken, BackupArchive.PackedFiles)), holds,
+            count => Progress.Report($"Restored {count:N0} rows of S3's names", cancellationToken));
+    }
+
+    protected override async Task<long> UndoMovesAsync(CatalogBackup catalog, CancellationToken cancellationToken)
+    {
+        if (Manifest.Names is not { } saved || Existing?.Owner != saved.Owner)
+            return 0;
+
+        Progress.Report($"Looking for files that have moved since the backup", cancellationToken);
+        SavedCatalog names = DescribeNames(ReadFiles(cancellationToken, BackupArchive.PendingFiles, BackupArchive.PackedFiles));
+        if (saved.Hold is { } hold)
+            names = names with { HeldFiles = ReadHeldFiles(hold, cancellationToken), HasHoldEnded = HasHoldEnded };
+        return await catalog.UndoMovesAsync(names);
+    }
+
+    protected override void RecordRestore(DateTimeOffset time) =>
+        BackupRecord.Save(Options.DataFolder, Manifest.Taken, Contents.Keys, Progress);
+
+    private static RestoreContents Describe(BackupArchive archive)
+    {
+        BackupManifest manifest = archive.Manifest;
+        BackupParts parts = BackupParts.Keys;
+        parts |= manifest.Ledger is null ? 0 : BackupParts.Ledger;
+        parts |= manifest.Names is null ? 0 : BackupParts.Names;
+        byte[]? founding = manifest.NeedsClusterSecret ? archive.Read(BackupArchive.Cluster) : null;
+        return new RestoreContents(manifest, parts, archive.ReadKeys(), archive.Read(BackupArchive.Genesis), founding);
+    }
+
+    private IEnumerable<ReadOnlyMemory<byte>> ReadLedger()
+    {
+        using BinaryReader reader = new(archive.Open(BackupArchive.Ledger));
+        for (long position = 0; position < Manifest.Ledger!.Records; position++)
+            yield return reader.ReadBytes(reader.ReadInt32());
+    }
+
+    private void WarnOfHolds(bool withLedger)
+    {
+        if (HasHoldEnded && Manifest.Names!.Hold is { Files: > 0 } hold)
+        {
+            Progress.Warn(
+                $"This archive's hold has ended, so up to {hold.Files:N0} packed files may be lost: those whose quilt has been compacted "
+                + "since the backup. If you have a newer archive, restore that one before you start the server.");
+        }
+
+        long last = Manifest.Names?.LastHold ?? 0;
+        if (withLedger && ExistingHolds.Any(known => known.Number > last && !known.HasEnded))
+        {
+            Progress.Warn(
+                "Later backups have holds, but this ledger lacks the quilts that were stored after it. Nodes drop those after two epochs, "
+                + "and the later archives then lose the files in them.");
+        }
+    }
+
+    /// <summary>Exports the existing holds for the restored catalog, because other archives depend on them.</summary>
+    private async Task<Stream> SaveExistingHoldsAsync(CatalogBackup catalog)
+    {
+        FileStream file = TemporaryFile.Create(Directory.Exists(Options.DataFolder) ? Options.DataFolder : null);
+        try
+        {
+            await catalog.ExportHoldsAsync(file);
+        }
+        catch (InvalidDataException damage)
+        {
+            Progress.Warn($"The server will look for the holds of later backups in its last snapshot. {damage.Message}");
+            file.SetLength(0);
+        }
+
+        file.Position = 0;
+        return file;
+    }
+
+    private SavedCatalog DescribeNames(IEnumerable<ExtentCopy> files) =>
+        new(Manifest.Names!.Owner, Manifest.Taken, () => archive.Open(BackupArchive.Names), files);
+
+    private IEnumerable<PackedExtent> ReadHeldFiles(SavedHold hold, CancellationToken cancellationToken)
+    {
+        long count = 0;
+        using Stream content = archive.Open(BackupArchive.HeldFiles);
+        foreach (PackedExtent file in PackedExtent.ReadAll(content))
+        {
+            Progress.Report($"Checked {count++:N0} of {hold.Files:N0} held files", cancellationToken);
+            yield return file;
+        }
+    }
+
+    private IEnumerable<ExtentCopy> ReadFiles(CancellationToken cancellationToken, params string[] entries)
+    {
+        long count = 0;
+        foreach (string entry in entries.Where(entry => entry != BackupArchive.PackedFiles || !Request.SkipsPackedFiles))
+        {
+            using Stream content = archive.Open(entry);
+            foreach (ExtentCopy file in ExtentCopy.ReadAll(content))
+            {
+                Progress.Report($"Restored {count++:N0} packed files", cancellationToken);
+                yield return file;
+            }
+        }
+    }
+}

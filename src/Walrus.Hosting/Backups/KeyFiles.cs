@@ -1,0 +1,46 @@
+using System.Security.Cryptography;
+using Walrus.Ledger.Founding;
+
+namespace Walrus.Hosting.Backups;
+
+/// <summary>The contents of a server's key files, by file name.</summary>
+internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringComparer.Ordinal)
+{
+    /// <summary>Reads the keys and the operator's notes. The result is empty if the folder does not exist.</summary>
+    public static KeyFiles Read(string? folder)
+    {
+        KeyFiles keys = [];
+        if (!Directory.Exists(folder))
+            return keys;
+        foreach (string file in Directory.GetFiles(folder, "*.key").Concat(Directory.GetFiles(folder, $"*{OperatorNote.Extension}")))
+            keys[Path.GetFileName(file)] = File.ReadAllBytes(file);
+        return keys;
+    }
+
+    /// <summary>Returns a value that identifies a key without revealing it.</summary>
+    public static string Fingerprint(byte[] content) => Convert.ToHexStringLower(SHA256.HashData(content), 0, 8);
+
+    public static bool IsFileName(string name) => Path.GetFileName(name) == name && name is not ("" or "." or "..");
+
+    /// <summary>Adds older files. One whose content has changed is kept under another name, because the change may be damage.</summary>
+    public void AddOlder(KeyFiles older)
+    {
+        foreach ((string name, byte[] content) in older)
+        {
+            if (!TryAdd(name, content))
+                TryAdd($"{name}.replaced_{Fingerprint(content)}", content);
+        }
+    }
+
+    public bool HasSameFiles(KeyFiles other) =>
+        Count == other.Count && this.All(file => other.TryGetValue(file.Key, out byte[]? content) && content.SequenceEqual(file.Value));
+
+    /// <summary>Returns false if the name is taken by other content.</summary>
+    private bool TryAdd(string name, byte[] content)
+    {
+        if (TryGetValue(name, out byte[]? present))
+            return present.SequenceEqual(content);
+        Add(name, content);
+        return true;
+    }
+}

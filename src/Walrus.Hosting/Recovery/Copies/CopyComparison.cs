@@ -1,0 +1,89 @@
+using Walrus.Hosting.Options;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Recovery.Copies;
+
+/// <summary>Compares the recovery copies with the ledger before a start changes anything.</summary>
+internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> copies)
+{
+    private readonly List<string> _toDiscard = [];
+
+    private DiscardedCopies Discarded => new(options.DataFolder!);
+
+    private string Command => options.Disks is { } disks
+        ? $"walrus restore --from-disks --data {Quote(options.DataFolder!)} --disks {Quote(string.Join(',', disks))}"
+        : $"walrus restore --from-disks --data {Quote(options.DataFolder!)}";
+
+    /// <summary>Reads the marks. A copy that cannot be read now is compared later, before the server writes to it.</summary>
+    public static async Task<CopyComparison> ReadAsync(ServerOptions options, CancellationToken cancellationToken) =>
+        new(options, options.Ledger is null ? await StoredCopy.FindAllAsync(options, static _ => { }, cancellationToken) : []);
+
+    /// <summary>Refuses to found a network over a copy. An empty folder may be a missing mount, so a recovery is never automatic.</summary>
+    public void RequireNone(string place)
+    {
+        if (copies is not [var longest, ..])
+            return;
+        string where = options.IsCluster ? "on the host with the highest block, with its options" : "with the server's options";
+        throw new OptionException(
+            $"The ledger in {place} is empty, but there is {longest.Describe()}. Put the ledger back. If it is lost, run "
+            + $"`{Command}` {where}. Nothing was changed.");
+    }
+
+    /// <summary>Refuses a ledger that is older than a copy, or that a recovery has replaced.</summary>
+    /// <param name="restored">The time at which the ledger was restored, if it was.</param>
+    /// <param name="isNewRestore">Whether this is the first start since then.</param>
+    public async Task CheckAsync(ILedgerJournal journal, DateTimeOffset? restored, bool isNewRestore, CancellationToken cancellationToken)
+    {
+        // In a cluster, the restore has run on another host, and could not see this host's copy.
+        bool isDeliberate = options.LedgerWasRestored || (isNewRestore && options.IsCluster);
+        foreach (DateTimeOffset takeover in ListTakeovers().Where(takeover => !(restored >= takeover)))
+        {
+            RefuseOrDiscard(
+                DiscardedCopies.EntryFor(takeover),
+                $"This ledger was replaced on {takeover:u}, when another one was rebuilt from these disks. Start with that one.");
+        }
+
+        foreach (StoredCopy copy in copies)
+        {
+            if (await copy.Mark.IsPartOfAsync(journal, cancellationToken))
+                continue;
+            RefuseOrDiscard(
+                DiscardedCopies.EntryFor(copy.Mark),
+                $"The ledger lacks blocks of {copy.Describe()}. Put the newer ledger back, or run `{Command} --replace`.");
+        }
+
+        void RefuseOrDiscard(string entry, string reason)
+        {
+            if (Discarded.Contains(entry))
+                return;
+            if (!isDeliberate)
+                throw new OptionException($"{reason} To keep this ledger, start once with --ledger-was-restored. Nothing was changed.");
+            _toDiscard.Add(entry);
+        }
+    }
+
+    /// <summary>Records what the operator has given up. Call this when all checks have passed.</summary>
+    public void Accept()
+    {
+        if (_toDiscard.Count > 0)
+            Discarded.Add(_toDiscard);
+    }
+
+    private static string Quote(string path) => path.Contains(' ') ? $"\"{path}\"" : path;
+
+    private static DateTimeOffset? FindTakeover(RecoveryFolder folder)
+    {
+        try
+        {
+            return folder.FindTakeover();
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            // The other disks have the same note, and the server reports a disk that it cannot read.
+            return null;
+        }
+    }
+
+    private IEnumerable<DateTimeOffset> ListTakeovers() =>
+        options.Ledger is null ? RecoveryFolder.List(options).Select(FindTakeover).OfType<DateTimeOffset>() : [];
+}

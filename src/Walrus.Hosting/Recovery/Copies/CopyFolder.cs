@@ -1,0 +1,131 @@
+using System.Globalization;
+using Microsoft.Extensions.Logging;
+using Walrus.Core.Files;
+using Walrus.Grains.Ledger;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Recovery.Copies;
+
+/// <summary>Opens, replaces and removes the copy on one disk. It never destroys a copy that has blocks which the ledger lacks.</summary>
+internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, ILogger logger)
+{
+    private RecoveryFolder Folder => disk.Folder;
+
+    /// <summary>Opens the copy for writing. A discarded or damaged copy is replaced by an empty one.</summary>
+    /// <exception cref="InvalidDataException">The copy is ahead of the ledger, or diverges from it.</exception>
+    public async Task<CopyWriter> OpenAsync(CancellationToken cancellationToken)
+    {
+        CopyMark? mark = await ReadOwnMarkAsync(cancellationToken);
+        IStorageDevice device = disk.Open(Folder.Copy);
+        try
+        {
+            if (await TryContinueAsync(device, mark, cancellationToken) is { } writer)
+                return writer;
+            if (mark is null)
+                SetAside();
+            else
+                await JournalTruncation.TruncateAsync(device, mark.Position, cancellationToken);
+        }
+        catch (JournalCorruptedException damage) when (damage.File.StartsWith(device.Location, StringComparison.Ordinal))
+        {
+            SetAsideDamaged(damage.Message);
+            mark = null;
+        }
+
+        return await TryContinueAsync(disk.Open(Folder.Copy), mark, cancellationToken)
+            ?? throw new InvalidDataException($"The journal in {Folder.Copy} does not match its mark. Move that folder aside.");
+    }
+
+    /// <summary>Keeps a damaged copy until a new one is complete, because the original may be damaged too.</summary>
+    public void SetAsideDamaged(string damage)
+    {
+        LogDamaged(logger, disk.Name, damage);
+        DeleteDamaged();
+        Move(Folder.Damaged);
+    }
+
+    public void DeleteDamaged()
+    {
+        disk.RequireMounted();
+        if (Directory.Exists(Folder.Damaged))
+            Directory.Delete(Folder.Damaged, recursive: true);
+    }
+
+    /// <summary>Removes a copy that is no longer needed. It is renamed first, so that a crash cannot leave half a copy.</summary>
+    public async Task RemoveAsync(CancellationToken cancellationToken)
+    {
+        await ReadOwnMarkAsync(cancellationToken);
+        DeleteDamaged();
+        Move(Folder.Damaged);
+        DeleteDamaged();
+    }
+
+    /// <summary>Returns the mark if the ledger has its block. Sets the copy aside if the operator has discarded it.</summary>
+    private async Task<CopyMark?> ReadOwnMarkAsync(CancellationToken cancellationToken)
+    {
+        CopyMark? mark = await CopyMark.ReadAsync(disk.Open(Folder.Copy), cancellationToken);
+        if (mark is null || await mark.IsPartOfAsync(source.Journal, cancellationToken))
+            return mark;
+        if (!source.Discarded.Contains(DiscardedCopies.EntryFor(mark)))
+            throw new InvalidDataException($"{Folder.Copy} has blocks that the ledger lacks. If they are not needed, move it aside.");
+        SetAside();
+        return null;
+    }
+
+    /// <summary>Returns null if the copy has records that the ledger lacks. A crash can leave them beyond the mark.</summary>
+    private async Task<CopyWriter?> TryContinueAsync(IStorageDevice device, CopyMark? mark, CancellationToken cancellationToken)
+    {
+        LocalLedgerJournal journal = new(device);
+        CopyWriter? writer = null;
+        try
+        {
+            long head = await journal.AcquireWriterAsync(cancellationToken);
+            if (head < mark?.Position)
+                throw new JournalCorruptedException(device.Location, 0, $"it has only {head} of {mark.Position} records");
+            if (head == 0 || await IsPrefixAsync(journal, head, cancellationToken))
+                writer = new CopyWriter(disk, device, journal, mark, source);
+            return writer;
+        }
+        finally
+        {
+            if (writer is null)
+                await journal.DisposeAsync();
+        }
+    }
+
+    private async Task<bool> IsPrefixAsync(ILedgerJournal copy, long head, CancellationToken cancellationToken)
+    {
+        JournalRecord last = (await copy.FindAsync(head - 1, cancellationToken))!.Value;
+        if (await source.Journal.FindAsync(head - 1, cancellationToken) is not { } original)
+            return false;
+        if (!original.Bytes.Span.SequenceEqual(last.Bytes.Span))
+            return false;
+
+        // The last record may be a change of the clock, which says nothing about the blocks before it.
+        return await JournalBlocks.FindLastAsync(copy, cancellationToken) is not { Header: var block }
+            || (await JournalBlocks.FindAsync(source.Journal, block.Height, cancellationToken))?.Header == block;
+    }
+
+    private void SetAside()
+    {
+        string name = source.Time.GetUtcNow().ToString("'replaced_'yyyyMMdd_HHmmssfff", CultureInfo.InvariantCulture);
+        string aside = Path.Combine(Folder.Root, name);
+        Move(aside);
+        LogSetAside(logger, aside);
+    }
+
+    private void Move(string target)
+    {
+        if (!Directory.Exists(Folder.Copy))
+            return;
+        Directory.Move(Folder.Copy, target);
+        DurableFile.SyncFolder(Folder.Root);
+    }
+
+    [LoggerMessage(1, LogLevel.Warning, "The recovery copy on {Disk} is damaged, and is written again. {Damage}")]
+    private static partial void LogDamaged(ILogger logger, string disk, string damage);
+
+    [LoggerMessage(2, LogLevel.Warning, "A recovery copy with blocks that the ledger lacks was moved to {Folder}. You can delete it.")]
+    private static partial void LogSetAside(ILogger logger, string folder);
+}

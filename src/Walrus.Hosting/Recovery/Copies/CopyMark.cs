@@ -1,0 +1,68 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Walrus.Core.Bcs;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Networks;
+using Walrus.S3.Recovery;
+using Walrus.Storage;
+using Walrus.Storage.Bookmarks;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Recovery.Copies;
+
+/// <summary>The log of S3's names in a copy, and the journal position and time at which it was last current.</summary>
+internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset Time)
+{
+    public const string Prefix = "names-";
+
+    public static string FileOf(NameLogEnd end) => Prefix + Path.GetFileName(end.Log);
+}
+
+/// <summary>
+/// Says where a copy ends. The mark is written last, so the journal and the names that it describes belong together. Bytes beyond it are
+/// not part of the copy.
+/// </summary>
+/// <param name="Position">The number of journal records.</param>
+/// <param name="Block">The header of the last block, in BCS.</param>
+/// <param name="Disks">The server's record of its disks, as JSON.</param>
+/// <param name="Founding">A cluster's genesis and imported keys, sealed with its secret.</param>
+internal sealed record CopyMark(long Position, byte[] Block, DateTimeOffset Time, CopiedNames? Names, string? Disks, byte[]? Founding)
+{
+    private const int CurrentFormat = 1;
+    private const string FileName = "mark";
+
+    public int Format { get; init; } = CurrentFormat;
+
+    [JsonIgnore]
+    public BlockHeader Head => BcsFormat.FromBytes<BlockHeader>(Block);
+
+    /// <summary>Checks for the mark's first file. The file system answers from its cache, so a sleeping disk does not wake.</summary>
+    public static bool Exists(RecoveryFolder folder) => File.Exists(Path.Combine(folder.Copy, $"{FileName}-0"));
+
+    public static ILedgerBookmark FileOn(IStorageDevice device) =>
+        new LocalLedgerBookmark(device.Location) { FileName = FileName, IsSynced = true, OpenDevice = _ => device };
+
+    /// <summary>Returns null if the copy has no intact mark.</summary>
+    public static async Task<CopyMark?> ReadAsync(IStorageDevice device, CancellationToken cancellationToken)
+    {
+        if (await FileOn(device).ReadAsync(cancellationToken) is not { } json)
+            return null;
+        return JsonSerializer.Deserialize<CopyMark>(json.Span, JsonSerializerOptions.Web) is { Format: CurrentFormat } mark
+            ? mark
+            : throw new StorageFormatException($"The recovery copy in {device.Location} was written by a newer release.");
+    }
+
+    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, JsonSerializerOptions.Web);
+
+    /// <summary>Returns whether a journal has everything that this copy has.</summary>
+    public async Task<bool> IsPartOfAsync(ILedgerJournal journal, CancellationToken cancellationToken)
+    {
+        if (await journal.GetHeadAsync(cancellationToken) < Position)
+            return false;
+        return Head.Height == 0
+            ? await LedgerFounding.FindAsync(journal, cancellationToken) is { } genesis && NetworkId.Of(genesis) == Head.Network
+            : (await JournalBlocks.FindAsync(journal, Head.Height, cancellationToken))?.Header == Head;
+    }
+}

@@ -1,0 +1,25 @@
+using Walrus.Hosting.Process;
+using Walrus.Storage.Checkpoints;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Recovery.Copies;
+
+/// <summary>The originals from which a process writes its recovery copies.</summary>
+internal sealed class CopySource(
+    string data, ILedgerJournal journal, ICheckpointStore checkpoints, RecoveryLimits limits, TimeProvider time)
+{
+    public ILedgerJournal Journal => journal;
+
+    public ICheckpointStore Checkpoints => checkpoints;
+
+    public SnapshotFolders Snapshots { get; } = new(data);
+
+    public DiscardedCopies Discarded { get; } = new(data);
+
+    /// <summary>A cluster's genesis and imported keys, sealed with its secret.</summary>
+    public byte[]? Founding { get; init; }
+
+    public RecoveryLimits Limits => limits;
+
+    public TimeProvider Time => time;
+}

@@ -1,0 +1,50 @@
+using Walrus.Storage.Devices;
+
+namespace Walrus.Hosting.Recovery.Copies;
+
+/// <summary>Runs the slow work on an open copy in a task of its own, so that the copy stays current meanwhile.</summary>
+internal sealed class CopyUpkeep(RecoveryDisk disk, CopyWriter writer, CopySource source) : IAsyncDisposable
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
+
+    private readonly CopiedState _state = new(disk, writer.Device, source);
+    private readonly CopyScrub _scrub = new(writer, source);
+    private readonly CancellationTokenSource _closing = new();
+    private Task _running = Task.CompletedTask;
+    private long? _endedAt;
+
+    /// <summary>The damage that the scrub has found, or null.</summary>
+    public string? Damage { get; private set; }
+
+    public string? Failure { get; private set; }
+
+    public void StartIfDue()
+    {
+        TimeSpan pause = Failure is null ? Period : source.Limits.Patience;
+        if (_running.IsCompleted && Damage is null && (_endedAt is not { } ended || source.Time.GetElapsedTime(ended) >= pause))
+            _running = DiskThreads.Shared.StartAsync(RunAsync);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _closing.CancelAsync();
+        await _running;
+        _closing.Dispose();
+    }
+
+    private async Task RunAsync()
+    {
+        try
+        {
+            Damage = await _scrub.StepAsync(_closing.Token);
+            await _state.UpdateAsync(writer.Mark!, _closing.Token);
+            Failure = null;
+        }
+        catch (Exception failure)
+        {
+            Failure = $"Its scrub or its snapshot has failed. {failure.Message}";
+        }
+
+        _endedAt = source.Time.GetTimestamp();
+    }
+}

@@ -1,0 +1,136 @@
+using System.Buffers;
+using Walrus.Core.Bcs;
+using Walrus.S3.Recovery;
+using Walrus.Storage;
+using Walrus.Storage.Bookmarks;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Recovery.Copies;
+
+/// <summary>
+/// Brings an open copy to a recovery point. It syncs the journal and the names, and then moves the mark. A crash before that leaves the
+/// previous point intact. After a failure, the copy must be opened again.
+/// </summary>
+internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, LocalLedgerJournal journal, CopyMark? mark, CopySource source)
+    : IAsyncDisposable
+{
+    // Each batch is synced, so that the disk's uploads never wait behind much unwritten data.
+    private const int BatchBytes = 4 << 20, BatchRecords = 2000, BufferBytes = 256 << 10;
+
+    private readonly ILedgerBookmark _markFile = CopyMark.FileOn(device);
+
+    public IStorageDevice Device => device;
+
+    public CopyMark? Mark { get; private set; } = mark;
+
+    /// <summary>Writes nothing if the copy already has everything that matters.</summary>
+    /// <param name="progress">Called after each batch of records.</param>
+    public async Task WriteAsync(RecoveryPoint point, Action progress, CancellationToken cancellationToken)
+    {
+        if (Mark is not null && !CopyMark.Exists(disk.Folder))
+            throw new InvalidDataException($"The mark in {device.Location} is gone.");
+        if (Has(point))
+            return;
+
+        disk.RequireMounted();
+        await CopyJournalAsync(point.Place.Position, progress, cancellationToken);
+        DateTimeOffset time = source.Time.GetUtcNow() - source.Time.GetElapsedTime(point.Timestamp);
+        CopiedNames? before = Mark?.Names, names = before;
+        if (point.Names is ({ } log, { } end))
+        {
+            await CopyNamesAsync(log, end, cancellationToken);
+            names = new CopiedNames(end, point.Place.Position, time);
+        }
+
+        CopyMark next = new(point.Place.Position, BcsFormat.ToBytes(point.Place.Head), time, names, point.Disks, source.Founding);
+        await _markFile.WriteAsync(next.ToBytes(), cancellationToken);
+        Mark = next;
+        if (before?.End.Log != names?.End.Log)
+            DeleteUnmarkedLogs();
+    }
+
+    public ValueTask DisposeAsync() => journal.DisposeAsync();
+
+    private bool Has(RecoveryPoint point) => Mark is { } last
+        && last.Position >= point.NeededPosition
+        && last.Disks == point.Disks
+        && (point.Names is not { } names || last.Names?.End == names.End);
+
+    private async Task CopyJournalAsync(long end, Action progress, CancellationToken cancellationToken)
+    {
+        for (long head = await journal.GetHeadAsync(cancellationToken); head < end; progress())
+        {
+            List<ReadOnlyMemory<byte>> batch = [];
+            long bytes = 0;
+            await foreach (JournalRecord record in source.Journal.ReadAsync(head, cancellationToken))
+            {
+                batch.Add(record.Bytes);
+                bytes += record.Bytes.Length;
+                if (bytes >= BatchBytes || batch.Count == Math.Min(BatchRecords, end - head))
+                    break;
+            }
+
+            if (batch.Count == 0)
+                throw new IOException($"The ledger's journal no longer has record {head}.");
+            disk.RequireRoom(bytes, mayUseReserve: Mark is not null);
+            head = await journal.AppendAsync(head, batch, cancellationToken);
+        }
+    }
+
+    private async Task CopyNamesAsync(NameLog log, NameLogEnd end, CancellationToken cancellationToken)
+    {
+        NameLogEnd copied = Mark?.Names?.End is { } known && known.Log == end.Log ? known : new(end.Log, Length: 0, Checksum: 0);
+        if (copied == end)
+            return;
+        bool isNew = copied.Length == 0;
+        if (isNew)
+            DeleteUnmarkedLogs();
+        disk.RequireRoom(end.Length - copied.Length, mayUseReserve: Mark is not null);
+
+        string name = CopiedNames.FileOf(end);
+        using IStorageFile file = isNew ? device.Create(name) : OpenLog(name, copied.Length);
+        while (copied.Length < end.Length)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            copied = await CopyBatchAsync(log, file, copied, Math.Min(copied.Length + BatchBytes, end.Length));
+        }
+
+        if (copied != end)
+            throw new IOException("The log of S3's names in the data folder does not match its checksum.");
+        if (isNew)
+            device.SyncNames();
+    }
+
+    private static async Task<NameLogEnd> CopyBatchAsync(NameLog log, IStorageFile file, NameLogEnd copied, long end)
+    {
+        using IMemoryOwner<byte> buffer = MemoryPool<byte>.Shared.Rent(BufferBytes);
+        while (copied.Length < end)
+        {
+            Memory<byte> piece = buffer.Memory[..(int)Math.Min(BufferBytes, end - copied.Length)];
+            if (log.Read(copied.Length, piece.Span) < piece.Length)
+                throw new IOException("The log of S3's names in the data folder is incomplete.");
+            await file.WriteAsync(copied.Length, [piece]);
+            copied = new NameLogEnd(copied.Log, copied.Length + piece.Length, Checksum.Of(piece.Span, copied.Checksum));
+        }
+
+        await file.SyncAsync();
+        return copied;
+    }
+
+    private IStorageFile OpenLog(string name, long length)
+    {
+        FileInfo file = new(Path.Combine(device.Location, name));
+        return file.Exists && file.Length >= length
+            ? device.Open(name, FileAccess.ReadWrite)
+            : throw new InvalidDataException($"{file.FullName} is missing or too short.");
+    }
+
+    private void DeleteUnmarkedLogs()
+    {
+        string? marked = Mark?.Names is { } names ? CopiedNames.FileOf(names.End) : null;
+        IEnumerable<string> logs = device.List().Where(static name => name.StartsWith(CopiedNames.Prefix, StringComparison.Ordinal));
+        foreach (string name in logs.Where(name => name != marked))
+            device.Delete(name);
+    }
+}

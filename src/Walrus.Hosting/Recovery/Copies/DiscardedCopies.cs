@@ -1,0 +1,26 @@
+using Walrus.Hosting.Backups;
+
+namespace Walrus.Hosting.Recovery.Copies;
+
+/// <summary>
+/// Lists what the operator has given up by going back to an older ledger. The list is in the data folder, because a disk may be read-only.
+/// The server sets such a copy aside when it can write to its disk.
+/// </summary>
+internal sealed class DiscardedCopies(string data)
+{
+    private readonly string _file = Path.Combine(data, "discarded-copies");
+
+    private string[] Entries => File.Exists(_file) ? File.ReadAllLines(_file) : [];
+
+    public static string EntryFor(CopyMark mark) => $"copy {mark.Position} {Convert.ToHexStringLower(mark.Head.ComputeHash().ToArray())}";
+
+    public static string EntryFor(DateTimeOffset takeover) => $"takeover {takeover.UtcTicks}";
+
+    public bool Contains(string entry) => Entries.Contains(entry);
+
+    public void Add(IReadOnlyCollection<string> entries)
+    {
+        if (entries.Count > 0)
+            LocalLedgerStore.Replace(_file, string.Concat(Entries.Union(entries).Select(static entry => $"{entry}\n")));
+    }
+}

@@ -1,0 +1,161 @@
+using Microsoft.Extensions.Logging;
+using Walrus.S3.Recovery;
+using Walrus.Storage.Devices;
+
+namespace Walrus.Hosting.Recovery.Copies;
+
+/// <summary>
+/// The recovery copy on one disk. Each disk has its own task, and a busy one skips points. A hung disk therefore delays nobody, and nothing
+/// queues up for it. Only the job calls the methods, but any thread may read the properties.
+/// </summary>
+internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger logger)
+{
+    private readonly CopyFolder _folder = new(disk, source, logger);
+    private readonly TimeProvider _time = source.Time;
+    private volatile RecoveryPoint? _reached;
+    private volatile string? _failure;
+    private Task _work = Task.CompletedTask;
+    private CopyWriter? _writer;
+    private CopyUpkeep? _upkeep;
+    private long _failedAt, _behindSince;
+
+    public RecoveryDisk Disk => disk;
+
+    public bool HasFiles { get; private set; } = disk.Works && Directory.Exists(disk.Folder.Copy);
+
+    /// <summary>The last point that the copy has, or null if that is unknown.</summary>
+    public RecoveryPoint? Reached => _reached;
+
+    public bool HasFailed => _failure is not null;
+
+    public string? Trouble => _failure ?? _upkeep?.Failure ?? (IsStalled ? "The disk is too slow, or does not respond." : null);
+
+    /// <summary>Whether the copy has the ledger as it was a few seconds ago.</summary>
+    public bool IsRecent => disk.Works && _reached is { } point && _time.GetElapsedTime(point.Timestamp) <= source.Limits.MaxLag;
+
+    /// <summary>Whether the copy is recent, and also has S3's names.</summary>
+    public bool IsCurrent => IsRecent && _reached is { IsComplete: true };
+
+    /// <summary>Whether the copy has stayed behind for so long that another disk should get one.</summary>
+    public bool IsStalled => Volatile.Read(ref _behindSince) is not 0 and var since && _time.GetElapsedTime(since) > source.Limits.Patience;
+
+    private bool MayStart => _work.IsCompleted && (!HasFailed || _time.GetElapsedTime(_failedAt) >= source.Limits.Retry);
+
+    public void StartWriting(RecoveryPoint point, CancellationToken cancellationToken)
+    {
+        Interlocked.CompareExchange(ref _behindSince, _time.GetTimestamp(), comparand: 0);
+        if (MayStart)
+            Write(point, cancellationToken);
+    }
+
+    /// <summary>Closes the files, so that the disk can be unmounted.</summary>
+    public void StartClosing()
+    {
+        Volatile.Write(ref _behindSince, 0);
+        if (_work.IsCompleted && _writer is not null)
+            Run(CloseAsync);
+    }
+
+    public void StartRemoving(CancellationToken cancellationToken)
+    {
+        Volatile.Write(ref _behindSince, 0);
+        if (MayStart)
+            Run(RemoveAsync);
+
+        async Task RemoveAsync()
+        {
+            await CloseAsync();
+            await _folder.RemoveAsync(cancellationToken);
+            HasFiles = false;
+        }
+    }
+
+    /// <summary>Waits for the work in progress, writes a last point if there is one, and closes the files.</summary>
+    /// <returns>Whether the copy has that point.</returns>
+    public async Task<bool> FinishAsync(RecoveryPoint? last, CancellationToken cancellationToken)
+    {
+        await _work;
+        if (last is not null && !cancellationToken.IsCancellationRequested)
+            Write(last, cancellationToken);
+        await _work;
+        bool hasLast = last is not null && _reached == last;
+        await CloseAsync();
+        return hasLast;
+    }
+
+    private void Write(RecoveryPoint point, CancellationToken cancellationToken)
+    {
+        // The next point may replace the log while this disk is still reading it.
+        NameLog? log = point.Names?.Log.Share();
+        Run(async () =>
+        {
+            using (log)
+                await WriteAsync(point, cancellationToken);
+        });
+    }
+
+    private void Run(Func<Task> work) => _work = DiskThreads.Shared.StartAsync(async () =>
+    {
+        try
+        {
+            await work();
+            _failure = null;
+        }
+        catch (Exception failure)
+        {
+            _failedAt = _time.GetTimestamp();
+            _failure = failure.GetBaseException().Message;
+            await CloseAsync();
+        }
+    });
+
+    private async Task WriteAsync(RecoveryPoint point, CancellationToken cancellationToken)
+    {
+        long started = _time.GetTimestamp();
+        HasFiles = true;
+        _writer ??= await _folder.OpenAsync(cancellationToken);
+        if ((_upkeep?.Damage ?? await FindDamageWhileWritingAsync(_writer, point, cancellationToken)) is { } damage)
+        {
+            await CloseAsync();
+            _folder.SetAsideDamaged(damage);
+            return;
+        }
+
+        _reached = point;
+        if (_time.GetElapsedTime(started) <= source.Limits.MaxLag)
+            Volatile.Write(ref _behindSince, 0);
+        if (_upkeep is null)
+            _folder.DeleteDamaged();
+        _upkeep ??= new CopyUpkeep(disk, _writer, source);
+        _upkeep.StartIfDue();
+    }
+
+    private async Task<string?> FindDamageWhileWritingAsync(CopyWriter writer, RecoveryPoint point, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await writer.WriteAsync(point, RecordProgress, cancellationToken);
+            return null;
+        }
+        catch (InvalidDataException damage)
+        {
+            return damage.Message;
+        }
+    }
+
+    /// <summary>A new copy of a long journal is not stalled while it grows.</summary>
+    private void RecordProgress()
+    {
+        if (_reached is null && !HasFailed)
+            Volatile.Write(ref _behindSince, _time.GetTimestamp());
+    }
+
+    private async Task CloseAsync()
+    {
+        _reached = null;
+        if (Interlocked.Exchange(ref _upkeep, null) is { } upkeep)
+            await upkeep.DisposeAsync();
+        if (Interlocked.Exchange(ref _writer, null) is { } writer)
+            await writer.DisposeAsync();
+    }
+}

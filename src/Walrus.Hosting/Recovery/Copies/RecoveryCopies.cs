@@ -1,0 +1,204 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+
+namespace Walrus.Hosting.Recovery.Copies;
+
+/// <summary>
+/// Keeps copies of the ledger and of S3's names on the sliver disks. Once a second, it takes a recovery point and hands it to the disks
+/// that hold a copy. Stores never wait for this, but erasing does. Decision 0066 explains the design.
+/// </summary>
+internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecycleService, IDisposable
+{
+    private static readonly TimeSpan StopWait = TimeSpan.FromSeconds(4);
+
+    private readonly RecoveryDisks _disks;
+    private readonly RecoveryPoints _points;
+    private readonly CopySource _source;
+    private readonly LedgerReplica _replica;
+    private readonly ILogger _logger;
+    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly CancellationTokenSource _stopped = new();
+
+    // A disk that has been replaced stays in this list, so that its files get closed.
+    private volatile DiskCopy[] _all = [];
+    private volatile DiskCopy[]? _holders;
+    private long _recentAt;
+
+    public RecoveryCopies(
+        RecoveryDisks disks, RecoveryPoints points, CopySource source, LedgerReplica replica, LocalNodes nodes, HealthRegistry health,
+        ILogger<RecoveryCopies> logger)
+    {
+        (_disks, _points, _source, _replica, _logger) = (disks, points, source, replica, logger);
+        _recentAt = source.Time.GetTimestamp();
+        foreach (LocalNode node in nodes.All)
+            node.ErasureGate = this;
+        health.Watch(new Problem("recovery_behind") { Grace = source.Limits.Alarm }, ExplainLag);
+        health.Watch(new Problem("recovery_copy_failing") { Grace = source.Limits.Alarm }, ExplainTrouble);
+    }
+
+    public JobOptions Options { get; } = new("recovery_copies") { StartsAtOnce = true, MaxBackoffPeriods = 1 };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(1);
+
+    public string? Progress => ListCurrent() is [_, ..] current
+        ? $"current on {string.Join(", ", current.Select(static copy => copy.Disk.Name))}"
+        : "no copy is current";
+
+    // Once the committee orders, the other operators have the ledger, and going back to a copy would contradict them.
+    private int Wanted => _replica.OrdersByCommittee ? 0 : _disks.WantedCopies;
+
+    private bool IsPromised => Wanted > 0 && _disks.AreEnough;
+
+    public DiskCopy[] ListCurrent() => Array.FindAll(_holders ?? [], static copy => copy.IsCurrent);
+
+    public int CountCurrent() => ListCurrent().Length;
+
+    public string? ExplainTrouble()
+    {
+        string[] reasons =
+        [
+            .. from copy in _all
+               let trouble = copy.Trouble
+               where trouble is not null && copy.Disk.Works && IsPromised
+               select $"The recovery copy on {copy.Disk.Name} cannot be kept up to date. {trouble}",
+        ];
+        return reasons is [] ? null : string.Join(' ', reasons);
+    }
+
+    public bool AllowsBlock(ulong height) => Allows(place => place.Head.Height >= height);
+
+    public bool AllowsEpoch(Epoch epoch) => Allows(place => place.Epoch >= epoch);
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        if (_holders is null)
+        {
+            await _replica.WaitUntilCaughtUpAsync(cancellationToken);
+            Volatile.Write(ref _recentAt, _source.Time.GetTimestamp());
+        }
+
+        await _turn.WaitAsync(cancellationToken);
+        try
+        {
+            DiskCopy[] holders = AssignCopies();
+            if (holders is not [] && await _points.TakeAsync(cancellationToken) is { } point)
+                Array.ForEach(holders, copy => copy.StartWriting(point, _stopped.Token));
+            return StepResult.Done;
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    /// <summary>Copies the last changes, now that nothing else runs. The host's own time limit may have passed already.</summary>
+    public async Task StoppedAsync(CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _holders, null) is not { } holders)
+            return;
+        _stopped.CancelAfter(StopWait);
+        CancellationToken limit = _stopped.Token;
+        RecoveryPoint? last = holders is [] ? null : await TakeLastPointAsync(limit);
+        Task<bool>[] finishing = Array.ConvertAll(_all, copy => copy.FinishAsync(holders.Contains(copy) ? last : null, limit));
+        await ((Task)Task.WhenAll(finishing).WaitAsync(limit)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (last is not null && !finishing.Any(static copy => copy is { IsCompletedSuccessfully: true, Result: true }))
+            LogUnfinished(_logger, ExplainTrouble() ?? "The disks are too slow.");
+    }
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public void Dispose()
+    {
+        _stopped.Dispose();
+        _turn.Dispose();
+    }
+
+    /// <summary>
+    /// Allows erasing once every recent copy has the change. If none is recent, erasing waits for the first to catch up. It stops waiting
+    /// if all have failed or the alarm is raised, because a full server can recover only by erasing.
+    /// </summary>
+    private bool Allows(Func<LedgerPlace, bool> hasChange)
+    {
+        if (_holders is not { } holders)
+            return false;
+        if (Array.FindAll(holders, static copy => copy.IsRecent) is [_, ..] recent)
+            return recent.All(HasChange);
+        return holders.Any(HasChange)
+            || holders.All(static copy => copy.HasFailed)
+            || _source.Time.GetElapsedTime(Volatile.Read(ref _recentAt)) > _source.Limits.Alarm;
+
+        bool HasChange(DiskCopy copy) => copy.Reached is { } point && hasChange(point.Place);
+    }
+
+    /// <summary>Chooses the disks that hold a copy. Other copies are removed only while enough of the chosen ones are current.</summary>
+    private DiskCopy[] AssignCopies()
+    {
+        IEnumerable<RecoveryDisk> added = _disks.List().Except(_all.Select(static copy => copy.Disk));
+        _all = [.. _all, .. added.Select(disk => new DiskCopy(disk, _source, _logger))];
+        DiskCopy[] holders = _holders = ChooseHolders();
+        if (holders.Any(static copy => copy.IsRecent))
+            Volatile.Write(ref _recentAt, _source.Time.GetTimestamp());
+
+        bool areEnough = CountCurrent() >= Math.Min(Wanted, Math.Max(1, _disks.Devices));
+        foreach (DiskCopy other in _all.Except(holders))
+        {
+            if (areEnough && other is { HasFiles: true, Disk.Works: true })
+                other.StartRemoving(_stopped.Token);
+            else
+                other.StartClosing();
+        }
+
+        return holders;
+    }
+
+    private DiskCopy[] ChooseHolders()
+    {
+        if (ListCurrent() is var current && current.Length >= Wanted)
+            return current[..Wanted];
+
+        DiskCopy[] kept = Array.FindAll(_holders ?? [], static copy => copy.Disk.Works);
+        IEnumerable<DiskCopy> candidates = _all
+            .Where(static copy => copy.Disk is { IsEligible: true, Works: true })
+            .OrderByDescending(static copy => (copy.HasFiles, copy.Disk.Space?.Free))
+            .ExceptBy(kept.Select(static copy => copy.Disk.Device), static copy => copy.Disk.Device);
+        return [.. kept, .. candidates.Take(Wanted - kept.Count(static copy => !copy.IsStalled))];
+    }
+
+    /// <summary>Takes a point that includes the empty blocks, so that the copies end exactly where the nodes' bookmarks do.</summary>
+    private async Task<RecoveryPoint?> TakeLastPointAsync(CancellationToken limit)
+    {
+        try
+        {
+            await _turn.WaitAsync(limit);
+            RecoveryPoint? last = await _points.TakeAsync(limit);
+            if (_points.NamesFailure is { } failure)
+                LogUnfinished(_logger, failure);
+            return last is null ? null : last with { NeededPosition = last.Place.Position };
+        }
+        catch (Exception failure)
+        {
+            LogUnfinished(_logger, failure.Message);
+            return null;
+        }
+    }
+
+    private string? ExplainLag() => IsPromised && _holders is not null && CountCurrent() == 0
+        ? $"No disk has a current recovery copy, so take a backup. {_points.NamesFailure ?? ExplainTrouble()}".TrimEnd()
+        : null;
+
+    [LoggerMessage(3, LogLevel.Warning, "The server stops before a recovery copy has its last changes. {Cause}")]
+    private static partial void LogUnfinished(ILogger logger, string cause);
+}

@@ -1,0 +1,94 @@
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Backups;
+using Walrus.Hosting.Recovery.Copies;
+
+namespace Walrus.Hosting.Recovery;
+
+/// <summary>The verified parts that a restore takes from the disks.</summary>
+/// <param name="Names">The copy with the newest names that fit the ledger, or null if there is none.</param>
+/// <param name="PassedOver">The damaged copies that are ahead of the chosen ledger.</param>
+internal sealed record SelectedCopies(StoredCopy Ledger, StoredCopy? Names, SavedState State, List<StoredCopy> PassedOver);
+
+/// <summary>Verifies the copies of one network, and chooses the longest valid one. It changes nothing.</summary>
+/// <param name="copies">The copies, the longest first.</param>
+internal sealed class CopySelection(List<StoredCopy> copies, ProgressLog progress, CancellationToken cancellationToken)
+{
+    /// <exception cref="BackupException">No copy is valid, or two copies diverge.</exception>
+    public async Task<SelectedCopies> RunAsync()
+    {
+        List<StoredCopy> withIntactNames = [];
+        foreach (StoredCopy copy in copies)
+        {
+            if (await TryAsync(copy, () => copy.ReadNamesAsync(static _ => ValueTask.CompletedTask, cancellationToken)))
+                withIntactNames.Add(copy);
+        }
+
+        // A copy with damaged names comes last. It is still of use, because its ledger has S3's snapshots.
+        foreach (StoredCopy copy in withIntactNames.Union(copies))
+        {
+            List<StoredCopy> outside = [];
+            if (!await TryAsync(copy, async () => outside = await StoredCopy.ListOutsideAsync(ReadJournal(copy), copies)))
+                continue;
+            RequireSameHistory(copy, outside);
+            StoredCopy? names = withIntactNames.Except(outside)
+                .Where(static other => other.Mark.Names is not null)
+                .MaxBy(static other => (other.Mark.Names!.Position, other.Mark.Names.Time));
+            return new SelectedCopies(copy, names, await FindStateAsync([.. copies.Except(outside)]), outside);
+        }
+
+        throw Restore.Refuse("Every recovery copy on these disks is damaged. Add the server's other disks, or restore a backup.");
+    }
+
+    private static void RequireSameHistory(StoredCopy chosen, List<StoredCopy> outside)
+    {
+        if (outside.Find(other => other.Mark.Position <= chosen.Mark.Position) is not { } diverging)
+            return;
+        throw Restore.Refuse(
+            $"Two copies diverge: {chosen.Describe()}, and {diverging.Describe()}. Rename the folder of the one that you do not want, or "
+            + "leave its disk out of this command.");
+    }
+
+    private IAsyncEnumerable<ReadOnlyMemory<byte>> ReadJournal(StoredCopy copy) => copy.ReadJournalAsync().Select((record, index) =>
+    {
+        progress.Report($"Verified {index:N0} of {copy.Mark.Position:N0} records in {copy.Folder}", cancellationToken);
+        return record;
+    });
+
+    /// <summary>Collects the hand-overs of all copies, and the newest intact snapshot.</summary>
+    private async Task<SavedState> FindStateAsync(List<StoredCopy> agreeing)
+    {
+        List<SavedHandover> handovers = [];
+        SavedSnapshot? newest = null;
+        foreach (StoredCopy copy in agreeing)
+        {
+            await TryAsync(copy, async () => handovers.AddRange(await copy.ReadHandoversAsync(cancellationToken)));
+            await TryAsync(copy, async () => newest = await FindSnapshotAsync(copy, after: newest?.Position ?? 0) ?? newest);
+        }
+
+        return new SavedState(newest?.ReadFrames(cancellationToken), [.. handovers.DistinctBy(static handover => handover.Epoch)]);
+    }
+
+    private async Task<SavedSnapshot?> FindSnapshotAsync(StoredCopy copy, long after)
+    {
+        long position = (await copy.Snapshots.ListAsync(cancellationToken)).FirstOrDefault(saved => saved <= copy.Mark.Position);
+        if (position <= after)
+            return null;
+        await copy.Snapshots.ReadAsync(position, cancellationToken).CountAsync(cancellationToken);
+        return new SavedSnapshot(copy.Snapshots, position);
+    }
+
+    private async Task<bool> TryAsync(StoredCopy copy, Func<Task> read)
+    {
+        progress.Report($"Verifying {copy.Folder}", cancellationToken);
+        try
+        {
+            await read();
+            return true;
+        }
+        catch (Exception damage) when (RecoveryFolder.IsDiskFault(damage))
+        {
+            progress.Warn($"A part of the recovery copy in {copy.Folder} cannot be used. {damage.Message}");
+            return false;
+        }
+    }
+}

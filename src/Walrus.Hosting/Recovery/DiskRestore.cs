@@ -1,0 +1,162 @@
+using Walrus.Client.Founding;
+using Walrus.Core.Bcs;
+using Walrus.Hosting.Backups;
+using Walrus.Hosting.Disks;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+using Walrus.Hosting.Recovery.Copies;
+using Walrus.Ledger.Journals;
+using Walrus.S3.Catalog;
+using Walrus.S3.Recovery;
+using Walrus.Storage;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Recovery;
+
+/// <summary>Rebuilds a data folder, or a cluster's ledger, from the recovery copies on the disks.</summary>
+internal sealed class DiskRestore(RestoreRequest request, RestoreContents contents, SelectedCopies copies, BackupArchive? archive)
+    : Restore(request, contents)
+{
+    private const string BucketsKey = "buckets.key";
+
+    private CopyMark Mark => copies.Ledger.Mark;
+
+    /// <summary>Finds and verifies the copies and the keys, without changing anything.</summary>
+    /// <param name="archive">A backup that supplies the keys, or null.</param>
+    public static async Task<Restore> PrepareAsync(RestoreRequest request, BackupArchive? archive, CancellationToken cancellationToken)
+    {
+        ServerOptions options = request.Options with { TakesOver = true };
+        List<StoredCopy> found = await FindCopiesAsync(options, request.Progress, cancellationToken);
+        string network = found[0].Mark.Head.Network.ToString();
+        KeyFiles keys = await RecoveredKeys.FindAsync(options, network, archive, request.Progress);
+        SelectedCopies copies = await new CopySelection(found, request.Progress, cancellationToken).RunAsync();
+
+        CopyMark mark = copies.Ledger.Mark;
+        ReadOnlyMemory<byte> first = await copies.Ledger.ReadJournalAsync().FirstAsync(cancellationToken);
+        var founding = (JournalEntry.Founding)BcsFormat.FromBytes<JournalEntry>(first.Span);
+        SavedLedger ledger = new(mark.Position, mark.Head.Height, mark.Head.Epoch.Value);
+        BackupManifest manifest = new(BackupArchive.Format, mark.Time, network, keys.Count, mark.Founding is not null, ledger, Names: null);
+        BackupParts parts = BackupParts.Keys | BackupParts.Ledger | (options.IsCluster ? 0 : BackupParts.Names);
+        RestoreContents contents = new(manifest, parts, keys, BcsFormat.ToBytes(founding.Genesis), mark.Founding);
+
+        bool wasInterrupted = LedgerStore.Of(options) is { } store && await store.IsRestoreUnfinishedAsync(cancellationToken);
+        request = request with { Options = options, Replaces = request.Replaces || wasInterrupted };
+        return new DiskRestore(request, contents, copies, archive);
+    }
+
+    protected override IAsyncEnumerable<ReadOnlyMemory<byte>> ReadRecords() => copies.Ledger.ReadJournalAsync();
+
+    protected override SavedState ReadState() => copies.State;
+
+    protected override async Task<List<StoredCopy>> CheckSourceAsync(BackupParts parts, CancellationToken cancellationToken)
+    {
+        if (parts == BackupParts.Keys)
+            return [];
+        if (!Request.DiscardsNewer)
+            await RequireNothingNewerAsync(cancellationToken);
+        if (copies.Names is not null && !HasBucketsKey())
+            throw Refuse($"S3's names need {BucketsKey}, which is not among the keys. Use a later backup.");
+
+        Progress.Tell($"The last change in {copies.Ledger.Folder} is from {Mark.Time:u}.");
+        if (copies.Names?.Mark.Names is { } names && Mark.Time - names.Time > RecoveryLimits.PromisedLag)
+            Progress.Warn($"S3's names were last copied on {names.Time:u}. The server uses their last snapshot if that is newer.");
+        await WarnOfLaterBlocksAsync(cancellationToken);
+        return copies.PassedOver;
+    }
+
+    /// <summary>Leaves the names for the next start, because they build on a snapshot that is stored in slivers.</summary>
+    protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
+    {
+        if (hasNames)
+            Keep(await catalog.MoveAsideAsync(Aside));
+        if (HasBucketsKey())
+            await new RecoveredNames(Path.Combine(Options.DataFolder!, "s3")).WriteAsync(CopyAsync);
+        return 0;
+
+        Task CopyAsync(Stream file) =>
+            copies.Names?.ReadNamesAsync(piece => file.WriteAsync(piece, cancellationToken), cancellationToken) ?? Task.CompletedTask;
+    }
+
+    protected override void RecordRestore(DateTimeOffset time)
+    {
+        if (archive is not null)
+            BackupRecord.Save(Options.DataFolder, archive.Manifest.Taken, archive.ReadKeys(), Progress);
+        if (Mark.Disks is { } record && Options.Disks is { } folders)
+            RecoveredDisks.Relocate(DiskRecord.Parse(record), folders).Save(Options.DataFolder!);
+        foreach (RecoveryFolder folder in RecoveryFolder.List(Options))
+        {
+            try
+            {
+                folder.RecordTakeover(time);
+            }
+            catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+            {
+                Progress.Warn($"{folder.Disk} cannot record that the former data folder is replaced. {refused.Message}");
+            }
+        }
+    }
+
+    private static async Task<List<StoredCopy>> FindCopiesAsync(
+        ServerOptions options, ProgressLog progress, CancellationToken cancellationToken)
+    {
+        if (new LedgerTraces(options).IsAnySliverFolderLocked())
+            throw Refuse("A server is running on these disks. Stop all servers of this network first.");
+        foreach (string missing in (options.Disks ?? []).Where(static disk => !Directory.Exists(disk)))
+            progress.Warn($"{missing} does not exist. It counts as a lost disk.");
+
+        List<StoredCopy> copies = await StoredCopy.FindAllAsync(options, progress.Warn, cancellationToken);
+        if (copies is not [var longest, ..])
+        {
+            throw Refuse(options is { Disks: null, IsCluster: false }
+                ? "--from-disks needs the server's --disks."
+                : "There is no recovery copy on these disks. List all disks of the server, or restore a backup.");
+        }
+
+        if (copies.Find(copy => copy.Mark.Head.Network != longest.Mark.Head.Network) is { } foreign)
+            throw Refuse($"{longest.Folder} and {foreign.Folder} belong to different networks. List only the disks of one server.");
+        if (longest.Mark.Founding is not null && options.ClusterSecret is null)
+            throw Refuse($"The copy is from a cluster with a secret. Set {ClusterSecret.Variable}.");
+        return copies;
+    }
+
+    private bool HasBucketsKey() =>
+        Contents.Keys.ContainsKey(BucketsKey) || Options.Seed is not null || File.Exists(Path.Combine(Options.KeysFolder!, BucketsKey));
+
+    private async Task RequireNothingNewerAsync(CancellationToken cancellationToken)
+    {
+        string advice = $"To go back to {Mark.Time:u}, add --discard-newer.";
+        if (copies.PassedOver.Find(copy => copy.Mark.Time - Mark.Time > RecoveryLimits.PromisedLag) is { } damaged)
+            throw Refuse($"There is damage in {damaged.Describe()}, and the intact copies are older. {advice}");
+        if (LedgerStore.Of(Options) is { } store && await HasLaterTransactionsAsync(store, cancellationToken))
+            throw Refuse($"The ledger in {store.Place} has transactions that the copies lack. {advice}");
+    }
+
+    private async Task<bool> HasLaterTransactionsAsync(LedgerStore store, CancellationToken cancellationToken)
+    {
+        if (!await store.HasJournalAsync(cancellationToken))
+            return false;
+        await using ILedgerJournal journal = store.OpenJournal();
+        try
+        {
+            return await journal.ReadAsync(Mark.Position, cancellationToken)
+                .AnyAsync(static record => BlockOutline.Of(record.Bytes)?.Transactions > 0, cancellationToken);
+        }
+        catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
+        {
+            Progress.Warn($"The existing ledger cannot be compared with the copy. {damage.Message}");
+            return false;
+        }
+    }
+
+    private async Task WarnOfLaterBlocksAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(Options).ReadAsync(cancellationToken);
+        var last = traces.Select(static trace => trace.Last).MaxBy(static block => block?.Height);
+        if (last is null || last.Height <= Mark.Head.Height || last.AvailabilityRoot == Mark.Head.AvailabilityRoot)
+            return;
+        DateTimeOffset until = DateTimeOffset.FromUnixTimeMilliseconds((long)last.TimestampMs);
+        Progress.Warn(
+            $"The nodes followed the ledger until {until:u}, and the changes after the copy are lost. If you have left out a disk, "
+            + "repeat this with that disk and --replace before you start the server.");
+    }
+}

@@ -1,0 +1,97 @@
+using Walrus.Client.Json;
+using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Hosting.Backups;
+using Walrus.Hosting.Options;
+using Walrus.Ledger.Networks;
+
+namespace Walrus.Hosting.Recovery.Keys;
+
+/// <summary>
+/// Keeps one share of the keys on each device. A new generation begins whenever the working disks or the keys change, so that a discarded
+/// disk fits no later one. One also begins at each start, because a disk may have been cloned. The old generation is erased only when every
+/// working disk has the new one.
+/// </summary>
+internal sealed class KeyShares(
+    ServerOptions options, RecoveryDisks disks, RecoveryLimits limits, LedgerFounding founding, NetworkClock clock) : IJob
+{
+    private readonly string _network = NetworkId.Of(founding.Genesis).ToString();
+    private ShareHolder[] _holders = [];
+    private volatile Generation? _current;
+
+    private sealed record Generation(string Id, KeyFiles Files, ShareHolder[] Members);
+
+    public JobOptions Options { get; } = new("recovery_keys")
+    {
+        NeedsLedger = false,
+        StartsAtOnce = true,
+        MaxBackoffPeriods = 1,
+        Problem = new Problem("recovery_keys_failing") { Grace = limits.Alarm },
+    };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(2);
+
+    /// <summary>The number of working devices that hold a share of the current generation.</summary>
+    public int Count => _current is { } current ? current.Members.Count(member => member.IsSound && member.Holds(current.Id)) : 0;
+
+    private IEnumerable<KeyShare> AllShares => _holders.SelectMany(static holder => holder.Shares);
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        _holders = Array.ConvertAll(disks.List(), disk => Array.Find(_holders, holder => holder.Disk == disk) ?? CreateHolder(disk));
+        await Task.WhenAll(_holders.Select(static holder => holder.RefreshAsync())).WaitAsync(cancellationToken);
+
+        // Shares that exist stay up to date without the option, so that a forgotten option neither loses nor exposes the keys.
+        bool isOn = options.KeysOnDisks ?? (_current is not null || AllShares.Any());
+        bool mayErase = isOn ? await RenewAsync(cancellationToken) : options.KeysOnDisks == false;
+        if (mayErase)
+            await Task.WhenAll(_holders.Select(holder => holder.EraseAllButAsync(_current?.Id))).WaitAsync(cancellationToken);
+
+        string? failure = DescribeFailure(isOn);
+        return !isOn && failure is null ? StepResult.Finished : StepResult.FailedIf(failure);
+    }
+
+    private ShareHolder CreateHolder(RecoveryDisk disk) => new(disk, _network, limits, options.Hardware.HangTimeout, clock.Underlying);
+
+    /// <summary>Starts a new generation if one is due. Returns whether every working device has the current generation.</summary>
+    private async Task<bool> RenewAsync(CancellationToken cancellationToken)
+    {
+        IEnumerable<ShareHolder> usable = _holders.Where(static holder => holder is { IsSound: true, Disk.IsEligible: true });
+        ShareHolder[] members = [.. usable.DistinctBy(static holder => holder.Disk.Device).Take(SecretSharing.MaxShares)];
+        if (members.Length < RecoveryBody.SharesNeeded)
+            return false;
+
+        KeyFiles files = CollectFiles();
+        bool hasSameDisks = Count == members.Length && _current!.Members.SequenceEqual(members);
+        if (hasSameDisks && _current!.Files.HasSameFiles(files))
+            return true;
+
+        long number = AllShares.Select(static share => share.Number).DefaultIfEmpty().Max() + 1;
+        KeyShare[] shares = KeyShare.CreateGeneration(_network, number, files, members.Length);
+        IEnumerable<Task<bool>> writes = members.Zip(shares, static (member, share) => member.TryAddAsync(share));
+        if ((await Task.WhenAll(writes).WaitAsync(cancellationToken)).Contains(false))
+            return false;
+        _current = new Generation(shares[0].Generation, files, members);
+        return true;
+    }
+
+    /// <summary>Returns the key files, and all that the disks already have. A file that has vanished may have no other copy.</summary>
+    private KeyFiles CollectFiles()
+    {
+        KeyFiles files = KeyFiles.Read(options.KeysFolder);
+        files.AddOlder(_current?.Files ?? []);
+        files.AddOlder(KeyShare.Combine(AllShares.Where(share => share.Generation != _current?.Id)));
+        return files;
+    }
+
+    private string? DescribeFailure(bool isOn)
+    {
+        if (Array.Find(_holders, static holder => holder is { Failure: not null, Disk.Works: true }) is { } failing)
+            return $"The share of the keys on {failing.Disk.Name} cannot be kept up to date. {failing.Failure}";
+        return isOn && disks.AreEnough && Count < RecoveryBody.SharesNeeded
+            ? "Fewer than two working disks have a share of the keys. Replace the failed disks, and take a backup."
+            : null;
+    }
+}

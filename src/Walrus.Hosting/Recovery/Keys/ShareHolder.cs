@@ -1,0 +1,126 @@
+using System.Collections.Immutable;
+using Walrus.Core.Files;
+using Walrus.Storage.Devices;
+
+namespace Walrus.Hosting.Recovery.Keys;
+
+/// <summary>The shares on one disk. A call that fails or hangs sets <see cref="Failure"/> instead of throwing.</summary>
+internal sealed class ShareHolder(RecoveryDisk disk, string network, RecoveryLimits limits, TimeSpan hangTimeout, TimeProvider time)
+{
+    private const string ProbeFile = "probe";
+    private const int ProbeBytes = 64 << 10;
+
+    private volatile ImmutableDictionary<string, KeyShare?>? _files;
+    private Task _call = Task.CompletedTask;
+    private long _readAt, _failedAt;
+
+    public RecoveryDisk Disk => disk;
+
+    public string? Failure { get; private set; }
+
+    public bool IsSound => disk.Works && Failure is null && _files is not null;
+
+    /// <summary>The shares of this network. Those of another network are never used or erased.</summary>
+    public IEnumerable<KeyShare> Shares => (_files?.Values ?? []).OfType<KeyShare>().Where(share => share.Network == network);
+
+    public bool Holds(string? generation) => Shares.Any(share => share.Generation == generation);
+
+    /// <summary>
+    /// Reads the shares if they are unknown, missing or due for the scrub. After a failure, the disk must also accept a write. Otherwise
+    /// each retry would start a new generation on all other disks.
+    /// </summary>
+    public async Task RefreshAsync()
+    {
+        bool isRetry = Failure is not null;
+        if (isRetry && time.GetElapsedTime(_failedAt) < limits.Retry)
+            return;
+        if (await TryAsync(isRetry ? ProbeAsync : ReadIfDueAsync))
+            Failure = null;
+    }
+
+    public Task<bool> TryAddAsync(KeyShare share) => TryAsync(async () =>
+    {
+        await share.WriteAsync(OpenPrivately());
+        _files = _files!.SetItem(share.Generation, share);
+    });
+
+    /// <summary>Erases the shares of all other generations, and damaged files.</summary>
+    public async Task EraseAllButAsync(string? generation)
+    {
+        string[] old = [.. from file in _files ?? [] where file.Key != generation && IsOurs(file.Value) select file.Key];
+        foreach (string name in old)
+            await TryAsync(() => EraseAsync(name));
+
+        bool IsOurs(KeyShare? share) => share is null || share.Network == network;
+    }
+
+    private async Task<bool> TryAsync(Func<Task> call)
+    {
+        if (!disk.Works || !_call.IsCompleted)
+            return false;
+        try
+        {
+            _call = DiskThreads.Shared.StartAsync(call);
+            await _call.WaitAsync(hangTimeout, time);
+            return true;
+        }
+        catch (Exception failure) when (RecoveryFolder.IsDiskFault(failure) || failure is TimeoutException)
+        {
+            if (Failure is null)
+                _failedAt = time.GetTimestamp();
+            Failure = failure is TimeoutException ? "It does not respond." : failure.Message;
+            return false;
+        }
+    }
+
+    private async Task ReadIfDueAsync()
+    {
+        // The file system answers this from its cache, so a sleeping disk does not wake.
+        bool arePresent = _files?.Keys.All(name => File.Exists(Path.Combine(disk.Folder.Keys, name))) == true;
+        if (!arePresent || limits.IsScrubDue(time.GetElapsedTime(_readAt)))
+            await ReadAsync();
+    }
+
+    private async Task ReadAsync()
+    {
+        _files = Directory.Exists(disk.Folder.Keys)
+            ? (await KeyShare.ReadAllAsync(disk.Open(disk.Folder.Keys))).ToImmutableDictionary()
+            : [];
+        _readAt = time.GetTimestamp();
+    }
+
+    private async Task ProbeAsync()
+    {
+        _failedAt = time.GetTimestamp();
+        await ReadAsync();
+        IStorageDevice device = OpenPrivately();
+        device.Delete(ProbeFile);
+        using IStorageFile file = device.Create(ProbeFile);
+        device.Delete(ProbeFile);
+        await file.WriteAsync(0, [new byte[ProbeBytes]]);
+        await file.SyncAsync();
+    }
+
+    /// <summary>Other users of this machine could otherwise read two shares.</summary>
+    private IStorageDevice OpenPrivately()
+    {
+        IStorageDevice device = disk.Open(disk.Folder.Keys);
+        PortableFile.MakeFolderPrivate(disk.Folder.Keys);
+        return device;
+    }
+
+    /// <summary>Overwrites the file first, because a deletion would leave the share in the disk's free space.</summary>
+    private async Task EraseAsync(string name)
+    {
+        IStorageDevice device = disk.Open(disk.Folder.Keys);
+        using (IStorageFile file = device.Open(name, FileAccess.ReadWrite))
+        {
+            await file.WriteAsync(0, [new byte[file.Length]]);
+            await file.SyncAsync();
+        }
+
+        device.Delete(name);
+        device.SyncNames();
+        _files = _files!.Remove(name);
+    }
+}

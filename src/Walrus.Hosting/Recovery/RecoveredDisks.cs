@@ -1,0 +1,51 @@
+using Walrus.Hosting.Disks;
+
+namespace Walrus.Hosting.Recovery;
+
+/// <summary>
+/// Adapts the copied record of the disks to their new paths. With that record, the next start knows which disks are lost, and which
+/// capacity votes were automatic.
+/// </summary>
+internal static class RecoveredDisks
+{
+    /// <summary>
+    /// Finds each disk by its label. A listed folder that is blank or missing takes the place of a lost disk. The former paths are dropped,
+    /// because in a drill they lead to the disks of the real server.
+    /// </summary>
+    public static DiskRecord Relocate(DiskRecord record, IReadOnlyList<string> folders)
+    {
+        List<KnownDisk> lost = [.. record.Disks], placed = [];
+        List<string> spare = [];
+        foreach (string folder in folders)
+        {
+            Guid? label = FindLabel(folder);
+            if (lost.Find(disk => disk.Id == label) is { } found)
+                Place(found, folder);
+            else
+                spare.Add(folder);
+        }
+
+        foreach ((KnownDisk disk, string folder) in lost.FindAll(static disk => disk.Nodes is not []).Zip(spare))
+            Place(disk, folder);
+        return record with { Disks = [.. placed.OrderBy(static disk => disk.Number)] };
+
+        void Place(KnownDisk disk, string folder)
+        {
+            lost.Remove(disk);
+            placed.Add(disk with { Folder = folder, MountPoint = null });
+        }
+    }
+
+    /// <summary>Returns null for a blank, missing or unreadable disk. The next start tells these apart, and reports them.</summary>
+    private static Guid? FindLabel(string folder)
+    {
+        try
+        {
+            return Guid.TryParse(File.ReadAllText(DiskFolders.Label(folder)), out Guid id) ? id : null;
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using System.Collections.Concurrent;
+using Walrus.Hosting.Disks;
+using Walrus.Hosting.Options;
+
+namespace Walrus.Hosting.Recovery;
+
+/// <summary>
+/// Decides which disks count for a recovery. A single server protects its data folder, so that folder's device does not count. A host of a
+/// cluster protects the database, so any of its disks will do.
+/// </summary>
+internal sealed class RecoveryDisks
+{
+    private const int CopiesOfServer = 4, DevicesForPromise = 3;
+
+    private readonly ServerOptions _options;
+    private readonly ProcessDisks? _disks;
+    private readonly RecoveryDisk _data;
+    private readonly ConcurrentDictionary<Disk, RecoveryDisk> _known = [];
+
+    public RecoveryDisks(ServerOptions options, ProcessDisks? disks)
+    {
+        (_options, _disks) = (options, disks);
+        string data = DiskFolders.Normalize(options.DataFolder!);
+        _data = new RecoveryDisk(data, disk: null, options.Hardware)
+        {
+            Device = options.Hardware.FindMount(data).Disk,
+            IsEligible = options.IsCluster && disks is null,
+        };
+    }
+
+    public int WantedCopies => _options.IsCluster ? 1 : CopiesOfServer;
+
+    /// <summary>The number of eligible devices, including those that have failed.</summary>
+    public int Devices => List().Where(static disk => disk.IsEligible).DistinctBy(static disk => disk.Device).Count();
+
+    /// <summary>Whether the operator may rely on the copies instead of a backup.</summary>
+    public bool AreEnough => _options.IsCluster || Devices >= DevicesForPromise;
+
+    /// <summary>Lists the disks. A disk that has been replaced appears as a new instance.</summary>
+    public RecoveryDisk[] List()
+    {
+        IEnumerable<RecoveryDisk> disks = (_disks?.All ?? []).Select(disk => _known.GetOrAdd(disk, Describe));
+        return [.. disks.Append(_data).DistinctBy(static disk => (disk.Folder, disk.Device))];
+    }
+
+    private RecoveryDisk Describe(Disk disk)
+    {
+        string device = disk.Absence is null ? _options.Hardware.FindMount(disk.Folder).Disk
+            : disk.Known.IsOnSystemDisk ? _data.Device
+            : disk.Name;
+        return new RecoveryDisk(disk.Folder, disk, _options.Hardware)
+        {
+            Device = device,
+            IsEligible = disk.IsListed && (_options.IsCluster || device != _data.Device),
+        };
+    }
+}

@@ -1,0 +1,27 @@
+using Walrus.Hosting.Nodes;
+
+namespace Walrus.Hosting.Recovery;
+
+/// <summary>The timing of the recovery copies. Only tests change these values.</summary>
+/// <param name="Scrub">How copies and shares are checked for damage, or null if scrubbing is off.</param>
+internal sealed record RecoveryLimits(ScrubPlan? Scrub)
+{
+    public static readonly TimeSpan PromisedLag = TimeSpan.FromSeconds(5);
+
+    /// <summary>A copy that is older than this does not count.</summary>
+    public TimeSpan MaxLag { get; init; } = PromisedLag;
+
+    /// <summary>How long a copy may stay behind before another disk gets one. The ledger waits equally long for S3's names.</summary>
+    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>How long a problem lasts before <c>/health</c> reports it.</summary>
+    public TimeSpan Alarm { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>The pause before a disk is tried again after a failure.</summary>
+    public TimeSpan Retry { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>The number of transactions after which a copy gets a newer snapshot. An empty block counts as one.</summary>
+    public int SnapshotDistance { get; init; } = 50_000;
+
+    public bool IsScrubDue(TimeSpan sinceLastPass) => Scrub is { Pause.Ticks: >= 0 } plan && sinceLastPass.Duration() >= plan.Pause;
+}

@@ -1,0 +1,41 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Outlook;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+using Walrus.Hosting.Recovery.Copies;
+using Walrus.Hosting.Recovery.Keys;
+
+namespace Walrus.Hosting.Recovery;
+
+internal static class RecoveryServices
+{
+    /// <summary>Registers the recovery copies, the shares of the keys, and their status. A follower has none of these.</summary>
+    public static void AddRecovery(this IServiceCollection services, ServerOptions options, ProcessParts parts)
+    {
+        if (options is not { DataFolder: not null, Ledger: null, Journal: not StorageKind.Memory })
+            return;
+
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RecoveryStatus>(provider, options));
+        services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<RecoveryStatus>());
+        services.AddSingleton(static provider => new RecoveryReport(provider.GetRequiredService<RecoveryStatus>().Describe));
+        if (options.Slivers != StorageKind.Local || parts.Nodes is [])
+            return;
+
+        RecoveryDisks disks = new(options, parts.Disks);
+        services.AddSingleton(disks).AddSingleton(new RecoveryLimits(parts.Scrub));
+        if (options is { IsCluster: false, Disks: not null })
+            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<KeyShares>(provider, options)).AddJob<KeyShares>();
+        if (disks.Devices == 0)
+            return;
+
+        services.AddSingleton(provider => new CopySource(
+            options.DataFolder, parts.Journal, parts.Checkpoints, provider.GetRequiredService<RecoveryLimits>(), parts.Clock.Underlying)
+        {
+            Founding = parts.SealedFounding,
+        });
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RecoveryPoints>(provider, options, parts));
+        services.AddJob<RecoveryCopies>();
+    }
+}

@@ -1,0 +1,58 @@
+using Walrus.Client.Json;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Outlook;
+using Walrus.Grains.Time;
+using Walrus.Hosting.Backups;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Recovery.Copies;
+using Walrus.Hosting.Recovery.Keys;
+
+namespace Walrus.Hosting.Recovery;
+
+/// <summary>Tells the operator what would be left if the data folder were lost now.</summary>
+internal sealed class RecoveryStatus(
+    ServerOptions options, LedgerReplica replica, NetworkClock clock, RecoveryDisks? disks = null, RecoveryCopies? copies = null,
+    KeyShares? shares = null) : IOutlookSource
+{
+    // This is only a notice, because an upgrade must not make a server Degraded that is backed up in some other way.
+    private static readonly OutlookEntry UnsavedKeys =
+        new(OutlookKind.Backup, "keys", "The backup of the keys", "No recorded backup has the current keys, and they are not on the disks.")
+        {
+            IsAtRisk = true,
+            IsForOperator = false,
+            LosesData = true,
+            Consequence = "If the data folder is lost, so is everything that is stored here.",
+            Remedy = "Take a backup. With three or more disks, you can also start the server with --keys-on-disks true.",
+            Command = "walrus backup FILE --data DIR",
+        };
+
+    private volatile BackupRecord? _backup;
+
+    private int Shares => shares?.Count ?? 0;
+
+    /// <summary>Whether the keys can be had without the data folder and without a backup.</summary>
+    private bool AreKeysSafe => Shares >= RecoveryBody.SharesNeeded || options.Seed is not null;
+
+    /// <summary>Returns null if the committee orders, because the other operators then have the ledger.</summary>
+    public RecoveryBody? Describe()
+    {
+        if (replica.OrdersByCommittee)
+            return null;
+        int current = copies?.CountCurrent() ?? 0;
+        string state = options.IsCluster ? RecoveryBody.Cluster
+            : disks is not { AreEnough: true } ? RecoveryBody.NeedsBackup
+            : current == 0 ? RecoveryBody.Behind
+            : Shares >= RecoveryBody.SharesNeeded ? RecoveryBody.Ready
+            : RecoveryBody.NeedsKeys;
+        long? secondsAgo = clock.Underlying.GetUtcNow() - _backup?.Taken is { } age ? Math.Max(0, (long)age.TotalSeconds) : null;
+        return new RecoveryBody(state, current, Shares, secondsAgo);
+    }
+
+    public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken)
+    {
+        _backup = BackupRecord.Find(options.DataFolder!);
+        bool hasDataToLose = options is { Dev: false, IsCluster: false } && replica.Read(static machine => machine.UsedCapacity > 0);
+        bool warns = hasDataToLose && !AreKeysSafe && _backup?.HasKeysOf(options.KeysFolder) != true;
+        return ValueTask.FromResult<IReadOnlyList<OutlookEntry>>(warns ? [UnsavedKeys] : []);
+    }
+}

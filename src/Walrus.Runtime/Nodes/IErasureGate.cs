@@ -1,0 +1,15 @@
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Grains.Nodes;
+
+/// <summary>
+/// Keeps a node from erasing slivers that a recovery copy of the ledger still needs. The methods are thread-safe and access no disk.
+/// </summary>
+internal interface IErasureGate
+{
+    /// <summary>Returns whether the node may erase the blobs that had ended at this block.</summary>
+    bool AllowsBlock(ulong height);
+
+    /// <summary>Returns whether the node may erase the shards that it lost when this epoch began.</summary>
+    bool AllowsEpoch(Epoch epoch);
+}

@@ -1,0 +1,14 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Blocks;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>How far a replica has come.</summary>
+/// <param name="Position">The number of journal entries that it has applied.</param>
+/// <param name="Head">The last block among them.</param>
+/// <param name="Epoch">The epoch after that block.</param>
+internal sealed record LedgerPlace(long Position, BlockHeader Head, Epoch Epoch)
+{
+    public static LedgerPlace Of(LedgerReplica replica) =>
+        replica.Read(machine => new LedgerPlace(replica.Position, machine.Head.Header, machine.Epoch));
+}

@@ -1,0 +1,142 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Walrus.Client.Buffers;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.S3.Model;
+using Walrus.Storage;
+
+namespace Walrus.S3.Recovery;
+
+/// <summary>The end of a complete step in a <see cref="NameLog"/>. The checksum covers all bytes before it.</summary>
+internal sealed record NameLogEnd(string Log, long Length, uint Checksum);
+
+/// <summary>Describes the steps of a log.</summary>
+/// <param name="Base">The snapshot that the steps build on, or null if the first step has all rows.</param>
+/// <param name="LastSnapshot">The steps include every snapshot up to this number.</param>
+internal sealed record NameLogSummary(ObjectId? Base, long LastSnapshot);
+
+/// <summary>
+/// A temporary file with the sealed steps since one snapshot. Each step is sealed once, and every disk copies the file at its own pace.
+/// The format is described in <c>docs/reference/storage-format.md</c>.
+/// </summary>
+internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapshot) : IDisposable
+{
+    // Frames of this size stay off the large object heap.
+    private const int FrameBytes = 64 << 10, MaxSealedBytes = 2 * FrameBytes;
+
+    // The ledger and the catalog need the last free space of their disk more than this log does.
+    private const long MinFreeBytes = 64 << 20;
+
+    private readonly FileStream _file = TemporaryFile.Create(folder);
+    private int _users = 1;
+
+    public NameLogEnd End { get; private set; } = new(RandomNumberGenerator.GetHexString(16, lowercase: true), Length: 0, Checksum: 0);
+
+    /// <summary>Decrypts a copy of a log, and writes its steps as a chain of snapshots. Returns null if the log is empty.</summary>
+    /// <exception cref="InvalidDataException">The log is damaged, or was sealed with another key.</exception>
+    public static NameLogSummary? Unseal(Stream log, MasterKey key, Stream steps)
+    {
+        NameLogSummary? summary = null;
+        using BinaryReader reader = new(log, Encoding.UTF8, leaveOpen: true);
+        for (log.Position = 0; log.Position < log.Length;)
+        {
+            byte[] frame = ReadFrame(reader, key);
+            ReadOnlySpan<byte> content = frame.AsSpan(sizeof(long));
+            if (summary is null)
+                summary = new NameLogSummary(content.IsEmpty ? null : BcsFormat.FromBytes<ObjectId>(content), LastSnapshot: 0);
+            else
+                steps.Write(content);
+            summary = summary with { LastSnapshot = BinaryPrimitives.ReadInt64LittleEndian(frame) };
+        }
+
+        return summary;
+    }
+
+    /// <summary>Appends a step. After a failure, the log ends where it did before.</summary>
+    public async Task AppendAsync(long lastSnapshot, Func<Stream, Task> writeStep)
+    {
+        NameLogEnd end = End;
+        if (end.Length == 0)
+            end = WriteFrame(end, lastSnapshot, baseSnapshot is { } head ? BcsFormat.ToBytes(head) : []);
+        await using (BufferedStream step = new(new FrameStream(bytes => end = WriteFrame(end, lastSnapshot, bytes)), FrameBytes))
+            await writeStep(step);
+        End = end;
+    }
+
+    /// <summary>Reads sealed bytes of complete steps, and returns their number. Any thread may call this.</summary>
+    public int Read(long offset, Span<byte> buffer) => RandomAccess.Read(_file.SafeFileHandle, buffer, offset);
+
+    /// <summary>Keeps the file open until the caller has also disposed the log.</summary>
+    public NameLog Share()
+    {
+        Interlocked.Increment(ref _users);
+        return this;
+    }
+
+    public void Dispose()
+    {
+        if (Interlocked.Decrement(ref _users) == 0)
+            _file.Dispose();
+    }
+
+    private static string PurposeAt(long offset) => $"recovery step {offset}";
+
+    private static byte[] ReadFrame(BinaryReader reader, MasterKey key)
+    {
+        long offset = reader.BaseStream.Position;
+        try
+        {
+            return key.Open(PurposeAt(offset), reader.ReadBytes(Math.Clamp(reader.ReadInt32(), 0, MaxSealedBytes)));
+        }
+        catch (Exception damage) when (damage is CryptographicException or EndOfStreamException)
+        {
+            throw new InvalidDataException($"The copy of S3's names is damaged at byte {offset}, or needs another buckets.key.", damage);
+        }
+    }
+
+    private NameLogEnd WriteFrame(NameLogEnd end, long lastSnapshot, ReadOnlySpan<byte> content)
+    {
+        if (new DriveInfo(folder).AvailableFreeSpace < MinFreeBytes)
+            throw new IOException($"The disk of {folder} is full.");
+
+        Span<byte> number = stackalloc byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(number, lastSnapshot);
+        byte[] box = key.Seal(PurposeAt(end.Length), [.. number, .. content]);
+        byte[] prefix = new byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(prefix, box.Length);
+        RandomAccess.Write(_file.SafeFileHandle, [prefix, box], end.Length);
+        return new NameLogEnd(end.Log, end.Length + prefix.Length + box.Length, Checksum.Of(box, Checksum.Of(prefix, end.Checksum)));
+    }
+
+    /// <summary>Passes the bytes that are written to it on in frames.</summary>
+    private sealed class FrameStream(Action<ReadOnlySpan<byte>> writeFrame) : Stream
+    {
+        public override bool CanRead => false;
+
+        public override bool CanSeek => false;
+
+        public override bool CanWrite => true;
+
+        public override long Length => throw new NotSupportedException();
+
+        public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+        public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
+
+        public override void Write(ReadOnlySpan<byte> buffer)
+        {
+            for (int start = 0; start < buffer.Length; start += FrameBytes)
+                writeFrame(buffer.Slice(start, Math.Min(FrameBytes, buffer.Length - start)));
+        }
+
+        public override void Flush() { }
+
+        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+        public override void SetLength(long value) => throw new NotSupportedException();
+    }
+}

@@ -1,0 +1,107 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Time;
+using Walrus.S3.Catalog;
+using Walrus.S3.Maintenance;
+
+namespace Walrus.S3.Recovery;
+
+/// <summary>
+/// Rebuilds the catalog after a restore from the disks. The steps build on a snapshot that only running nodes can deliver, so the restore
+/// leaves this work to the next start. S3 refuses requests until it is done, and then takes a full snapshot.
+/// </summary>
+internal sealed partial class NameRecovery(
+    S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, SnapshotIndex index, SnapshotReader reader, NetworkClock clock,
+    ILogger<NameRecovery> logger) : IJob, IHostedLifecycleService
+{
+    // Versions that were locked after the last step can be restored under their old ids, so new rows skip this many ids.
+    private const long SkippedIds = 1L << 32;
+
+    private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(20);
+
+    private readonly RecoveredNames _names = new(setup.Folder);
+    private readonly TaskCompletionSource _finished = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public JobOptions Options { get; } = new("s3_recovery") { StartsAtOnce = true };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(1);
+
+    public string? Progress { get; private set; }
+
+    public bool IsOutage(Exception failure) => failure is S3Exception;
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        if (_names.AreDueFor(await catalog.QueryAsync(SnapshotState.ReadAsync)))
+            await RecoverAsync(cancellationToken);
+        else if (_names.Exists)
+            LogUnused(_names.SetAside());
+
+        await catalog.RefreshUsageAsync();
+        await snapshots.RequireCurrentAsync(cancellationToken);
+        Progress = null;
+        _finished.TrySetResult();
+        return StepResult.Finished;
+    }
+
+    /// <summary>Waits briefly, so that a small server has its names when it reports that it is ready.</summary>
+    public async Task StartedAsync(CancellationToken cancellationToken) => await _finished.Task
+        .WaitAsync(StartWait, clock.Underlying, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private async Task RecoverAsync(CancellationToken cancellationToken)
+    {
+        Progress = "downloading the snapshot";
+        await using FileStream rows = reader.CreateTemporaryFile();
+        await CollectAsync(rows, cancellationToken);
+        rows.Position = 0;
+        await catalog.TryUpgradeAsync(cancellationToken);
+        if (rows.Length > 0)
+            await catalog.WriteAsync(db => LoadAsync(db, rows), CancellationToken.None);
+        _names.Delete();
+    }
+
+    /// <summary>Writes the base snapshot and the steps. If a snapshot is newer than the steps, it writes only that one.</summary>
+    private async Task CollectAsync(FileStream rows, CancellationToken cancellationToken)
+    {
+        await using FileStream log = File.OpenRead(_names.FileName);
+        NameLogSummary? steps = NameLog.Unseal(log, setup.Key, Stream.Null);
+        SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
+        if (newest is not null && (steps is null || steps.LastSnapshot < newest.Label.Number))
+        {
+            await reader.DownloadAsync(newest, rows, cancellationToken);
+            return;
+        }
+
+        if (steps?.Base is { } head)
+        {
+            SnapshotLink snapshot = index.Find(head) ?? throw S3Exception.ServiceUnavailable(
+                "The snapshot on which the recovered names build has expired or was deleted. Run 'walrus s3 restore'.");
+            await reader.DownloadAsync(snapshot, rows, cancellationToken);
+        }
+
+        NameLog.Unseal(log, setup.Key, rows);
+    }
+
+    private async Task LoadAsync(SqlSession db, FileStream rows)
+    {
+        if (!_names.AreDueFor(await SnapshotState.ReadAsync(db)))
+            throw S3Exception.ServiceUnavailable("The names were restored in another way meanwhile.");
+        await SnapshotFormat.LoadAsync(db, rows, count => Progress = $"{count} rows loaded");
+        db.LastId += SkippedIds;
+        SnapshotState.RecordRestored(db);
+    }
+
+    [LoggerMessage(1, LogLevel.Warning, "S3's database is already in use, so the names from the disks were moved to {File}.")]
+    private partial void LogUnused(string file);
+}

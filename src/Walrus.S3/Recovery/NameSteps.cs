@@ -1,0 +1,81 @@
+using System.Threading.RateLimiting;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+using Walrus.S3.Catalog;
+using Walrus.S3.Maintenance;
+
+namespace Walrus.S3.Recovery;
+
+/// <summary>
+/// Writes the catalog's changes into a <see cref="NameLog"/>, and starts a new log after each snapshot. Each step shows the catalog as it
+/// was at an exact place in the ledger. Newer names could refer to blobs that this ledger lacks, and older ones to blobs that it deleted.
+/// Only one step may run at a time, and no other process may use the catalog.
+/// </summary>
+internal sealed class NameSteps(
+    S3Setup setup, CatalogDatabase catalog, ISqlEngine engine, CatalogSnapshots snapshots, SnapshotIndex index, ChangeGate gate,
+    LedgerReplica replica) : IDisposable
+{
+    private NameLog? _log;
+    private Numbering? _numbering;
+    private long _lastChange, _firstStepBytes;
+
+    /// <summary>The ids of changes can be compared only while these values stay the same.</summary>
+    private sealed record Numbering(ObjectId? Head, long LoadStamp, long Failures);
+
+    /// <summary>Appends the changes since the last call, if there are any. The next call may dispose the log.</summary>
+    /// <param name="folder">The folder for new logs.</param>
+    /// <param name="maxGrowth">A log that has grown by this much is replaced, which drops the overwritten rows.</param>
+    /// <exception cref="S3Exception">The catalog is unavailable or outdated.</exception>
+    public async Task<(LedgerPlace Place, NameLog Log)> TakeAsync(string folder, long maxGrowth, CancellationToken cancellationToken)
+    {
+        if (_log?.End.Length > 2 * _firstStepBytes + maxGrowth)
+            _numbering = null;
+        while (true)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            await snapshots.RequireCurrentAsync(cancellationToken);
+            if (await catalog.ReadAsync(db => TryTakeAsync(db, folder, cancellationToken)) is { } place)
+                return (place, _log!);
+        }
+    }
+
+    public void Dispose() => Interlocked.Exchange(ref _log, null)?.Dispose();
+
+    /// <summary>Returns null if a block arrived while the transaction began.</summary>
+    private async Task<LedgerPlace?> TryTakeAsync(SqlSession db, string folder, CancellationToken cancellationToken)
+    {
+        long newest = (await index.FindNewestAsync(cancellationToken))?.Label.Number ?? 0;
+        if (await TryBeginAsync(db, cancellationToken) is not ({ } place, { } state))
+            return null;
+
+        db.AllowLongStatements();
+        long lastSnapshot = Math.Max(newest, state.Number);
+        // A failover may have replaced a remote database.
+        Numbering numbering = new(state.Head, await db.NumberAsync($"SELECT {engine.LoadStamp}"), engine.IsRemote ? catalog.Failures : 0);
+        if (numbering != _numbering)
+            await StartLogAsync(db, folder, state.Head, lastSnapshot, cancellationToken);
+        else if (state.LastChange != _lastChange)
+            await _log!.AppendAsync(lastSnapshot, step => SnapshotFormat.SaveStepAsync(db, step, _lastChange, cancellationToken));
+        (_numbering, _lastChange) = (numbering, state.LastChange);
+        return place;
+    }
+
+    /// <summary>Sends the transaction's first query, which decides what the later ones see.</summary>
+    private async Task<(LedgerPlace, SnapshotState)?> TryBeginAsync(SqlSession db, CancellationToken cancellationToken)
+    {
+        using RateLimitLease turn = await gate.EnterAsync(cancellationToken);
+        LedgerPlace place = LedgerPlace.Of(replica);
+        SnapshotState state = await SnapshotState.ReadAsync(db);
+        return replica.Position == place.Position ? (place, state) : null;
+    }
+
+    /// <summary>Replaces the log. If the network lacks the catalog's last snapshot, the first step has all rows.</summary>
+    private async Task StartLogAsync(SqlSession db, string folder, ObjectId? head, long lastSnapshot, CancellationToken cancellationToken)
+    {
+        bool hasBase = index.ChainOf(head).Count > 0;
+        using NameLog log = new(folder, setup.Key, hasBase ? head : null);
+        await log.AppendAsync(lastSnapshot, step => SnapshotFormat.SaveStepAsync(db, step, hasBase ? 0 : null, cancellationToken));
+        Interlocked.Exchange(ref _log, log.Share())?.Dispose();
+        _firstStepBytes = log.End.Length;
+    }
+}

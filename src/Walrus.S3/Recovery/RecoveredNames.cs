@@ -1,0 +1,48 @@
+using Walrus.Core.Files;
+using Walrus.S3.Catalog;
+
+namespace Walrus.S3.Recovery;
+
+/// <summary>The file in which a restore leaves a <see cref="NameLog"/> for the next start. It is empty if no disk had a log.</summary>
+/// <param name="folder">S3's folder.</param>
+internal sealed class RecoveredNames(string folder)
+{
+    public const string Loading =
+        "S3 is still loading the names that were recovered from the disks. The job s3_recovery shows its progress.";
+
+    public string FileName { get; } = Path.Combine(folder, "recovered-names");
+
+    public bool Exists => File.Exists(FileName);
+
+    /// <summary>Whether the names must be loaded before this catalog is used. They never replace a catalog that has been used.</summary>
+    public bool AreDueFor(SnapshotState state) => state is { Number: 0, IsRestored: false, HasChanges: false } && Exists;
+
+    public async Task WriteAsync(Func<Stream, Task> write)
+    {
+        DurableFile.CreateFolder(folder);
+        PortableFile.MakeFolderPrivate(folder);
+        await using (FileStream file = File.Create(FileName))
+        {
+            await write(file);
+            await file.FlushAsync();
+            DurableFile.Sync(file);
+        }
+
+        DurableFile.SyncFolder(folder);
+    }
+
+    public void Delete()
+    {
+        PortableFile.Delete(FileName);
+        DurableFile.SyncFolder(folder);
+    }
+
+    /// <summary>Keeps the file under another name, and returns that name.</summary>
+    public string SetAside()
+    {
+        string aside = $"{FileName}.unused";
+        PortableFile.Move(FileName, aside, overwrite: true);
+        DurableFile.SyncFolder(folder);
+        return aside;
+    }
+}

@@ -1,0 +1,108 @@
+using System.Net;
+using Walrus.Client.Json;
+using Walrus.Server.Tests.Disks;
+
+namespace Walrus.Server.Tests.Recovery;
+
+/// <summary>Tests what <c>walrus restore</c> and a start accept and refuse when the disks have recovery copies.</summary>
+[LinuxOnly]
+public sealed class DiskRestoreTests : IAsyncDisposable
+{
+    private readonly RecoverySite _site = new();
+
+    public ValueTask DisposeAsync() => _site.DisposeAsync();
+
+    [Fact]
+    public async Task Mistakes_are_refused_with_their_cause()
+    {
+        (await _site.RunAsync("restore")).WasRefused("Name the archive as FILE, or use --from-disks", exitCode: 2);
+        (await _site.RunAsync("restore", "--from-disks", "--only", "names")).WasRefused("Leave out --only", exitCode: 2);
+        (await _site.RunAsync("restore", "--from-disks")).WasRefused("There is no recovery copy");
+        (await RecoveryChecks.RunAsync(["restore", "--from-disks", "--data", _site.Data])).WasRefused("needs the server's --disks");
+
+        await _site.FoundAsync();
+        await _site.Services.WaitForCopiesAsync(4);
+        (await _site.RunAsync("restore", "--from-disks")).WasRefused("A server is running");
+        _site.Hardware.HangWrites(static _ => true);
+        await _site.Users.PutBothSizesAsync("uncopied");
+        await _site.CrashAsync();
+        (await _site.RunAsync("restore", "--from-disks")).WasRefused("With --replace");
+        (await _site.RunAsync("restore", "--from-disks", "--replace")).WasRefused("has transactions that the copies lack");
+
+        _site.LoseDataFolder();
+        _site.Disks.ForEach(static disk => RecoverySite.Damage(disk, "*.journal"));
+        (await _site.RunAsync("restore", "--from-disks")).WasRefused("Every recovery copy on these disks is damaged");
+        _site.Disks.RemoveRange(1, 3);
+        (await _site.RunAsync("restore", "--from-disks")).WasRefused("no two shares fit together");
+        Assert.False(Directory.Exists(_site.Data));
+    }
+
+    [Fact]
+    public async Task A_restore_passes_over_damaged_and_missing_disks_and_can_be_repeated_after_an_interruption()
+    {
+        await _site.FoundAsync();
+        await _site.Services.WaitForCopiesAsync(4);
+        await _site.CrashAsync();
+        _site.LoseDataFolder();
+        RecoverySite.Damage(_site.Disks[0], "*.journal");
+        RecoverySite.Damage(_site.Disks[1], "names-*");
+        _site.Disks[2].Unplug();
+
+        DirectoryInfo obstacle = Directory.CreateDirectory(Path.Combine(_site.Data, "s3", "recovered-names"));
+        (await _site.RunAsync("restore", "--from-disks")).WasRefused("recovered-names");
+        Assert.Contains("has not finished", await _site.RefusalAsync(), StringComparison.Ordinal);
+        obstacle.Delete();
+        CommandRun run = await _site.RecoverAsync();
+
+        Assert.Contains($"The last change in {RecoverySite.FolderOn(_site.Disks[3]).Copy} is from", run.Error, StringComparison.Ordinal);
+        await _site.Gateway.WaitForAsync("the disk is missed", status => status.Disk(_site.Disks[2].Folder).State == DiskBody.Missing);
+        await _site.Services.WaitForCopiesAsync(3);
+    }
+
+    [Fact]
+    public async Task The_old_data_folder_is_refused_even_before_the_new_one_has_started()
+    {
+        await _site.FoundAsync();
+        await _site.StopAsync();
+        Directory.Move(_site.Data, _site.PathOf("old"));
+        (await _site.RunAsync("restore", "--from-disks")).Succeeded();
+        _site.LoseDataFolder();
+        Directory.Move(_site.PathOf("old"), _site.Data);
+
+        Assert.Contains("This ledger was replaced", await _site.RefusalAsync(), StringComparison.Ordinal);
+
+        await _site.RestartAsync("--ledger-was-restored");
+        await _site.RestartAsync();
+        await _site.Users.VerifyAsync();
+    }
+
+    [Fact]
+    public async Task Going_back_to_a_backup_must_be_deliberate_and_never_overwrites_a_newer_copy()
+    {
+        await _site.FoundAsync();
+        (await _site.RunAsync("backup", _site.Archive)).Succeeded();
+        await _site.Users.PutAsync("later", S3Users.Large);
+        await _site.StopAsync();
+        (await _site.RunAsync("restore", _site.Archive, "--replace")).WasRefused("add --discard-newer");
+
+        // A restore that is not told about the disks cannot give up their copies.
+        (await RecoveryChecks.RunAsync(["restore", _site.Archive, "--replace", "--data", _site.Data])).Succeeded();
+        Assert.Contains("The ledger lacks blocks of the recovery copy", await _site.RefusalAsync(), StringComparison.Ordinal);
+
+        (await _site.RunAsync("restore", _site.Archive, "--replace", "--discard-newer")).Succeeded();
+        _site.Disks[0].Unplug();
+        await _site.RestartAsync();
+        Assert.Equal(HttpStatusCode.NotFound, await _site.Users.FindAsync("later"));
+        _site.Users.Forget("later");
+        await _site.Users.PutBothSizesAsync("other");
+        await _site.Services.WaitForCopiesAsync(3);
+        await _site.CrashAsync();
+        Assert.Single(Directory.GetDirectories(RecoverySite.FolderOn(_site.Disks[1]).Root, "replaced_*"));
+
+        _site.LoseDataFolder();
+        _site.Disks[0].PlugIn();
+        (await _site.RunAsync("restore", "--from-disks")).WasRefused("Two copies diverge");
+        Directory.Move(RecoverySite.FolderOn(_site.Disks[0]).Copy, _site.PathOf("unwanted"));
+        await _site.RecoverAsync();
+    }
+}

@@ -1,0 +1,135 @@
+using System.Diagnostics;
+using Walrus.Client.Http;
+using Walrus.Client.Json;
+using Walrus.Hosting.Recovery;
+using Walrus.Server.Tests.Disks;
+using Walrus.Support.Stores;
+
+namespace Walrus.Server.Tests.Recovery;
+
+/// <summary>Tests the promise of the manual with a production server in its own process, on real file systems.</summary>
+[Needs(Tool.Root, Tool.Ext4)]
+public sealed class KilledServerTests(ITestOutputHelper output) : IAsyncDisposable
+{
+    private readonly TemporaryFolder _root = new();
+    private readonly ServerPorts _ports = ServerPorts.Find();
+    private readonly int _s3Port = FreePorts.Take();
+    private readonly List<Ext4Disk> _disks = [];
+    private string[] _folders = [];
+    private volatile bool _isKilled;
+
+    private string Data => Path.Combine(_root.Path, "data");
+
+    private string[] Arguments =>
+    [
+        .. ServerProcessHandle.Arguments(_ports, Data, "--roles", "node,gateway,s3", "--s3-port", $"{_s3Port}"),
+        "--dev", "false", "--nodes", $"{_disks.Count}", "--shards", "10", "--disks", string.Join(',', _folders), "--keys-on-disks", "true",
+    ];
+
+    [Theory]
+    [InlineData(4, 1)]
+    [InlineData(10, 3)]
+    public async Task A_server_without_a_backup_is_rebuilt_from_its_remaining_disks(int disks, int destroyed)
+    {
+        for (int number = 0; number < disks; number++)
+            _disks.Add(await Ext4Disk.CreateAsync(Path.Combine(_root.Path, $"disk{number}"), bytes: (1024L / disks) << 20));
+        _folders = [.. _disks.Select(static disk => Directory.CreateDirectory(Path.Combine(disk.Point, "walrus")).FullName)];
+        using S3Users users = new(Data);
+        await KillUnderLoadAsync(users);
+        await DestroyAndMoveAsync(destroyed);
+
+        (int exitCode, string refusal) = await ServerProcessHandle.RunToEndAsync(Arguments);
+        Assert.Equal(2, exitCode);
+        Assert.Contains($"walrus restore --from-disks --data {Data} --disks ", refusal, StringComparison.Ordinal);
+        await using (ServerProcessHandle recovered = await RecoverAsync(users))
+        {
+            await WaitUntilProtectedAsync(recovered);
+            await users.PutBothSizesAsync("last");
+            await users.DeleteAsync("first-large");
+            Assert.Equal(0, await recovered.TerminateAsync());
+        }
+
+        await DestroyAndMoveAsync(destroyed);
+        await using ServerProcessHandle again = await RecoverAsync(users);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (Ext4Disk disk in _disks)
+            await disk.DisposeAsync();
+        _root.Dispose();
+    }
+
+    private static Task<NetworkStatusBody> WaitUntilProtectedAsync(ServerProcessHandle server) => server.Gateway.WaitForAsync(
+        "the nodes are whole and four copies are current",
+        static status => status.IsSettled() && status.Processes[0].Recovery is { State: RecoveryBody.Ready, Copies: 4 });
+
+    private async Task KillUnderLoadAsync(S3Users users)
+    {
+        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(Arguments, environment: null, _ports.Gateway);
+        await users.CreateBucketAsync();
+        await users.PutBothSizesAsync("first");
+        await WaitUntilProtectedAsync(server);
+        await users.ChangeSettingsAsync();
+        TimeSpan end = users.OldestAge + 2 * RecoveryLimits.PromisedLag;
+        Task load = Task.WhenAll(Enumerable.Range(0, 3).Select(user => LoadAsync(users, user)));
+        await Until("the load has run for ten seconds", () => load.IsCompleted || (users.OldestAge > end && users.Count > 30));
+
+        _isKilled = true;
+        long killed = Stopwatch.GetTimestamp();
+        await server.KillAsync();
+        await load;
+        users.ForgetLast(RecoveryLimits.PromisedLag, killed);
+        output.WriteLine($"{users.Count} objects must survive or stay deleted.");
+    }
+
+    private async Task LoadAsync(S3Users users, int user)
+    {
+        using PeriodicTimer pace = new(TimeSpan.FromMilliseconds(200));
+        try
+        {
+            for (int round = 0; await pace.WaitForNextTickAsync(); round++)
+            {
+                await users.PutBothSizesAsync($"{user}-{round}");
+                if (round % 2 == 1)
+                    await users.DeleteAsync($"{user}-{round - 1}-{(user == 0 ? "large" : "small")}");
+            }
+        }
+        catch (Exception broken) when (_isKilled && ConnectionFailure.IsBroken(broken))
+        {
+            // The kill ends the load.
+        }
+    }
+
+    /// <summary>Cuts the power, destroys the data folder and some disks with a copy, and gives all disks other paths.</summary>
+    private async Task DestroyAndMoveAsync(int destroyed)
+    {
+        _disks.ForEach(static disk => disk.Kill());
+        await Task.WhenAll(_disks.Select(static disk => disk.RebootAsync()));
+        Directory.Delete(Data, recursive: true);
+        foreach (string folder in _folders.Where(static folder => Directory.Exists(new RecoveryFolder(folder).Copy)).Take(destroyed))
+        {
+            Directory.Delete(folder, recursive: true);
+            Directory.CreateDirectory(folder);
+        }
+
+        Array.ForEach(_folders, static folder => Directory.Move(folder, $"{folder}-moved"));
+        _folders = [.. _folders.Select(static folder => $"{folder}-moved").Reverse()];
+    }
+
+    private async Task<ServerProcessHandle> RecoverAsync(S3Users users)
+    {
+        output.WriteLine(await HostedCommand.OutputAsync(["restore", "--from-disks", .. Arguments]));
+        ServerProcessHandle server = await ServerProcessHandle.StartAsync(Arguments, environment: null, _ports.Gateway);
+        try
+        {
+            await users.VerifyAsync();
+            return server;
+        }
+        catch
+        {
+            await server.DisposeAsync();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,65 @@
+using Walrus.Hosting.Disks;
+using Walrus.Server.Tests.Disks;
+using Walrus.Storage.Devices;
+
+namespace Walrus.Server.Tests.Recovery;
+
+/// <summary>Simulated disks whose recovery folders can fail or hang while their slivers keep working.</summary>
+internal sealed class RecoveryHardware(SimulatedDisks disks) : IDiskHardware
+{
+    private volatile Func<string, DeviceOperation, DeviceFault> _intercept = static (_, _) => default;
+    private volatile TaskCompletionSource _hang = new();
+    private int _calls, _faults;
+
+    /// <summary>The number of calls to recovery folders.</summary>
+    public int Calls => Volatile.Read(ref _calls);
+
+    /// <summary>The number of calls that were made to fail.</summary>
+    public int Faults => Volatile.Read(ref _faults);
+
+    public TimeSpan HangTimeout => disks.HangTimeout;
+
+    /// <summary>Fails the writes to the files whose paths match.</summary>
+    public void FailWrites(Func<string, bool> matches, DeviceFaultKind kind = DeviceFaultKind.Error) => _intercept = (path, call) =>
+    {
+        if (call.Kind != DeviceOperationKind.Write || !matches(path))
+            return default;
+        Interlocked.Increment(ref _faults);
+        return new DeviceFault(kind);
+    };
+
+    /// <summary>Blocks the writes to the files whose paths match.</summary>
+    public void HangWrites(Func<string, bool> matches)
+    {
+        Task repaired = _hang.Task;
+        _intercept = (path, call) =>
+        {
+            if (call.Kind == DeviceOperationKind.Write && matches(path))
+                repaired.Wait();
+            return default;
+        };
+    }
+
+    public void Repair()
+    {
+        _intercept = static (_, _) => default;
+        Interlocked.Exchange(ref _hang, new TaskCompletionSource()).SetResult();
+    }
+
+    public IStorageDevice Open(string folder)
+    {
+        if (Path.GetFileName(Path.GetDirectoryName(folder)) != "recovery")
+            return disks.Open(folder);
+        return new FaultyDevice(disks.Open(folder), call =>
+        {
+            Interlocked.Increment(ref _calls);
+            return _intercept(Path.Combine(folder, call.File), call);
+        });
+    }
+
+    public Mount FindMount(string folder) => disks.FindMount(folder);
+
+    public DiskSpace Measure(string folder) => disks.Measure(folder);
+
+    public void Probe(string store) => disks.Probe(store);
+}

@@ -1,0 +1,136 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Json;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Recovery;
+using Walrus.Server.Tests.Disks;
+
+namespace Walrus.Server.Tests.Recovery;
+
+/// <summary>A production server with S3 on simulated disks, whose data folder can be lost.</summary>
+internal sealed class RecoverySite : IAsyncDisposable
+{
+    private readonly TemporaryFolder _root = new();
+    private readonly ServerPorts _ports = ServerPorts.Find();
+    private readonly int _s3Port = FreePorts.Take();
+    private readonly SimulatedDisks _disks;
+    private HostedServer? _server;
+
+    public RecoverySite(int disks = 4)
+    {
+        _disks = new SimulatedDisks(_root.Path);
+        Hardware = new RecoveryHardware(_disks);
+        Disks = [.. Enumerable.Range(1, disks).Select(number => _disks.Add($"disk-{number}"))];
+        Users = new S3Users(Data);
+    }
+
+    public RecoveryHardware Hardware { get; }
+
+    /// <summary>The disks to list at the next start or command.</summary>
+    public List<SimulatedDisk> Disks { get; }
+
+    public S3Users Users { get; }
+
+    public bool? KeysOnDisks { get; set; } = true;
+
+    /// <summary>Whether the next start has the development controls. The network keeps the rules of its first start.</summary>
+    public bool HasControls { get; set; }
+
+    public RecoveryLimits Limits { get; set; } = new(Scrub: null) { Retry = TimeSpan.FromSeconds(1) };
+
+    public string Data => PathOf("data");
+
+    public string Archive => PathOf("backup.zip");
+
+    public HttpClient Gateway => _server!.Gateway;
+
+    public IServiceProvider Services => _server!.Services;
+
+    public IEnumerable<string> Log => _server!.Log;
+
+    public LedgerReplica Ledger => Services.GetRequiredService<LedgerReplica>();
+
+    private string[] Arguments =>
+    [
+        .. ServerProcessHandle.Arguments(_ports, Data, "--roles", "node,gateway,s3", "--s3-port", $"{_s3Port}"),
+        "--dev", $"{HasControls}", "--nodes", "4", "--shards", "10", .. SimulatedDisks.Option(Disks),
+        .. KeysOnDisks is { } isOn ? ["--keys-on-disks", $"{isOn}"] : Array.Empty<string>(),
+    ];
+
+    public static RecoveryFolder FolderOn(SimulatedDisk disk) => new(disk.Contents);
+
+    /// <summary>Flips a byte near the start of a file in a disk's copy.</summary>
+    public static void Damage(SimulatedDisk disk, string pattern)
+    {
+        const int Offset = 120;
+        foreach (string path in Directory.GetFiles(FolderOn(disk).Copy, pattern))
+        {
+            using FileStream file = new(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite) { Position = Offset };
+            int value = file.ReadByte();
+            file.Position = Offset;
+            file.WriteByte((byte)~value);
+        }
+    }
+
+    public string PathOf(string name) => Path.Combine(_root.Path, name);
+
+    /// <summary>Founds the network, and stores one object of each size.</summary>
+    public async Task FoundAsync()
+    {
+        await RestartAsync();
+        await Users.CreateBucketAsync();
+        await Users.PutBothSizesAsync("first");
+    }
+
+    public async Task RestartAsync(params string[] options)
+    {
+        await StopAsync();
+        _server = await HostedServer.StartAsync(
+            [.. Arguments, .. options], environment: null, services => services.AddSingleton(Limits), hardware: Hardware);
+    }
+
+    public Task<string> RefusalAsync() => HostedServer.RefusalAsync(Arguments, hardware: Hardware);
+
+    public async Task StopAsync()
+    {
+        Hardware.Repair();
+        if (_server is not null)
+            await _server.DisposeAsync();
+    }
+
+    /// <summary>Stops the server so that nothing more reaches its disks.</summary>
+    public async Task CrashAsync()
+    {
+        Disks.ForEach(static disk => disk.Failing = DiskCalls.Writes);
+        await StopAsync();
+        Disks.ForEach(static disk => disk.Failing = DiskCalls.None);
+    }
+
+    public void LoseDataFolder() => Directory.Delete(Data, recursive: true);
+
+    public void ReplaceWithBlank(int index)
+    {
+        Disks[index].Unplug();
+        Disks[index] = _disks.Add(Path.GetFileName(Disks[index].Folder));
+    }
+
+    public Task<CommandRun> RunAsync(params string[] command) => RecoveryChecks.RunAsync([.. command, .. Arguments]);
+
+    /// <summary>Rebuilds the data folder from the disks, starts the server, and checks all objects.</summary>
+    public async Task<CommandRun> RecoverAsync(params string[] options)
+    {
+        CommandRun run = (await RunAsync(["restore", .. options, "--from-disks"])).Succeeded();
+        await RestartAsync();
+        await Users.VerifyAsync();
+        return run;
+    }
+
+    public Task<NetworkStatusBody> WaitForAsync(string reason, Func<RecoveryBody, bool> holds) =>
+        Gateway.WaitForAsync(reason, status => status.Processes[0].Recovery is { } recovery && holds(recovery));
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        Users.Dispose();
+        _root.Dispose();
+    }
+}

@@ -1,0 +1,134 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Net;
+using System.Text;
+using System.Xml.Linq;
+using Walrus.Client.S3;
+using Walrus.Support.Stores;
+
+namespace Walrus.Server.Tests.Recovery;
+
+/// <summary>Changes the buckets of a server, and remembers what it has acknowledged and when.</summary>
+internal sealed class S3Users(string data) : IDisposable
+{
+    public const string Bucket = "confidential";
+    public const int Small = 1000, Large = 300_000;
+
+    private const string Policy =
+        """{"Statement":{"Effect":"Deny","Principal":"*","Action":"s3:PutObject","Resource":"arn:aws:s3:::vault/closed"}}""";
+
+    private readonly SocketsHttpHandler _connections = new();
+    private readonly ConcurrentDictionary<string, (byte[]? Content, long Acknowledged)> _objects = [];
+    private (S3KeyBody Key, string[] Versions)? _settings;
+    private int _seed;
+
+    public int Count => _objects.Count;
+
+    public TimeSpan OldestAge => _objects.Values.Select(static known => Stopwatch.GetElapsedTime(known.Acknowledged)).Max();
+
+    public S3Client Management => new(_connections, Url, Root["AWS_ACCESS_KEY_ID"], Root["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
+
+    private Dictionary<string, string> Root => field ??= new S3Probe(data).Variables;
+
+    private Uri Url => new(Root["AWS_ENDPOINT_URL"]);
+
+    public Task CreateBucketAsync() => Management.CreateBucketAsync(Bucket, isPublic: false, CancellationToken.None, "full");
+
+    public async Task PutAsync(string key, int length)
+    {
+        byte[] content = Bytes.Random(Interlocked.Increment(ref _seed), length);
+        Forget(key);
+        await RequireAsync(HttpMethod.Put, $"/{Bucket}/{key}", content);
+        _objects[key] = (content, Stopwatch.GetTimestamp());
+    }
+
+    public async Task PutBothSizesAsync(string prefix)
+    {
+        await PutAsync($"{prefix}-large", Large);
+        await PutAsync($"{prefix}-small", Small);
+    }
+
+    public async Task DeleteAsync(string key)
+    {
+        Forget(key);
+        await RequireAsync(HttpMethod.Delete, $"/{Bucket}/{key}");
+        _objects[key] = (null, Stopwatch.GetTimestamp());
+    }
+
+    /// <summary>Creates two versions of an object, a lock, a policy and an access key.</summary>
+    public async Task ChangeSettingsAsync()
+    {
+        await RequireAsync(HttpMethod.Put, "/vault", headers: new() { ["x-amz-bucket-object-lock-enabled"] = "true" });
+        await RequireAsync(HttpMethod.Put, "/vault/deed", [1]);
+        await RequireAsync(HttpMethod.Put, "/vault/deed", [2], new()
+        {
+            ["x-amz-object-lock-mode"] = "COMPLIANCE",
+            ["x-amz-object-lock-retain-until-date"] = $"{DateTime.UtcNow.AddDays(20):s}Z",
+        });
+        await RequireAsync(HttpMethod.Put, "/vault?policy=", Encoding.UTF8.GetBytes(Policy));
+        S3KeyBody key = await Management.CreateKeyAsync(user: null, "vault", readOnly: true, CancellationToken.None);
+        _settings = (key, await ListVersionsAsync());
+    }
+
+    /// <summary>Stops expecting anything of an object.</summary>
+    public void Forget(string key) => _objects.TryRemove(key, out _);
+
+    /// <summary>Stops expecting the changes that were acknowledged shortly before a moment, or after it.</summary>
+    public void ForgetLast(TimeSpan span, long moment)
+    {
+        foreach ((string key, _) in _objects.Where(known => Stopwatch.GetElapsedTime(known.Value.Acknowledged, moment) <= span))
+            Forget(key);
+    }
+
+    public async Task<HttpStatusCode> FindAsync(string key) => (await SendAsync(HttpMethod.Get, $"/{Bucket}/{key}")).Status;
+
+    /// <summary>Waits until S3 has its names, and checks every acknowledged change.</summary>
+    public async Task VerifyAsync()
+    {
+        await Until("S3 serves requests", async () => await FindAsync("any") != HttpStatusCode.ServiceUnavailable);
+        foreach ((string key, (byte[]? content, _)) in _objects)
+        {
+            if (content is null)
+                Assert.Equal((key, HttpStatusCode.NotFound), (key, await FindAsync(key)));
+            else
+                Assert.Equal(content, await RequireAsync(HttpMethod.Get, $"/{Bucket}/{key}"));
+        }
+
+        if (_settings is not ({ } accessKey, { } versions))
+            return;
+        Assert.Equal(versions, await ListVersionsAsync());
+        Assert.Equal([1], await RequireAsync(HttpMethod.Get, $"/vault/deed?versionId={versions[1]}"));
+        Assert.Equal([2], (await SendAsync(HttpMethod.Get, "/vault/deed", key: accessKey)).Body);
+        Assert.Equal(HttpStatusCode.Forbidden, (await SendAsync(HttpMethod.Delete, $"/vault/deed?versionId={versions[0]}")).Status);
+        Assert.Equal(Policy, Encoding.UTF8.GetString(await RequireAsync(HttpMethod.Get, "/vault?policy=")));
+    }
+
+    public void Dispose() => _connections.Dispose();
+
+    private async Task<string[]> ListVersionsAsync()
+    {
+        XElement list = XElement.Parse(Encoding.UTF8.GetString(await RequireAsync(HttpMethod.Get, "/vault?versions=")));
+        return [.. from element in list.Descendants() where element.Name.LocalName == "VersionId" select element.Value];
+    }
+
+    private async Task<byte[]> RequireAsync(HttpMethod method, string path, byte[]? body = null, Dictionary<string, string>? headers = null)
+    {
+        (HttpStatusCode status, byte[] answer) = await SendAsync(method, path, body, headers);
+        if (status >= HttpStatusCode.Ambiguous)
+            Assert.Fail($"{method} {path}: {status} {Encoding.UTF8.GetString(answer)}");
+        return answer;
+    }
+
+    private async Task<(HttpStatusCode Status, byte[] Body)> SendAsync(
+        HttpMethod method, string path, byte[]? body = null, Dictionary<string, string>? headers = null, S3KeyBody? key = null)
+    {
+        string[] parts = path.Split('?', '=');
+        Dictionary<string, string> query = parts is [_, var name, var value] ? new() { [name] = value } : [];
+        S3Signer signer =
+            new(Url, key?.AccessKey ?? Root["AWS_ACCESS_KEY_ID"], key?.SecretKey ?? Root["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
+        using HttpClient http = new(_connections, disposeHandler: false);
+        using HttpRequestMessage request = signer.CreateRequest(method, parts[0], query, headers, body);
+        using HttpResponseMessage response = await http.SendAsync(request);
+        return (response.StatusCode, await response.Content.ReadAsByteArrayAsync());
+    }
+}
