@@ -11,6 +11,7 @@ using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
+using Walrus.S3.Recovery;
 using Walrus.Storage.Spooling;
 
 namespace Walrus.S3.Maintenance;
@@ -22,7 +23,7 @@ namespace Walrus.S3.Maintenance;
 internal sealed class CatalogSnapshots(
     S3Setup setup, CatalogDatabase catalog, SnapshotIndex index, SnapshotReader reader, BlobAccount account, BlobDeleter deleter,
     BlobSizes sizes, SpoolSpace space, NetworkClock clock, HealthRegistry health, BlobNetwork network, StoreBudget budget,
-    CompactStores compact, HoldRecovery holds, SpareSpace spare) : BlobWriter(network, budget, compact)
+    CompactStores compact, HoldRecovery holds, SpareSpace spare, ChangeGate changes) : BlobWriter(network, budget, compact)
 {
     /// <summary>
     /// How long superseded snapshots are kept. A ledger that is restored from a backup knows only the snapshots from that time.
@@ -265,7 +266,8 @@ internal sealed class CatalogSnapshots(
     {
         long failures = catalog.Failures;
         SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
-        string? refusal = HasMissedRestore(state, newest) ? SnapshotExpired
+        string? refusal = new RecoveredNames(setup.Folder).AreDueFor(state) ? RecoveredNames.Loading
+            : HasMissedRestore(state, newest) ? SnapshotExpired
             : IsCurrent(state, newest) ? null
             : $"The S3 database is empty or outdated: the network has a newer snapshot from {newest!.Label.Taken:u}. If another process "
             + "uses this buckets.key, give both the same database. Otherwise put the right one back, or run 'walrus s3 restore'.";
@@ -332,6 +334,7 @@ internal sealed class CatalogSnapshots(
         await Budget.RequireFundsAsync(demand);
         SnapshotLink head = await UploadAsync(file, label with { Number = number, Token = token }, cancellationToken);
 
+        using RateLimitLease withoutSteps = await changes.EnterAsync(cancellationToken);
         await catalog.WriteAsync(db => SnapshotState.Record(db, number, head.Blob.Id, label.Taken), cancellationToken);
         foreach ((long, long) range in saved.ChangeRanges())
             await catalog.WriteAsync(db => SnapshotState.ForgetChanges(db, range, number), cancellationToken);

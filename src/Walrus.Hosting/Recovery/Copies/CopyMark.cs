@@ -38,8 +38,9 @@ internal sealed record CopyMark(long Position, byte[] Block, DateTimeOffset Time
     [JsonIgnore]
     public BlockHeader Head => BcsFormat.FromBytes<BlockHeader>(Block);
 
-    /// <summary>Checks for the mark's first file. The file system answers from its cache, so a sleeping disk does not wake.</summary>
-    public static bool Exists(RecoveryFolder folder) => File.Exists(Path.Combine(folder.Copy, $"{FileName}-0"));
+    /// <summary>Checks for the mark's files. The file system answers from its cache, so a sleeping disk does not wake.</summary>
+    public static bool Exists(RecoveryFolder folder) =>
+        File.Exists(Path.Combine(folder.Copy, $"{FileName}-0")) || File.Exists(Path.Combine(folder.Copy, $"{FileName}-1"));
 
     public static ILedgerBookmark FileOn(IStorageDevice device) =>
         new LocalLedgerBookmark(device.Location) { FileName = FileName, IsSynced = true, OpenDevice = _ => device };

@@ -93,7 +93,7 @@ internal sealed class CopyScrub(CopyWriter writer, CopySource source)
         await using LocalCheckpointStore handovers = new(writer.Device);
         if ((await copy.ReadHandoversAsync(cancellationToken)).Count < handovers.ListHandovers().Count)
             throw new InvalidDataException($"A hand-over in {copy.Folder} does not match its checksum.");
-        if (await CopyMark.ReadAsync(writer.Device, cancellationToken) is not { } stored || stored.Time < copy.Mark.Time)
+        if (await CopyMark.ReadAsync(writer.Device, cancellationToken) is not { } stored || stored.Position < copy.Mark.Position)
             throw new InvalidDataException($"The mark in {copy.Folder} does not match its checksum.");
     }
 }

@@ -29,7 +29,7 @@ internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, Local
     public async Task WriteAsync(RecoveryPoint point, Action progress, CancellationToken cancellationToken)
     {
         if (Mark is not null && !CopyMark.Exists(disk.Folder))
-            throw new InvalidDataException($"The mark in {device.Location} is gone.");
+            throw new IOException($"The files in {device.Location} are gone or unreadable.");
         if (Has(point))
             return;
 
@@ -89,7 +89,9 @@ internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, Local
         disk.RequireRoom(end.Length - copied.Length, mayUseReserve: Mark is not null);
 
         string name = CopiedNames.FileOf(end);
-        using IStorageFile file = isNew ? device.Create(name) : OpenLog(name, copied.Length);
+        using IStorageFile file = isNew ? device.Create(name) : OpenLog(name);
+        if (file.Length < copied.Length)
+            throw new InvalidDataException($"{name} in {device.Location} is too short.");
         while (copied.Length < end.Length)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -118,12 +120,16 @@ internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, Local
         return copied;
     }
 
-    private IStorageFile OpenLog(string name, long length)
+    private IStorageFile OpenLog(string name)
     {
-        FileInfo file = new(Path.Combine(device.Location, name));
-        return file.Exists && file.Length >= length
-            ? device.Open(name, FileAccess.ReadWrite)
-            : throw new InvalidDataException($"{file.FullName} is missing or too short.");
+        try
+        {
+            return device.Open(name, FileAccess.ReadWrite);
+        }
+        catch (FileNotFoundException missing)
+        {
+            throw new InvalidDataException($"{name} in {device.Location} is missing.", missing);
+        }
     }
 
     private void DeleteUnmarkedLogs()

@@ -86,7 +86,7 @@ public sealed class FastRestoreTests(ITestOutputHelper output)
         Assert.Equal(original.Machine.Head.Header, replica.Read(static machine => machine.Head.Header));
         long replayed = await journal.ReadAsync(replica.Position - replica.Executed)
             .Select(static record => BlockOutline.Of(record.Bytes)?.Transactions ?? 0).SumAsync();
-        output.WriteLine($"{Path.GetFileName(data)}: {replayed} transactions replayed, {Stopwatch.GetElapsedTime(started).TotalSeconds:0} s");
+        output.WriteLine($"{Path.GetFileName(data)}: {replayed} transactions, {Stopwatch.GetElapsedTime(started).TotalSeconds:0} s");
         return replayed;
     }
 }

@@ -43,7 +43,11 @@ public sealed class KeysOnDisksTests : IAsyncDisposable
         Assert.True(keys.HasSameFiles(KeyShare.Combine(await ReadSharesAsync(_site.Disks[1], _site.Disks[3]))));
 
         static byte[][] ListForms(byte[] file) =>
-            [file[..^1], Encoding.UTF8.GetBytes(Convert.ToBase64String(file)), Convert.FromBase64String(Encoding.UTF8.GetString(file))[^32..]];
+        [
+            file[..^1],
+            Encoding.UTF8.GetBytes(Convert.ToBase64String(file)),
+            Convert.FromBase64String(Encoding.UTF8.GetString(file))[^32..],
+        ];
     }
 
     [Fact]
@@ -91,7 +95,8 @@ public sealed class KeysOnDisksTests : IAsyncDisposable
         _site.KeysOnDisks = false;
         await _site.RecoverAsync("--only", "keys");
 
-        await Until("the shares are erased", () => _site.Disks.All(static disk => Directory.GetFiles(RecoverySite.FolderOn(disk).Keys) is []));
+        await Until(
+            "the shares are erased", () => _site.Disks.All(static disk => Directory.GetFiles(RecoverySite.FolderOn(disk).Keys) is []));
     }
 
     [Fact]
@@ -100,7 +105,7 @@ public sealed class KeysOnDisksTests : IAsyncDisposable
         _site.KeysOnDisks = null;
         await _site.FoundAsync();
         await _site.Services.Job("outlook").SettleAsync(CancellationToken.None);
-        await _site.WaitForAsync("only the keys are lacking", static recovery => recovery is { State: RecoveryBody.NeedsKeys, KeyShares: 0 });
+        await _site.WaitForAsync("only keys are lacking", static recovery => recovery is { State: RecoveryBody.NeedsKeys, KeyShares: 0 });
         await _site.Gateway.WaitForAsync("the outlook asks for a backup", AsksForBackup);
 
         (await _site.RunAsync("backup", _site.Archive)).Succeeded();
@@ -120,7 +125,8 @@ public sealed class KeysOnDisksTests : IAsyncDisposable
 
     private static async Task<KeyShare[]> ReadSharesAsync(params SimulatedDisk[] disks)
     {
-        var files = await Task.WhenAll(disks.Select(static disk => KeyShare.ReadAllAsync(new LocalDevice(RecoverySite.FolderOn(disk).Keys))));
+        var files =
+            await Task.WhenAll(disks.Select(static disk => KeyShare.ReadAllAsync(new LocalDevice(RecoverySite.FolderOn(disk).Keys))));
         return [.. files.SelectMany(static shares => shares.Values).OfType<KeyShare>()];
     }
 

@@ -1,9 +1,11 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Jobs;
 using Walrus.Grains.Nodes;
 using Walrus.Ledger.Events;
 using Walrus.Node.Expiry;
+using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance;
 using Walrus.Server.Tests.Disks;
 
@@ -92,6 +94,29 @@ public sealed class LostDataFolderTests : IAsyncDisposable
         await _site.RecoverAsync();
     }
 
+    /// <summary>SQLite numbers the changes from 1 again once a snapshot has deleted them all.</summary>
+    [Fact]
+    public async Task A_step_that_starts_while_a_snapshot_forgets_its_changes_misses_no_later_change()
+    {
+        await _site.FoundAsync();
+        await _site.Services.WaitForCopiesAsync(4);
+        JobRunner copies = _site.Services.Job("recovery_copies");
+        await copies.StopAsync(CancellationToken.None);
+        await Until("a step has started at that moment", () => TryStepDuringSnapshotAsync(copies));
+
+        await _site.Users.PutBothSizesAsync("next");
+        Task current = _site.Services.WaitForCopiesAsync(4);
+        await Until("the copies have the new objects", async () =>
+        {
+            await copies.SettleAsync(CancellationToken.None);
+            return current.IsCompletedSuccessfully;
+        });
+        await _site.CrashAsync();
+        _site.LoseDataFolder();
+
+        await _site.RecoverAsync();
+    }
+
     [Fact]
     public async Task A_crash_before_the_mark_leaves_the_previous_point_and_the_copies_continue_from_it()
     {
@@ -137,6 +162,26 @@ public sealed class LostDataFolderTests : IAsyncDisposable
 
         await LoseFolderAndDiskAsync(disk: 1);
         Assert.InRange(_site.Ledger.Executed, 0, _site.Ledger.Position / 2);
+    }
+
+    /// <summary>Keeps the catalog's writer busy, and starts a step if a snapshot is recorded while its changes still exist.</summary>
+    private async Task<bool> TryStepDuringSnapshotAsync(JobRunner copies)
+    {
+        CatalogDatabase catalog = _site.Services.GetRequiredService<CatalogDatabase>();
+        await _site.Users.PutAsync("changed", S3Users.Small);
+        ObjectId? before = (await catalog.QueryAsync(SnapshotState.ReadAsync)).Head;
+        Task? step = null;
+        Task snapshot = Snapshots.TakeAsync(CancellationToken.None);
+        while (!snapshot.IsCompleted)
+            await catalog.WriteAsync(InterfereAsync, CancellationToken.None);
+        await Task.WhenAll(snapshot, step ?? Task.CompletedTask);
+        return step is not null;
+
+        async Task InterfereAsync(SqlSession db)
+        {
+            if (await catalog.QueryAsync(SnapshotState.ReadAsync) is { HasChanges: true } state && state.Head != before)
+                step ??= copies.SettleAsync(CancellationToken.None);
+        }
     }
 
     private async Task LoseFolderAndDiskAsync(int disk)

@@ -34,7 +34,8 @@ public sealed class RecoveryCopyTests
         }
 
         const string Ready = "The data folder can be rebuilt from the disks. 4 disks have a current copy, and 2 more disks may fail.";
-        await site.Gateway.WaitForAsync("all is well", static status => !status.Has("recovery_behind") && status.DescribeRecovery() == Ready);
+        await site.Gateway.WaitForAsync(
+            "all is well", static status => !status.Has("recovery_behind") && status.DescribeRecovery() == Ready);
         await site.CrashAsync();
         site.LoseDataFolder();
         await site.RecoverAsync();
@@ -93,13 +94,15 @@ public sealed class RecoveryCopyTests
         RecoverySite.Damage(site.Disks[0], "*.journal");
         RecoverySite.Damage(site.Disks[1], "names-*");
         Directory.Move(RecoverySite.FolderOn(site.Disks[2]).Root, site.PathOf("deleted"));
-        await Until("the damage is found", () => site.Log.Count(static line => line.Contains("is written again", StringComparison.Ordinal)) == 3);
+        await Until("the damage is found", () => site.Log.Count(ReportsDamage) == 2);
         await site.Services.WaitForCopiesAsync(4);
         await site.CrashAsync();
         site.LoseDataFolder();
         site.ReplaceWithBlank(3);
 
         Assert.DoesNotContain("recovery copy", (await site.RecoverAsync()).Error, StringComparison.Ordinal);
+
+        static bool ReportsDamage(string line) => line.Contains("is written again", StringComparison.Ordinal);
     }
 
     [Fact]
