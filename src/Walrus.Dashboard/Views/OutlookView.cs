@@ -50,8 +50,9 @@ internal static class OutlookView
         OutlookBody[] all = moment.Outlook ?? [];
         IEnumerable<OutlookBody> forOperator = all.Where(static entry => entry.NeedsOperator()).Take(MaxOperatorAlerts);
         IEnumerable<OutlookBody> forUsers =
-            all.Where(static entry => entry is { Level: OutlookBody.Notice, Kind: not OutlookBody.Redundancy }).Take(1);
-        return [.. all.Intersect(forOperator.Concat(forUsers))];
+            all.Where(static entry => entry is { Level: OutlookBody.Notice, Kind: not (OutlookBody.Redundancy or "backup") }).Take(1);
+        IEnumerable<OutlookBody> unsavedKeys = all.Where(static entry => entry.Kind == "backup");
+        return [.. all.Intersect([.. forOperator, .. forUsers, .. unsavedKeys])];
     }
 
     public static IEnumerable<string> ListThreats(NetworkMoment moment) =>

@@ -65,6 +65,22 @@ internal sealed class Ext4Disk : IAsyncDisposable
         Posix.ShutDownFileSystem(file);
     }
 
+    /// <summary>
+    /// Loses the unsynced writes, and mounts the disk again. It takes a new loop device, because another test's mount namespace may keep
+    /// the dead file system alive.
+    /// </summary>
+    public async Task CutPowerAsync()
+    {
+        Kill();
+        await UnmountAsync();
+        string device = (await ServerProcess.RunAsync("/usr/sbin/losetup", "--find", "--show", Image)).Trim();
+        await ServerProcess.RunAsync("mount", device, Point);
+        _isMounted = true;
+
+        // A device that is in use is released when it is unmounted.
+        await ServerProcess.RunAsync("/usr/sbin/losetup", "--detach", device);
+    }
+
     /// <summary>Unmounts the disk, and waits for that while a process has files open on it.</summary>
     public async Task UnmountAsync()
     {

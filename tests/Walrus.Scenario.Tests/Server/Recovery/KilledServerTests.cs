@@ -104,8 +104,7 @@ public sealed class KilledServerTests(ITestOutputHelper output) : IAsyncDisposab
     /// <summary>Cuts the power, destroys the data folder and some disks with a copy, and gives all disks other paths.</summary>
     private async Task DestroyAndMoveAsync(int destroyed)
     {
-        _disks.ForEach(static disk => disk.Kill());
-        await Task.WhenAll(_disks.Select(static disk => disk.RebootAsync()));
+        await Task.WhenAll(_disks.Select(static disk => disk.CutPowerAsync()));
         Directory.Delete(Data, recursive: true);
         foreach (string folder in _folders.Where(static folder => Directory.Exists(new RecoveryFolder(folder).Copy)).Take(destroyed))
         {
