@@ -16,7 +16,7 @@ internal sealed record BackupRecord(DateTimeOffset Taken, string[] Keys)
             BackupRecord? record = JsonSerializer.Deserialize<BackupRecord>(File.ReadAllText(FileIn(data)), BackupArchive.Json);
             return record?.Keys is null ? null : record;
         }
-        catch (Exception unreadable) when (unreadable is JsonException or UnauthorizedAccessException)
+        catch (Exception unreadable) when (unreadable is JsonException or IOException or UnauthorizedAccessException)
         {
             return null;
         }

@@ -26,7 +26,7 @@ internal sealed class RecoveryStatus(
             Command = "walrus backup FILE --data DIR",
         };
 
-    private volatile BackupRecord? _backup;
+    private BackupRecord? LastBackup => BackupRecord.Find(options.DataFolder!);
 
     private int Shares => shares?.Count ?? 0;
 
@@ -44,15 +44,14 @@ internal sealed class RecoveryStatus(
             : current == 0 ? RecoveryBody.Behind
             : Shares >= RecoveryBody.SharesNeeded ? RecoveryBody.Ready
             : RecoveryBody.NeedsKeys;
-        long? secondsAgo = clock.Underlying.GetUtcNow() - _backup?.Taken is { } age ? Math.Max(0, (long)age.TotalSeconds) : null;
+        long? secondsAgo = clock.Underlying.GetUtcNow() - LastBackup?.Taken is { } age ? Math.Max(0, (long)age.TotalSeconds) : null;
         return new RecoveryBody(state, current, Shares, secondsAgo);
     }
 
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken)
     {
-        _backup = BackupRecord.Find(options.DataFolder!);
         bool hasDataToLose = options is { Dev: false, IsCluster: false } && replica.Read(static machine => machine.UsedCapacity > 0);
-        bool warns = hasDataToLose && !AreKeysSafe && _backup?.HasKeysOf(options.KeysFolder) != true;
+        bool warns = hasDataToLose && !AreKeysSafe && LastBackup?.HasKeysOf(options.KeysFolder) != true;
         return ValueTask.FromResult<IReadOnlyList<OutlookEntry>>(warns ? [UnsavedKeys] : []);
     }
 }

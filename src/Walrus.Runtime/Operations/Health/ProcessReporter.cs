@@ -29,7 +29,7 @@ internal sealed record FreeSpace(long Bytes, string[] Nodes)
 /// <summary>Lists examples of the blobs that this process's nodes cannot recover.</summary>
 internal sealed record LossReport(Func<BlobId[]> ListBlobs);
 
-/// <summary>Describes what this process could be rebuilt from, without waiting for a disk.</summary>
+/// <summary>Describes what this process could be rebuilt from, without waiting for a sliver disk.</summary>
 internal sealed record RecoveryReport(Func<RecoveryBody?> Describe);
 
 /// <summary>Describes this process.</summary>
