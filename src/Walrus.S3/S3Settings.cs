@@ -96,6 +96,9 @@ internal sealed class S3Setup
     /// <summary>Whether to take a snapshot at shutdown. False if the catalog does not outlive the process anyway.</summary>
     public bool SavesAtStop { get; set; }
 
+    /// <summary>Whether the sliver disks have copies of the names, which are newer than the last snapshot.</summary>
+    public bool HasRecoveryCopies { get; set; }
+
     /// <summary>
     /// The maximum total size of small files in the database. Beyond it, files are stored on the network before they are acknowledged.
     /// </summary>

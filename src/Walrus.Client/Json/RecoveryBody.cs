@@ -5,12 +5,13 @@ namespace Walrus.Client.Json;
 
 /// <summary>Says what a process could be rebuilt from if its data folder, or its cluster's database, were lost now.</summary>
 internal sealed record RecoveryBody(
-    [Description("ready: the disks are enough; needs_keys: also a backup of the keys; needs_backup: there are too few disks; "
+    [Description("ready: the disks have the data folder; needs_keys: also a backup of the keys; needs_backup: too few disks; "
         + "behind: no copy is current; cluster: the process copies only the ledger.")]
     string State,
     [Description("The disks whose recovery copy is at most five seconds old.")] int Copies,
     [Description("The disks with a share of the current keys. Any two of them are enough.")] int KeyShares,
-    [Description("The age of the last backup that was taken with this data folder; null if none is recorded.")] long? BackupSecondsAgo)
+    [Description("The age of the last backup that was taken with this data folder; null if none is recorded.")] long? BackupSecondsAgo,
+    [Description("Whether the device of the data folder has slivers. Its loss then also counts against diskTolerance.")] bool HasSlivers)
 {
     public const string Ready = "ready", NeedsKeys = "needs_keys", NeedsBackup = "needs_backup", Behind = "behind", Cluster = "cluster";
 
@@ -18,8 +19,12 @@ internal sealed record RecoveryBody(
     public const int SharesNeeded = 2;
 
     /// <param name="sliverMargin">The number of disks whose loss the blobs survive.</param>
-    public string Describe(int sliverMargin) => State switch
+    public string Describe(int sliverMargin) => DescribeLoss(HasSlivers ? sliverMargin - 1 : sliverMargin);
+
+    private string DescribeLoss(int sliverMargin) => State switch
     {
+        Ready or NeedsKeys when sliverMargin < 0 =>
+            "Losing the data folder's disk may lose blobs, because the others have too few slivers.",
         Ready => $"The data folder can be rebuilt from the disks. {DescribeCopies(Math.Min(sliverMargin, KeyShares - SharesNeeded))}",
         NeedsKeys => $"The data folder can be rebuilt only with a backup of its keys. {DescribeCopies(sliverMargin)}",
         Behind => "No disk has a current copy of the data folder, so its latest changes would be lost with it.",

@@ -29,7 +29,7 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         return newer;
     }
 
-    protected override IAsyncEnumerable<ReadOnlyMemory<byte>> ReadRecords() => ReadLedger().ToAsyncEnumerable();
+    protected override IAsyncEnumerable<ReadOnlyMemory<byte>> ReadRecords() => archive.ReadLedger().ToAsyncEnumerable();
 
     protected override SavedState ReadState() => ArchivedState.Read(archive);
 
@@ -71,13 +71,6 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         parts |= manifest.Names is null ? 0 : BackupParts.Names;
         byte[]? founding = manifest.NeedsClusterSecret ? archive.Read(BackupArchive.Cluster) : null;
         return new RestoreContents(manifest, parts, archive.ReadKeys(), archive.Read(BackupArchive.Genesis), founding);
-    }
-
-    private IEnumerable<ReadOnlyMemory<byte>> ReadLedger()
-    {
-        using BinaryReader reader = new(archive.Open(BackupArchive.Ledger));
-        for (long position = 0; position < Manifest.Ledger!.Records; position++)
-            yield return reader.ReadBytes(reader.ReadInt32());
     }
 
     private void WarnOfHolds(bool withLedger)

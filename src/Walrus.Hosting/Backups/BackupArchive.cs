@@ -109,6 +109,13 @@ internal sealed class BackupArchive : IDisposable
         return bytes.ToArray();
     }
 
+    public IEnumerable<ReadOnlyMemory<byte>> ReadLedger()
+    {
+        using BinaryReader reader = new(Open(Ledger));
+        for (long position = 0; position < Manifest.Ledger!.Records; position++)
+            yield return reader.ReadBytes(reader.ReadInt32());
+    }
+
     public KeyFiles ReadKeys()
     {
         KeyFiles keys = [];

@@ -211,7 +211,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         ]);
         await error.WriteLineAsync(options.IsCluster
             ? "Start this host, and start each other host once with --ledger-was-restored. Then run 'walrus s3 restore'."
-            : "Start the server with the same --data and --disks.");
+            : "Start the server with this --data and these --disks, and its usual other options.");
     }
 
     private async Task ReportRestoreAsync(ServerOptions options, ParseResult parsed, RestoreResult result, BackupParts? only)

@@ -1,4 +1,7 @@
 using System.Security.Cryptography;
+using System.Text;
+using Walrus.Core.Signatures;
+using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Founding;
 
 namespace Walrus.Hosting.Backups;
@@ -6,6 +9,8 @@ namespace Walrus.Hosting.Backups;
 /// <summary>The contents of a server's key files, by file name.</summary>
 internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringComparer.Ordinal)
 {
+    public const string ReplacedSuffix = ".replaced_";
+
     /// <summary>Reads the keys and the operator's notes. The result is empty if the folder does not exist.</summary>
     public static KeyFiles Read(string? folder)
     {
@@ -22,18 +27,41 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
 
     public static bool IsFileName(string name) => Path.GetFileName(name) == name && name is not ("" or "." or "..");
 
-    /// <summary>Adds older files. One whose content has changed is kept under another name, because the change may be damage.</summary>
+    /// <summary>Adds older files. A changed file keeps both contents. The newer one gets the name unless it is damaged.</summary>
     public void AddOlder(KeyFiles older)
     {
         foreach ((string name, byte[] content) in older)
         {
-            if (!TryAdd(name, content))
-                TryAdd($"{name}.replaced_{Fingerprint(content)}", content);
+            if (TryAdd(name, content))
+                continue;
+            byte[] other = content;
+            if (!IsWellFormed(name, this[name]))
+                (this[name], other) = (content, this[name]);
+            TryAdd($"{name}{ReplacedSuffix}{Fingerprint(other)}", other);
         }
     }
 
     public bool HasSameFiles(KeyFiles other) =>
         Count == other.Count && this.All(file => other.TryGetValue(file.Key, out byte[]? content) && content.SequenceEqual(file.Value));
+
+    private static bool IsWellFormed(string name, byte[] content)
+    {
+        string text = Encoding.UTF8.GetString(content).Trim();
+        try
+        {
+            return name.Split('.') switch
+            {
+                [.., "protocol", "key"] => BlsSecretKey.FromKeyText(text) is not null,
+                [.., "network", "key"] => NetworkKey.FromPem(text) is not null,
+                [.., "account" or "buckets", "key"] => AccountKeyFile.Parse(text) is not null,
+                _ => text.Length > 0,
+            };
+        }
+        catch (InvalidKeyException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Returns false if the name is taken by other content.</summary>
     private bool TryAdd(string name, byte[] content)

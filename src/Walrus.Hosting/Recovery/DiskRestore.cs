@@ -5,6 +5,7 @@ using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Recovery.Copies;
+using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Journals;
 using Walrus.S3.Catalog;
 using Walrus.S3.Recovery;
@@ -60,6 +61,8 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         Progress.Tell($"The last change in {copies.Ledger.Folder} is from {Mark.Time:u}.");
         if (copies.Names?.Mark.Names is { } names && Mark.Time - names.Time > RecoveryLimits.PromisedLag)
             Progress.Warn($"S3's names were last copied on {names.Time:u}. The server uses their last snapshot if that is newer.");
+        if (copies.Names is null && parts.HasFlag(BackupParts.Names))
+            Progress.Tell("The copies have no S3 names. If S3 was used, the server loads their last snapshot.");
         await WarnOfLaterBlocksAsync(cancellationToken);
         return copies.PassedOver;
     }
@@ -82,7 +85,7 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         if (archive is not null)
             BackupRecord.Save(Options.DataFolder, archive.Manifest.Taken, archive.ReadKeys(), Progress);
         if (Mark.Disks is { } record && Options.Disks is { } folders)
-            RecoveredDisks.Relocate(DiskRecord.Parse(record), folders).Save(Options.DataFolder!);
+            RecoveredDisks.Relocate(DiskRecord.Parse(record), folders, Options.DataFolder!, Progress).Save(Options.DataFolder!);
         foreach (RecoveryFolder folder in RecoveryFolder.List(Options))
         {
             try
@@ -119,6 +122,14 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         return copies;
     }
 
+    private static bool Changes(ReadOnlyMemory<byte> record) => BlockOutline.Of(record)?.Transactions > 0;
+
+    private async Task<BlockHeader?> FindLastFollowedAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(Options).ReadAsync(cancellationToken);
+        return traces.Select(static trace => trace.Last).MaxBy(static block => block?.Height);
+    }
+
     private bool HasBucketsKey() =>
         Contents.Keys.ContainsKey(BucketsKey) || Options.Seed is not null || File.Exists(Path.Combine(Options.KeysFolder!, BucketsKey));
 
@@ -129,6 +140,12 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
             throw Refuse($"There is damage in {damaged.Describe()}, and the intact copies are older. {advice}");
         if (LedgerStore.Of(Options) is { } store && await HasLaterTransactionsAsync(store, cancellationToken))
             throw Refuse($"The ledger in {store.Place} has transactions that the copies lack. {advice}");
+        if (archive?.Manifest.Ledger is not null && archive.ReadLedger().Where((_, position) => position >= Mark.Position).Any(Changes))
+            throw Refuse($"The backup is newer than the copies. To restore it, use --take-over instead of --from-disks. {advice}");
+
+        // A current copy can miss the start of one epoch, but never a whole epoch.
+        if (await FindLastFollowedAsync(cancellationToken) is { } last && last.Epoch > Mark.Head.Epoch.Plus(1))
+            throw Refuse($"The nodes reached epoch {last.Epoch}, long after the copy. Look for other disks or a later backup. {advice}");
     }
 
     private async Task<bool> HasLaterTransactionsAsync(LedgerStore store, CancellationToken cancellationToken)
@@ -139,7 +156,7 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         try
         {
             return await journal.ReadAsync(Mark.Position, cancellationToken)
-                .AnyAsync(static record => BlockOutline.Of(record.Bytes)?.Transactions > 0, cancellationToken);
+                .AnyAsync(static record => Changes(record.Bytes), cancellationToken);
         }
         catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
         {
@@ -150,13 +167,12 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
 
     private async Task WarnOfLaterBlocksAsync(CancellationToken cancellationToken)
     {
-        IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(Options).ReadAsync(cancellationToken);
-        var last = traces.Select(static trace => trace.Last).MaxBy(static block => block?.Height);
+        BlockHeader? last = await FindLastFollowedAsync(cancellationToken);
         if (last is null || last.Height <= Mark.Head.Height || last.AvailabilityRoot == Mark.Head.AvailabilityRoot)
             return;
         DateTimeOffset until = DateTimeOffset.FromUnixTimeMilliseconds((long)last.TimestampMs);
         Progress.Warn(
-            $"The nodes followed the ledger until {until:u}, and the changes after the copy are lost. If you have left out a disk, "
-            + "repeat this with that disk and --replace before you start the server.");
+            $"The nodes followed the ledger until {until:u}, and the changes after the copy are lost. If you have another disk or a "
+            + "later backup, restore again with it and with --replace before you start the server.");
     }
 }

@@ -1,3 +1,4 @@
+using Walrus.Hosting.Backups;
 using Walrus.Hosting.Disks;
 
 namespace Walrus.Hosting.Recovery;
@@ -12,7 +13,7 @@ internal static class RecoveredDisks
     /// Finds each disk by its label. A listed folder that is blank or missing takes the place of a lost disk. The former paths are dropped,
     /// because in a drill they lead to the disks of the real server.
     /// </summary>
-    public static DiskRecord Relocate(DiskRecord record, IReadOnlyList<string> folders)
+    public static DiskRecord Relocate(DiskRecord record, IReadOnlyList<string> folders, string data, ProgressLog progress)
     {
         List<KnownDisk> lost = [.. record.Disks], placed = [];
         List<string> spare = [];
@@ -27,6 +28,14 @@ internal static class RecoveredDisks
 
         foreach ((KnownDisk disk, string folder) in lost.FindAll(static disk => disk.Nodes is not []).Zip(spare))
             Place(disk, folder);
+
+        // A disk that is not listed stays in the record as missing, so that the start still checks whether enough disks are left.
+        foreach (KnownDisk unlisted in lost.FindAll(static disk => !disk.IsReleased))
+        {
+            progress.Warn($"disk-{unlisted.Number} was at {unlisted.Folder}, and is not listed. If it still works, add it to --disks.");
+            Place(unlisted, DiskFolders.Normalize(Path.Combine(data, $"lost-disk-{unlisted.Number}")));
+        }
+
         return record with { Disks = [.. placed.OrderBy(static disk => disk.Number)] };
 
         void Place(KnownDisk disk, string folder)

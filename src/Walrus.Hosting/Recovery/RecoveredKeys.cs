@@ -19,6 +19,8 @@ internal static class RecoveredKeys
         List<KeyShare>[] disks = await Task.WhenAll(RecoveryFolder.List(options).Select(folder => ReadAsync(folder, network, progress)));
         KeyFiles keys = KeyShare.Combine(disks.SelectMany(static shares => shares));
         keys.AddOlder(archive?.ReadKeys() ?? []);
+        foreach (string other in keys.Keys.Where(static name => name.Contains(KeyFiles.ReplacedSuffix, StringComparison.Ordinal)))
+            progress.Warn($"A key file has had two contents. If the server rejects that key, use {other} instead.");
         if (keys.Count > 0 || options is not { ClusterSecret: null, Seed: null } || KeyFiles.Read(options.KeysFolder).Count > 0)
             return keys;
 

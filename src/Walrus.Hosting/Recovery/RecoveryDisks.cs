@@ -36,6 +36,10 @@ internal sealed class RecoveryDisks
     /// <summary>Whether the operator may rely on the copies instead of a backup.</summary>
     public bool AreEnough => _options.IsCluster || Devices >= DevicesForPromise;
 
+    /// <summary>Whether slivers would be lost together with the data folder, including those that are still being moved away.</summary>
+    public bool HasSliversBesideData =>
+        _disks?.All.Any(disk => disk.Mount?.Disk == _data.Device && disk.Tenants.Exists(static tenant => tenant.IsInService)) ?? true;
+
     /// <summary>Lists the disks. A disk that has been replaced appears as a new instance.</summary>
     public RecoveryDisk[] List()
     {

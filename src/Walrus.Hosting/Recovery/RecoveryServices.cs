@@ -30,10 +30,12 @@ internal static class RecoveryServices
         if (disks.Devices == 0)
             return;
 
+        parts.S3?.Setup.HasRecoveryCopies = !options.IsCluster;
         services.AddSingleton(provider => new CopySource(
             options.DataFolder, parts.Journal, parts.Checkpoints, provider.GetRequiredService<RecoveryLimits>(), parts.Clock.Underlying)
         {
             Founding = parts.SealedFounding,
+            JournalFolder = options.Journal == StorageKind.Local ? StorageFactory.JournalFolder(options) : null,
         });
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RecoveryPoints>(provider, options, parts));
         services.AddJob<RecoveryCopies>();

@@ -45,7 +45,7 @@ internal sealed class RecoveryStatus(
             : Shares >= RecoveryBody.SharesNeeded ? RecoveryBody.Ready
             : RecoveryBody.NeedsKeys;
         long? secondsAgo = clock.Underlying.GetUtcNow() - LastBackup?.Taken is { } age ? Math.Max(0, (long)age.TotalSeconds) : null;
-        return new RecoveryBody(state, current, Shares, secondsAgo);
+        return new RecoveryBody(state, current, Shares, secondsAgo, disks?.HasSliversBesideData ?? false);
     }
 
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken)

@@ -269,6 +269,7 @@ internal sealed class CatalogSnapshots(
         string? refusal = new RecoveredNames(setup.Folder).AreDueFor(state) ? RecoveredNames.Loading
             : HasMissedRestore(state, newest) ? SnapshotExpired
             : IsCurrent(state, newest) ? null
+            : setup.HasRecoveryCopies ? RecoveredNames.OnDisks
             : $"The S3 database is empty or outdated: the network has a newer snapshot from {newest!.Label.Taken:u}. If another process "
             + "uses this buckets.key, give both the same database. Otherwise put the right one back, or run 'walrus s3 restore'.";
         health.Report(Outdated, refusal);

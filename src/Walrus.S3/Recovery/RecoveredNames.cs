@@ -10,6 +10,9 @@ internal sealed class RecoveredNames(string folder)
     public const string Loading =
         "S3 is still loading the names that were recovered from the disks. The job s3_recovery shows its progress.";
 
+    public const string OnDisks = "The S3 database is empty or outdated. Put the right one back, or stop the server and run "
+        + "'walrus restore --from-disks --replace'. 'walrus s3 restore' also works, but gives up the changes since the last snapshot.";
+
     public string FileName { get; } = Path.Combine(folder, "recovered-names");
 
     public bool Exists => File.Exists(FileName);

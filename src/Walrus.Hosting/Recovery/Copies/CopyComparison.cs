@@ -47,9 +47,10 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
         {
             if (await copy.Mark.IsPartOfAsync(journal, cancellationToken))
                 continue;
-            RefuseOrDiscard(
-                DiscardedCopies.EntryFor(copy.Mark),
-                $"The ledger lacks blocks of {copy.Describe()}. Put the newer ledger back, or run `{Command} --replace`.");
+            string advice = copy.Mark.Time < restored && !isNewRestore
+                ? "That disk has missed the last restore, so rename that folder."
+                : $"Put the newer ledger back, or run `{Command} --replace`. If the copy is from another server, rename its folder.";
+            RefuseOrDiscard(DiscardedCopies.EntryFor(copy.Mark), $"The ledger lacks blocks of {copy.Describe()}. {advice}");
         }
 
         void RefuseOrDiscard(string entry, string reason)

@@ -10,6 +10,9 @@ internal sealed class CopySource(
 {
     public ILedgerJournal Journal => journal;
 
+    /// <summary>The folder of the journal, or null if it is not local.</summary>
+    public string? JournalFolder { get; init; }
+
     public ICheckpointStore Checkpoints => checkpoints;
 
     public SnapshotFolders Snapshots { get; } = new(data);

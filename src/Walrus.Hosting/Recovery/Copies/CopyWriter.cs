@@ -34,6 +34,10 @@ internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, Local
             return;
 
         disk.RequireMounted();
+
+        // A first copy that cannot be finished would only take the space of uploads.
+        if (Mark is null && source.JournalFolder is { } original)
+            disk.RequireRoom(MeasureJournal(original) - MeasureJournal(device.Location), mayUseReserve: false);
         await CopyJournalAsync(point.Place.Position, progress, cancellationToken);
         DateTimeOffset time = source.Time.GetUtcNow() - source.Time.GetElapsedTime(point.Timestamp);
         CopiedNames? before = Mark?.Names, names = before;
@@ -51,6 +55,8 @@ internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, Local
     }
 
     public ValueTask DisposeAsync() => journal.DisposeAsync();
+
+    private static long MeasureJournal(string folder) => new DirectoryInfo(folder).GetFiles("*.journal").Sum(static file => file.Length);
 
     private bool Has(RecoveryPoint point) => Mark is { } last
         && last.Position >= point.NeededPosition

@@ -14,7 +14,8 @@ namespace Walrus.Hosting.Recovery.Copies;
 /// </summary>
 internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecycleService, IDisposable
 {
-    private static readonly TimeSpan StopWait = TimeSpan.FromSeconds(4);
+    // A sleeping disk may need all the time that the process has for its stop.
+    private static readonly TimeSpan StopWait = TimeSpan.FromSeconds(8);
 
     private readonly RecoveryDisks _disks;
     private readonly RecoveryPoints _points;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Recovery;
@@ -26,6 +27,7 @@ internal sealed class RecoveryPoints(
     private readonly TimeProvider _time = parts.Clock.Underlying;
     private RecoveryPoint? _last;
     private long? _failingSince;
+    private bool _hadNames;
 
     /// <summary>The reason why S3's names cannot be copied, or null.</summary>
     public string? NamesFailure { get; private set; }
@@ -50,11 +52,14 @@ internal sealed class RecoveryPoints(
             if (HasNames)
                 (place, log) = await Steps.TakeAsync(options.DataFolder!, FindMaxLogGrowth(), cancellationToken);
             (NamesFailure, _failingSince) = (null, null);
+            _hadNames |= log is not null;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             NamesFailure = $"S3's names cannot be copied. {failure.Message}";
-            if (_time.GetElapsedTime(_failingSince ??= timestamp) < limits.Patience)
+            // A database that has not worked since the start has deleted nothing.
+            bool mayDelete = _hadNames || failure is not S3Exception;
+            if (mayDelete && _time.GetElapsedTime(_failingSince ??= timestamp) < limits.Patience)
                 return null;
         }
 

@@ -1,4 +1,5 @@
 using Walrus.Client.Json;
+using Walrus.Core.Files;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
@@ -44,13 +45,26 @@ internal sealed class KeyShares(
         await Task.WhenAll(_holders.Select(static holder => holder.RefreshAsync())).WaitAsync(cancellationToken);
 
         // Shares that exist stay up to date without the option, so that a forgotten option neither loses nor exposes the keys.
-        bool isOn = options.KeysOnDisks ?? (_current is not null || AllShares.Any());
-        bool mayErase = isOn ? await RenewAsync(cancellationToken) : options.KeysOnDisks == false;
+        bool? choice = RecallChoice();
+        bool isOn = choice ?? (_current is not null || AllShares.Any());
+        bool mayErase = isOn ? await RenewAsync(cancellationToken) : choice == false;
         if (mayErase)
             await Task.WhenAll(_holders.Select(holder => holder.EraseAllButAsync(_current?.Id))).WaitAsync(cancellationToken);
 
         string? failure = DescribeFailure(isOn);
         return !isOn && failure is null ? StepResult.Finished : StepResult.FailedIf(failure);
+    }
+
+    /// <summary>Remembers that the option was turned off. A disk that was away then would otherwise turn it on again.</summary>
+    private bool? RecallChoice()
+    {
+        string note = Path.Combine(options.DataFolder!, "no-keys-on-disks");
+        bool wasOff = File.Exists(note);
+        if (options.KeysOnDisks == true && wasOff)
+            File.Delete(note);
+        if (options.KeysOnDisks == false && !wasOff)
+            DurableFile.Create(note, []);
+        return options.KeysOnDisks ?? (wasOff ? false : null);
     }
 
     private ShareHolder CreateHolder(RecoveryDisk disk) => new(disk, _network, limits, options.Hardware.HangTimeout, clock.Underlying);

@@ -25,11 +25,13 @@ public sealed class DiskRestoreTests : IAsyncDisposable
         (await _site.RunAsync("restore", "--from-disks")).WasRefused("A server is running");
         _site.Hardware.HangWrites(static _ => true);
         await _site.Users.PutBothSizesAsync("uncopied");
+        (await _site.RunAsync("backup", _site.Archive)).Succeeded();
         await _site.CrashAsync();
         (await _site.RunAsync("restore", "--from-disks")).WasRefused("With --replace");
         (await _site.RunAsync("restore", "--from-disks", "--replace")).WasRefused("has transactions that the copies lack");
 
         _site.LoseDataFolder();
+        (await _site.RunAsync("restore", _site.Archive, "--from-disks")).WasRefused("The backup is newer than the copies");
         _site.Disks.ForEach(static disk => RecoverySite.Damage(disk, "*.journal"));
         (await _site.RunAsync("restore", "--from-disks")).WasRefused("Every recovery copy on these disks is damaged");
         _site.Disks.RemoveRange(1, 3);
@@ -57,6 +59,33 @@ public sealed class DiskRestoreTests : IAsyncDisposable
         Assert.Contains($"The last change in {RecoverySite.FolderOn(_site.Disks[3]).Copy} is from", run.Error, StringComparison.Ordinal);
         await _site.Gateway.WaitForAsync("the disk is missed", status => status.Disk(_site.Disks[2].Folder).State == DiskBody.Missing);
         await _site.Services.WaitForCopiesAsync(3);
+    }
+
+    [Fact]
+    public async Task A_disk_that_is_left_out_is_named_and_its_node_heals_onto_the_others()
+    {
+        await _site.FoundAsync();
+        await _site.StopAsync();
+        _site.LoseDataFolder();
+        _site.Disks.RemoveAt(0);
+
+        Assert.Contains("disk-1 was at", (await _site.RecoverAsync()).Error, StringComparison.Ordinal);
+        await _site.Gateway.WaitForAsync("the node has healed", static status => status.IsSettled() && !status.Has("disk_missing"));
+    }
+
+    [Fact]
+    public async Task A_server_that_has_lost_only_its_names_advises_the_restore_that_loses_none()
+    {
+        await _site.FoundAsync();
+        await _site.Services.WaitForCopiesAsync(4);
+        await _site.CrashAsync();
+        Directory.Delete(Path.Combine(_site.Data, "s3"), recursive: true);
+        await _site.RestartAsync();
+        await _site.Gateway.WaitForAsync("the loss is noticed", static status => status.Has("s3_database_outdated"));
+        Assert.Contains("restore --from-disks --replace", await _site.Gateway.GetTextAsync("/health"), StringComparison.Ordinal);
+        await _site.StopAsync();
+
+        await _site.RecoverAsync("--replace");
     }
 
     [Fact]

@@ -93,10 +93,28 @@ public sealed class KeysOnDisksTests : IAsyncDisposable
         await _site.StopAsync();
 
         _site.KeysOnDisks = false;
+        _site.Disks[0].Unplug();
         await _site.RecoverAsync("--only", "keys");
+        await _site.StopAsync();
+        _site.Disks[0].PlugIn();
+        _site.KeysOnDisks = null;
+        await _site.RestartAsync();
 
         await Until(
             "the shares are erased", () => _site.Disks.All(static disk => Directory.GetFiles(RecoverySite.FolderOn(disk).Keys) is []));
+    }
+
+    [Fact]
+    public async Task A_damaged_key_file_does_not_replace_the_good_one()
+    {
+        await _site.FoundAsync();
+        await WaitForSharesAsync(4);
+        await File.WriteAllTextAsync(Path.Combine(KeysFolder, "buckets.key"), "damaged");
+        await WaitForSharesAsync(4);
+        await _site.StopAsync();
+        _site.LoseDataFolder();
+
+        Assert.Contains("buckets.key.replaced_", (await _site.RecoverAsync()).Error, StringComparison.Ordinal);
     }
 
     [Fact]
