@@ -8,7 +8,6 @@ using Walrus.Hosting.Recovery.Copies;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Journals;
 using Walrus.S3.Catalog;
-using Walrus.S3.Recovery;
 using Walrus.Storage;
 using Walrus.Storage.Journals;
 

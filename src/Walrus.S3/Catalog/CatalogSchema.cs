@@ -85,6 +85,8 @@ internal static class CatalogSchema
             db.Execute("SET LOCAL walrus.knows_settings = 'on'");
     }
 
+    public static Task<long> ReadLoadStampAsync(this SqlSession db, ISqlEngine engine) => db.NumberAsync($"SELECT {engine.LoadStamp}");
+
     public static Task<long> ReadVersionAsync(this SqlSession db) => db.NumberAsync("SELECT max(version) FROM migration");
 
     /// <summary>

@@ -11,7 +11,6 @@ using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
-using Walrus.S3.Recovery;
 using Walrus.Storage.Spooling;
 
 namespace Walrus.S3.Maintenance;

@@ -99,9 +99,7 @@ internal sealed partial class NameRecovery(
             throw S3Exception.ServiceUnavailable("The names were restored in another way meanwhile.");
         await SnapshotFormat.LoadAsync(db, rows, count => Progress = $"{count} rows loaded");
         db.LastId += SkippedIds;
-        SnapshotState.RecordRestored(db);
-        db.Execute("UPDATE state SET last_id = $1", db.LastId);
-        SnapshotState.RecordKnownIds(db);
+        RecoveredNames.RecordLoaded(db);
     }
 
     [LoggerMessage(1, LogLevel.Warning, "S3's database is already in use, so the names from the disks were moved to {File}.")]

@@ -51,7 +51,7 @@ internal sealed class NameSteps(
         db.AllowLongStatements();
         long lastSnapshot = Math.Max(newest, state.Number);
         // A failover may have replaced a remote database.
-        Numbering numbering = new(state.Head, await db.NumberAsync($"SELECT {engine.LoadStamp}"), engine.IsRemote ? catalog.Failures : 0);
+        Numbering numbering = new(state.Head, await db.ReadLoadStampAsync(engine), engine.IsRemote ? catalog.Failures : 0);
         if (numbering != _numbering)
             await StartLogAsync(db, folder, state.Head, lastSnapshot, cancellationToken);
         else if (state.LastChange != _lastChange)

@@ -15,6 +15,7 @@ public sealed class S3LayerTests
         ["Content"] = ["Model", "Catalog"],
         ["Maintenance"] = ["Model", "Catalog", "Content"],
         ["Notifications"] = ["Model", "Access", "Catalog", "Maintenance"],
+        ["Recovery"] = ["Model", "Catalog", "Maintenance"],
         ["Protocol"] = ["Model", "Access", "Catalog", "Content", "Maintenance", "Notifications"],
     };
 

@@ -1,9 +1,8 @@
 using Walrus.Core.Files;
-using Walrus.S3.Catalog;
 
-namespace Walrus.S3.Recovery;
+namespace Walrus.S3.Catalog;
 
-/// <summary>The file in which a restore leaves a <see cref="NameLog"/> for the next start. It is empty if no disk had a log.</summary>
+/// <summary>The file in which a restore leaves a log of names for the next start. It is empty if no disk had a log.</summary>
 /// <param name="folder">S3's folder.</param>
 internal sealed class RecoveredNames(string folder)
 {
@@ -16,6 +15,14 @@ internal sealed class RecoveredNames(string folder)
     public string FileName { get; } = Path.Combine(folder, "recovered-names");
 
     public bool Exists => File.Exists(FileName);
+
+    /// <summary>Records that the loaded rows supersede every snapshot on the network.</summary>
+    public static void RecordLoaded(SqlSession db)
+    {
+        SnapshotState.RecordRestored(db);
+        db.Execute("UPDATE state SET last_id = $1", db.LastId);
+        SnapshotState.RecordKnownIds(db);
+    }
 
     /// <summary>Whether the names must be loaded before this catalog is used. They never replace a catalog that has been used.</summary>
     public bool AreDueFor(SnapshotState state) => state is { Number: 0, IsRestored: false, HasChanges: false } && Exists;

@@ -1,7 +1,7 @@
 using System.Threading.RateLimiting;
 using Walrus.Http;
 
-namespace Walrus.S3.Recovery;
+namespace Walrus.S3.Catalog;
 
 /// <summary>
 /// Keeps a step from starting between the recording of a snapshot and the deletion of its changes. SQLite numbers the changes from 1 again
