@@ -315,7 +315,7 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         _takeover.Remember();
         _takeover.RememberNames();
         if (Options.DataFolder is not null)
-            await state.DropOtherEventsAsync(Options.DataFolder, store, cancellationToken);
+            Keep(await state.SetOtherEventsAsideAsync(Options.DataFolder, Aside, store, cancellationToken));
         Keep(await store.BeginRestoreAsync(hasLedger ? Aside : null, cancellationToken));
 
         await using ILedgerJournal journal = store.OpenJournal();

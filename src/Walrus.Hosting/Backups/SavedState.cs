@@ -1,4 +1,5 @@
 using Walrus.Core.Bcs;
+using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Process;
@@ -33,14 +34,19 @@ internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IRe
     private SnapshotHeader? Header => Frames is null ? null : BcsFormat.FromBytes<SnapshotHeader>(Frames.First().Span);
 
     /// <summary>
-    /// Deletes the event log unless the journal that is being replaced leads to the snapshot. A start keeps the events before its snapshot,
-    /// so they must belong to the same history.
+    /// Moves the event log aside unless the journal that is being replaced leads to the snapshot. A start keeps the events before its
+    /// snapshot, so they must belong to the same history. Returns the log's new folder, or null.
     /// </summary>
-    public async Task DropOtherEventsAsync(string data, LedgerStore replaced, CancellationToken cancellationToken)
+    public async Task<string?> SetOtherEventsAsideAsync(string data, string suffix, LedgerStore old, CancellationToken cancellationToken)
     {
-        string events = Path.Combine(data, "ledger", "events");
-        if (Directory.Exists(events) && Header is { } header && !await LeadsToAsync(replaced, header, cancellationToken))
-            Array.ForEach(Directory.GetFiles(events), File.Delete);
+        string events = Path.Combine(data, "ledger", "events"), aside = Path.Combine(events, suffix);
+        if (!Directory.Exists(events) || Header is not { } header || await LeadsToAsync(old, header, cancellationToken))
+            return null;
+        DurableFile.CreateFolder(aside);
+        foreach (string file in Directory.GetFiles(events))
+            PortableFile.Move(file, Path.Combine(aside, Path.GetFileName(file)));
+        DurableFile.SyncFolder(events);
+        return aside;
     }
 
     /// <summary>Writes the state into a data folder, after the journal has been restored.</summary>
