@@ -68,13 +68,19 @@ internal static class DeletableBlobs
         db.Execute($"UPDATE blob SET state = {Deleting} WHERE id {db.InList}", blobs);
 
     /// <summary>Corrects the rows of blobs that are still needed. They are renewed, and checked again after another grace period.</summary>
-    public static void KeepNeeded(this SqlSession db, long[] blobs) => db.Execute(
-        $"""
-        UPDATE blob SET state = {Kept}, released = 0, touched = $2, size = CASE WHEN size = 0 THEN 1 ELSE size END,
-            live = (SELECT coalesce(sum(e.length), 0) FROM extent e WHERE e.blob IS NOT NULL AND e.blob = blob.id)
-        WHERE id {db.InList}
-        """,
-        blobs, db.Now);
+    public static void KeepNeeded(this SqlSession db, long[] blobs)
+    {
+        db.Execute(
+            $"""
+            UPDATE blob SET state = {Kept}, released = 0, touched = $2, size = CASE WHEN size = 0 THEN 1 ELSE size END,
+                live = (SELECT coalesce(sum(e.length), 0) FROM extent e WHERE e.blob IS NOT NULL AND e.blob = blob.id)
+            WHERE id {db.InList}
+            """,
+            blobs, db.Now);
+
+        // Snapshots skip rows without a bucket. Otherwise each later check would cause a snapshot.
+        db.Execute($"UPDATE blob SET bucket = {BlobTable.NoBucket} WHERE id {db.InList} AND live = 0", blobs);
+    }
 
     /// <summary>
     /// Finds unreferenced blobs that the last snapshot does not need. A blob that is still in the change table may be live in that

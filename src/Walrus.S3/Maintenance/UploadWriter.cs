@@ -34,8 +34,8 @@ internal sealed class UploadWriter(
         {
             TimeSpan left = Patience - clock.Underlying.GetElapsedTime(started);
             Task<bool> step = reclaim();
-            if (left > TimeSpan.Zero)
-                await ((Task)step.WaitAsync(left, clock.Underlying)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Task waiting = step.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, clock.Underlying, CancellationToken.None);
+            await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return step.IsCompleted
                 ? await step
                 : throw S3Exception.SlowDown("The network is full, and the space of deleted objects is still being freed.");

@@ -16,8 +16,13 @@ public sealed class BlobDeleterTests(Networks networks)
 
         // After the ledger is restored, the row of a version that was locked later names an object that the ledger lacks.
         await ChangeRowsAsync(bucket, "UPDATE blob SET object_id = blob_id, locked_epoch = 10 WHERE bucket <> 0");
-        await bucket.WaitAsync(minutes: 80);
+        await bucket.WaitAsync(minutes: 10);
+        await ChangeRowsAsync(bucket, "UPDATE blob SET bucket = (SELECT id FROM bucket) WHERE size = 0");
+        await bucket.WaitAsync(minutes: 60);
+        DateTimeOffset? saved = (await bucket.GetStatusAsync()).LastSnapshot;
+        await bucket.WaitAsync(minutes: 45);
 
+        Assert.Equal(saved, (await bucket.GetStatusAsync()).LastSnapshot);
         await bucket.AssertSizesAsync("full", 100_000);
         await bucket.DeleteAsync("100000");
         await bucket.WaitAsync(minutes: 50);
