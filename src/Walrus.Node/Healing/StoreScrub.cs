@@ -14,6 +14,7 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
     private volatile bool _isRequested;
     private volatile string? _error;
     private long _knownDamage;
+    private int _knownErrors;
     private long _failedAt;
     private long _savedAt;
 
@@ -28,8 +29,12 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
 
     private bool IsScheduled => pause != Timeout.InfiniteTimeSpan;
 
-    // If a read has found damage, there is probably more, so a pass is due.
-    private bool IsDue => IsScheduled && (HasRested || store.GetStatistics().DamagedRecords > _knownDamage);
+    private bool IsDue => IsScheduled && (HasRested || HasNewDamage);
+
+    // If a read has found damage, there is probably more.
+    private bool HasNewDamage => store.GetStatistics().DamagedRecords > _knownDamage || SegmentsWithErrors > _knownErrors;
+
+    private int SegmentsWithErrors => (store as ILocalStore)?.SegmentsWithErrors ?? 0;
 
     // An end date far in the future comes from an incorrect clock.
     private bool HasRested => _cursor is not { Ended: { } ended } last
@@ -75,8 +80,9 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
 
     private async Task<ScrubReport?> AdvanceAsync(ScrubCallbacks callbacks, CancellationToken cancellationToken)
     {
+        // An error during a pass may be in a segment that the pass has left behind, so it stays new.
         if (Cursor.Pass is null)
-            (_cursor, _isRequested) = (Cursor with { Pass = new ScrubPass() }, false);
+            (_cursor, _isRequested, _knownErrors) = (Cursor with { Pass = new ScrubPass() }, false, SegmentsWithErrors);
         ScrubPass pass = await _walk.StepAsync(Cursor.Pass!, callbacks, cancellationToken);
         _knownDamage = store.GetStatistics().DamagedRecords;
         ScrubCursor next = pass.IsComplete

@@ -321,6 +321,8 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
         return hasDropped || index != earlier.Index ? StoreContinuity.Doubtful : StoreContinuity.Unbroken;
     }
 
+    int ILocalStore.SegmentsWithErrors => _failures.SegmentsWithErrors;
+
     BlobId[] ILocalStore.TakeDamagedBlobs() => _failures.TakeDamagedBlobs();
 
     IEnumerable<EntryKey> ILocalStore.ListUnreadable(BlobId blob) => _writer.Hidden.Of(blob);

@@ -17,12 +17,19 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
     private const long WidespreadBytes = 64 << 20;
 
     private readonly ConcurrentDictionary<BlobId, bool> _damagedBlobs = new();
+    private readonly ConcurrentDictionary<uint, bool> _segmentsWithErrors = new();
     private long _unreadableBytes;
     private int _retries;
     private volatile string? _problem;
 
     /// <inheritdoc cref="ILocalStore.ReadProblem"/>
     public string? Problem => _problem;
+
+    /// <inheritdoc cref="ILocalStore.SegmentsWithErrors"/>
+    public int SegmentsWithErrors => _segmentsWithErrors.Count;
+
+    /// <summary>Records an I/O error in a read of several entries. The bad sector may belong to an entry between them.</summary>
+    public void RecordError(uint segment) => _segmentsWithErrors[segment] = true;
 
     /// <inheritdoc cref="ILocalStore.TakeDamagedBlobs"/>
     public BlobId[] TakeDamagedBlobs() => [.. _damagedBlobs.Keys.Where(blob => _damagedBlobs.TryRemove(blob, out _))];

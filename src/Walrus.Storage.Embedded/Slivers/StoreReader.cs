@@ -236,6 +236,9 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
         {
+            if (error is IOException)
+                failures.RecordError(segment);
+
             // The caller then reads each sliver individually, which distinguishes damage from a removed segment.
             return default;
         }

@@ -17,6 +17,9 @@ internal interface ILocalStore
     /// <summary>A description of widespread read errors, or null. The store keeps serving the entries that it can read.</summary>
     string? ReadProblem { get; }
 
+    /// <summary>The number of segments that have given an I/O error, even if the read got its slivers in another way.</summary>
+    int SegmentsWithErrors { get; }
+
     /// <summary>Returns the blobs that have lost an entry since the last call, whichever read found the damage.</summary>
     BlobId[] TakeDamagedBlobs();
 

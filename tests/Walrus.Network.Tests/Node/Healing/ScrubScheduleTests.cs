@@ -67,6 +67,33 @@ public sealed class ScrubScheduleTests
     }
 
     [Fact]
+    public async Task A_read_error_starts_one_scrub_pass_although_the_read_got_its_slivers()
+    {
+        int errors = 0;
+        FaultyDevice disk = new(new MemoryDevice(), operation =>
+            operation.Kind == DeviceOperationKind.Read && errors-- > 0 ? new DeviceFault(DeviceFaultKind.Error) : default);
+        await using EmbeddedSliverStore store = await OpenAsync(disk);
+        await store.PutSliverAsync(default, new byte[10], Test);
+        StoreScrub scrub = new(store, ScrubPlan.Default.Pause, _time);
+        await FinishPassAsync();
+
+        errors = 1;
+        using StoredSlivers slivers = await store.ReadSliversAsync([default], Test);
+
+        Assert.True(slivers.TryGet(0, out ReadOnlyMemory<byte> _));
+        Assert.True(scrub.HasWork);
+        await FinishPassAsync();
+        Assert.False(scrub.HasWork);
+
+        async Task FinishPassAsync()
+        {
+            do
+                await scrub.StepAsync(new((_, _) => ValueTask.CompletedTask, (damage, _) => throw damage), Test);
+            while (scrub.IsRunning);
+        }
+    }
+
+    [Fact]
     public async Task The_scrub_pauses_during_a_challenge_and_does_not_burst_afterwards()
     {
         bool isChallenged = true;
@@ -96,6 +123,6 @@ public sealed class ScrubScheduleTests
             .SelectMany(node => new NodeScrub(node, plan, _time).Parts).DistinctBy(static part => part.Budget).Count();
     }
 
-    private static ValueTask<EmbeddedSliverStore> OpenAsync(MemoryDevice disk) =>
+    private static ValueTask<EmbeddedSliverStore> OpenAsync(IStorageDevice disk) =>
         EmbeddedSliverStore.OpenAsync(disk, null, new() { SegmentBytes = 1000 }, Test);
 }

@@ -144,7 +144,11 @@ internal sealed class DiskSimulation : IAsyncDisposable
         {
             int size = (int)new FileInfo(segment).Length;
             for (int stretches = _story.Pick(1, 1, 3); stretches > 0; stretches--)
-                disk.Sectors.Spoil(segment, _story.PickBetween(0, size), length: _story.Pick(4096, size / 20, size / 4));
+            {
+                // A real disk remaps a bad sector when it is written, so the bytes that are appended later must be readable.
+                int start = _story.PickBetween(0, size);
+                disk.Sectors.Spoil(segment, start, length: Math.Min(_story.Pick(4096, size / 20, size / 4), size - start));
+            }
         }
 
         await _users.ReadInRangesAsync();
