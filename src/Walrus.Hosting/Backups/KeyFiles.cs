@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Walrus.Core.Bcs;
 using Walrus.Core.Signatures;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Founding;
@@ -37,31 +38,58 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
             byte[] other = content;
             if (!IsWellFormed(name, this[name]))
                 (this[name], other) = (content, this[name]);
-            TryAdd($"{name}{ReplacedSuffix}{Fingerprint(other)}", other);
+            TryAdd(AsideName(name, other), other);
         }
     }
 
     public bool HasSameFiles(KeyFiles other) =>
         Count == other.Count && this.All(file => other.TryGetValue(file.Key, out byte[]? content) && content.SequenceEqual(file.Value));
 
-    private static bool IsWellFormed(string name, byte[] content)
+    /// <summary>Lists the contents that a file has had, starting with the one that has its name.</summary>
+    public byte[][] ListContents(string name) =>
+        [.. this.Where(file => file.Key == name || file.Key.StartsWith(name + ReplacedSuffix, StringComparison.Ordinal))
+            .Select(static file => file.Value)];
+
+    /// <summary>Gives the name to one of the file's other contents.</summary>
+    public void Prefer(string name, byte[] content)
+    {
+        TryAdd(AsideName(name, this[name]), this[name]);
+        Remove(AsideName(name, content));
+        this[name] = content;
+    }
+
+    /// <summary>Returns the values by which a ledger names a key. The result is empty for a damaged key, and for any other file.</summary>
+    public static ReadOnlyMemory<byte>[] ListPublicForms(string name, byte[] content)
     {
         string text = Encoding.UTF8.GetString(content).Trim();
         try
         {
             return name.Split('.') switch
             {
-                [.., "protocol", "key"] => BlsSecretKey.FromKeyText(text) is not null,
-                [.., "network", "key"] => NetworkKey.FromPem(text) is not null,
-                [.., "account" or "buckets", "key"] => AccountKeyFile.Parse(text) is not null,
-                _ => text.Length > 0,
+                [.., "protocol", "key"] => [BlsSecretKey.FromKeyText(text).PublicKey.Bytes],
+                [.., "network", "key"] => [NetworkKey.FromPem(text).PublicKey],
+                [.., "account" or "buckets", "key"] when AccountKeyFile.Parse(text) is { } seed => OfAccount(seed),
+                _ => [],
             };
         }
         catch (InvalidKeyException)
         {
-            return false;
+            return [];
+        }
+
+        static ReadOnlyMemory<byte>[] OfAccount(byte[] seed)
+        {
+            using var account = Ed25519Account.FromSeed(seed);
+            return [account.PublicKey, BcsFormat.ToBytes(account.Address)];
         }
     }
+
+    private static string AsideName(string name, byte[] content) => $"{name}{ReplacedSuffix}{Fingerprint(content)}";
+
+    private static bool IsWellFormed(string name, byte[] content) =>
+        name.Split('.') is [.., "protocol" or "network" or "account" or "buckets", "key"]
+            ? ListPublicForms(name, content) is not []
+            : !string.IsNullOrWhiteSpace(Encoding.UTF8.GetString(content));
 
     /// <summary>Returns false if the name is taken by other content.</summary>
     private bool TryAdd(string name, byte[] content)

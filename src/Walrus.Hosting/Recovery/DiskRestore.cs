@@ -30,6 +30,7 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         string network = found[0].Mark.Head.Network.ToString();
         KeyFiles keys = await RecoveredKeys.FindAsync(options, network, archive, request.Progress);
         SelectedCopies copies = await new CopySelection(found, request.Progress, cancellationToken).RunAsync();
+        await RecoveredKeys.ChooseAsync(keys, copies.Ledger, request.Progress, cancellationToken);
 
         CopyMark mark = copies.Ledger.Mark;
         ReadOnlyMemory<byte> first = await copies.Ledger.ReadJournalAsync().FirstAsync(cancellationToken);

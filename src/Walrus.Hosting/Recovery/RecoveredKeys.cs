@@ -1,6 +1,7 @@
 using Walrus.Client.Text;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Recovery.Keys;
 using Walrus.Storage.Devices;
 
@@ -19,8 +20,6 @@ internal static class RecoveredKeys
         List<KeyShare>[] disks = await Task.WhenAll(RecoveryFolder.List(options).Select(folder => ReadAsync(folder, network, progress)));
         KeyFiles keys = KeyShare.Combine(disks.SelectMany(static shares => shares));
         keys.AddOlder(archive?.ReadKeys() ?? []);
-        foreach (string other in keys.Keys.Where(static name => name.Contains(KeyFiles.ReplacedSuffix, StringComparison.Ordinal)))
-            progress.Warn($"A key file has had two contents. If the server rejects that key, use {other} instead.");
         if (keys.Count > 0 || options is not { ClusterSecret: null, Seed: null } || KeyFiles.Read(options.KeysFolder).Count > 0)
             return keys;
 
@@ -29,6 +28,41 @@ internal static class RecoveredKeys
             ? "The disks do not have the keys, because the server ran without --keys-on-disks true."
             : $"{HumanText.Count(holders, "disk has", "disks have")} a share of the keys, but no two shares fit together. Add more disks.";
         throw Restore.Refuse($"{cause} A backup of any age has the keys: walrus restore FILE --from-disks.");
+    }
+
+    /// <summary>
+    /// Chooses among the contents of each file that has changed. A key with a flipped bit is still a valid key, so only the ledger can tell
+    /// damage from a new key. The content that the ledger has used last gets the name.
+    /// </summary>
+    public static async Task ChooseAsync(KeyFiles keys, StoredCopy ledger, ProgressLog progress, CancellationToken cancellationToken)
+    {
+        Candidate[] candidates =
+        [
+            .. from name in keys.Keys
+               let contents = keys.ListContents(name)
+               where contents.Length > 1
+               from content in contents
+               select new Candidate(name, content),
+        ];
+        if (candidates is [])
+            return;
+
+        long position = 0;
+        await foreach (ReadOnlyMemory<byte> record in ledger.ReadJournalAsync())
+        {
+            position++;
+            progress.Report($"Compared the keys with {position:N0} of {ledger.Mark.Position:N0} records", cancellationToken);
+            foreach (Candidate candidate in candidates.Where(candidate => candidate.IsIn(record)))
+                candidate.LastUse = position;
+        }
+
+        foreach (IGrouping<string, Candidate> file in candidates.GroupBy(static candidate => candidate.Name))
+        {
+            Candidate chosen = file.MaxBy(static candidate => candidate.LastUse)!;
+            keys.Prefer(file.Key, chosen.Content);
+            string choice = chosen.LastUse > 0 ? "the one that the ledger has used last" : "the newest one";
+            progress.Warn($"{file.Key} has had several contents. It gets {choice}, and {file.Key}{KeyFiles.ReplacedSuffix}… has the rest.");
+        }
     }
 
     private static async Task<List<KeyShare>> ReadAsync(RecoveryFolder folder, string network, ProgressLog progress)
@@ -45,5 +79,19 @@ internal static class RecoveredKeys
             progress.Warn($"The share of the keys in {folder.Keys} cannot be read. {unreadable.Message}");
             return [];
         }
+    }
+
+    private sealed class Candidate(string name, byte[] content)
+    {
+        private readonly ReadOnlyMemory<byte>[] _forms = KeyFiles.ListPublicForms(name, content);
+
+        public string Name => name;
+
+        public byte[] Content => content;
+
+        /// <summary>The number of the last record that names this key, or 0 if none does.</summary>
+        public long LastUse { get; set; }
+
+        public bool IsIn(ReadOnlyMemory<byte> record) => Array.Exists(_forms, form => record.Span.IndexOf(form.Span) >= 0);
     }
 }

@@ -105,9 +105,18 @@ public sealed class KeysOnDisksTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_damaged_key_file_does_not_replace_the_good_one()
+    public async Task Damaged_key_files_do_not_replace_the_good_ones_even_if_they_are_valid_keys()
     {
         await _site.FoundAsync();
+        await WaitForSharesAsync(4);
+        KeyFiles good = KeyFiles.Read(KeysFolder);
+        foreach ((string name, byte[] content) in good.Where(static file => file.Value[0] != '-'))
+        {
+            byte[] key = Convert.FromBase64String(Encoding.UTF8.GetString(content));
+            key[^1] ^= 1;
+            await File.WriteAllTextAsync(Path.Combine(KeysFolder, name), Convert.ToBase64String(key));
+        }
+
         await WaitForSharesAsync(4);
         await File.WriteAllTextAsync(Path.Combine(KeysFolder, "buckets.key"), "damaged");
         await WaitForSharesAsync(4);
@@ -115,6 +124,7 @@ public sealed class KeysOnDisksTests : IAsyncDisposable
         _site.LoseDataFolder();
 
         Assert.Contains("buckets.key.replaced_", (await _site.RecoverAsync()).Error, StringComparison.Ordinal);
+        Assert.True(good.HasSameFiles(KeyFiles.Read(KeysFolder)));
     }
 
     [Fact]
