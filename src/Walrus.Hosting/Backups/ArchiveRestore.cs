@@ -1,6 +1,8 @@
 using Walrus.Client.Buffers;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.S3.Catalog;
+using Walrus.Storage;
+using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Backups;
 
@@ -17,7 +19,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         bool withLedger = parts.HasFlag(BackupParts.Ledger);
         List<StoredCopy> copies = withLedger ? await StoredCopy.FindAllAsync(Options, Progress.Warn, cancellationToken) : [];
         List<StoredCopy> newer = copies is [] ? [] : await StoredCopy.ListOutsideAsync(ReadRecords(), copies);
-        if (newer is [var longest, ..] && !Request.DiscardsNewer)
+
+        if (newer is [var longest, ..] && !Request.DiscardsNewer && !await IsGivenUpAsync(longest, cancellationToken))
         {
             throw Refuse(
                 $"The backup lacks blocks of {longest.Describe()}. To restore that copy instead, add --from-disks. To go back to the "
@@ -71,6 +74,28 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         parts |= manifest.Names is null ? 0 : BackupParts.Names;
         byte[]? founding = manifest.NeedsClusterSecret ? archive.Read(BackupArchive.Cluster) : null;
         return new RestoreContents(manifest, parts, archive.ReadKeys(), archive.Read(BackupArchive.Genesis), founding);
+    }
+
+    /// <summary>An operator who replaces a ledger also gives up its copies. The copies of a lost ledger need a decision.</summary>
+    private async Task<bool> IsGivenUpAsync(StoredCopy copy, CancellationToken cancellationToken)
+    {
+        if (!Request.Replaces || LedgerStore.Of(Options) is not { } store)
+            return false;
+        bool wasDiscarded = Options.DataFolder is { } data && new DiscardedCopies(data).Contains(DiscardedCopies.EntryFor(copy.Mark));
+        if (wasDiscarded || await store.IsRestoreUnfinishedAsync(cancellationToken))
+            return true;
+        if (!await store.HasJournalAsync(cancellationToken))
+            return false;
+
+        await using ILedgerJournal journal = store.OpenJournal();
+        try
+        {
+            return await copy.Mark.IsPartOfAsync(journal, cancellationToken);
+        }
+        catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
+        {
+            return false;
+        }
     }
 
     private void WarnOfHolds(bool withLedger)

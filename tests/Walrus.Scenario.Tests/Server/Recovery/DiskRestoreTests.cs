@@ -106,18 +106,38 @@ public sealed class DiskRestoreTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Replacing_a_ledger_also_sets_its_copies_aside()
+    {
+        await _site.FoundAsync();
+        (await _site.RunAsync("backup", _site.Archive)).Succeeded();
+        await _site.Users.PutAsync("later", S3Users.Large);
+        await _site.StopAsync();
+
+        // The second restore finds the ledger of the first, which lacks the copies' blocks.
+        (await _site.RunAsync("restore", _site.Archive, "--replace")).Succeeded();
+        (await _site.RunAsync("restore", _site.Archive, "--replace")).Succeeded();
+        await _site.RestartAsync();
+
+        Assert.Equal(HttpStatusCode.NotFound, await _site.Users.FindAsync("later"));
+        await _site.Services.WaitForCopiesAsync(4);
+        Assert.All(_site.Disks, static disk => Assert.Single(Directory.GetDirectories(RecoverySite.FolderOn(disk).Root, "replaced_*")));
+    }
+
+    [Fact]
     public async Task Going_back_to_a_backup_must_be_deliberate_and_never_overwrites_a_newer_copy()
     {
         await _site.FoundAsync();
         (await _site.RunAsync("backup", _site.Archive)).Succeeded();
         await _site.Users.PutAsync("later", S3Users.Large);
         await _site.StopAsync();
+        Directory.Delete(Path.Combine(_site.Data, "ledger"), recursive: true);
         (await _site.RunAsync("restore", _site.Archive, "--replace")).WasRefused("add --discard-newer");
 
         // A restore that is not told about the disks cannot give up their copies.
         (await RecoveryChecks.RunAsync(["restore", _site.Archive, "--replace", "--data", _site.Data])).Succeeded();
         Assert.Contains("The ledger lacks blocks of the recovery copy", await _site.RefusalAsync(), StringComparison.Ordinal);
 
+        (await _site.RunAsync("restore", _site.Archive, "--replace")).WasRefused("add --discard-newer");
         (await _site.RunAsync("restore", _site.Archive, "--replace", "--discard-newer")).Succeeded();
         _site.Disks[0].Unplug();
         await _site.RestartAsync();
