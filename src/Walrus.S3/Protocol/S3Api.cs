@@ -43,6 +43,8 @@ internal sealed partial class S3Api(
             request = new S3Request(http, setup, clock.Underlying.GetUtcNow());
             if (!HttpMethods.IsOptions(http.Request.Method))
                 http.Response.OnStarting(static state => CrossOrigin.AllowAsync((S3Request)state), request);
+            if (MinioAdministration.IsCalledBy(request))
+                throw MinioAdministration.Refuse(request);
             S3Operation operation = await probes.FindAsync(request) ?? routes.Find(request);
             name = operation.Name;
             await RunAsync(request, operation);

@@ -295,6 +295,12 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         XElement xml = Parse(request.Document, "VersioningConfiguration");
         if (xml.Text("MfaDelete") == "Enabled")
             throw S3Exception.NotImplemented("MFA delete; use an object lock");
+        if (xml.Text("ExcludeFolders") == "true" || xml.Elements().Any(static element => element.Name.LocalName == "ExcludedPrefixes"))
+        {
+            throw S3Exception.NotImplemented(
+                "exclusions from versioning. Use 'walrus s3 bucket set NAME --versioning on', and a lifecycle rule for old versions");
+        }
+
         Versioning state = xml.Text("Status") switch
         {
             "Enabled" => Versioning.Enabled,

@@ -1,0 +1,32 @@
+using Walrus.S3.Protocol.Requests;
+
+namespace Walrus.S3.Protocol.Endpoints;
+
+/// <summary>
+/// Refuses the calls of MinIO's admin API, and names the command that replaces each one. Their paths look like objects in a bucket named
+/// <c>minio</c>, so <c>mc admin</c> would otherwise store objects there and report success.
+/// </summary>
+internal static class MinioAdministration
+{
+    /// <summary>Tells a call by its client too, so that S3 clients can still use these keys.</summary>
+    public static bool IsCalledBy(S3Request request) => request.BucketName == "minio"
+        && request.Key.Split('/') is ["admin" or "kms", ['v', >= '0' and <= '9'], _, ..]
+        && request.Header("User-Agent") is { } client
+        && (client.Contains("madmin-go", StringComparison.Ordinal) || client.Contains("minio-py", StringComparison.Ordinal));
+
+    public static S3Exception Refuse(S3Request request) =>
+        S3Exception.InvalidRequest($"This server does not have MinIO's admin API. {Advise(request.Key.Split('/')[2])}");
+
+    private static string Advise(string call)
+    {
+        if (Mentions("quota"))
+            return "Use 'walrus s3 bucket set NAME --quota SIZE'.";
+        if (Mentions("user", "group", "polic", "service-account", "access-key", "idp"))
+            return "Give each application a key with 'walrus s3 key create --name NAME --policy FILE'.";
+        return Mentions("config")
+            ? "The server takes its settings as options, such as --s3-webhooks. 'walrus serve --help' lists them."
+            : "Use 'walrus status' and 'walrus s3 status', or see 'walrus s3 --help'.";
+
+        bool Mentions(params string[] words) => Array.Exists(words, word => call.Contains(word, StringComparison.Ordinal));
+    }
+}
