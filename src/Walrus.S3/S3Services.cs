@@ -41,8 +41,11 @@ internal static class S3Services
         services.AddSingleton<ProgressTable>().AddSingleton<AccountEvents>().AddSingleton<BlobComparison>().AddSingleton<BackupHolds>();
         services.AddSingleton<SnapshotReader>().AddSingleton<BlobDeleter>().AddSingleton<S3Health>();
         services.AddTransient<Verifier>().AddTransient<ContentAudit>().AddTransient<SliverCensus>();
+        services.AddSingleton<BlobReuse>().AddSingleton<Func<SliverCensus>>(static provider => provider.GetRequiredService<SliverCensus>);
         services.AddSingleton<ObjectMaintenance>().AddSingleton<RecordWriter>().AddSingleton<VersionLocker>().AddSingleton<LockedRestore>();
         services.AddSingleton<S3Outlook>().AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<S3Outlook>());
+        services.AddSingleton<BucketMonitor>();
+        services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<BucketMonitor>());
         services.AddSingleton<BlobExpiryOutlook>().AddSingleton<RescueRenewals>().AddSingleton<DiskRelief>().AddSingleton<RestoreCheck>();
         services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<BlobExpiryOutlook>());
         services.AddSingleton<BlobRenewals>().AddJob<RenewalDriver>().AddJob<MaintenanceDriver>();

@@ -7,7 +7,7 @@ namespace Walrus.Client.Json;
 /// <summary>A forecast for one resource that can run out, with the recommended action.</summary>
 internal sealed record OutlookBody(
     [Description("disk, capacity, account, gas, renewals, site, collection, endowment, challenge, repair, handover, webhook, "
-        + "backup, redundancy or process.")]
+        + "backup, quota, redundancy or process.")]
     string Kind,
     string Name,
     string Title,
@@ -60,7 +60,7 @@ internal sealed record OutlookBody(
         null when Kind == Redundancy && Level == Notice => "reduced",
         null when NeedsAction() => "at risk",
         null when Kind is "repair" or "handover" => "under way",
-        null when Kind == "webhook" => "within its limit",
+        null when Kind is "webhook" or "quota" => "within its limit",
         null => Kind is Redundancy or "renewals" or "challenge" ? "good" : "no end in sight",
     };
 

@@ -222,7 +222,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
             ("backup", $"of {backup.Taken.ToString("u", CultureInfo.InvariantCulture)}"),
             .. DescribeKeysAndLedger(options, result),
             ("s3", result.Names is null ? "names unchanged" : $"{Describe(backup.Names!)}, in {result.Names}"),
-            ("unpacked", $"{result.UnpackedFiles:N0} files, which the server will pack again"),
+            ("unpacked", $"{result.UnpackedFiles:N0} files, which the server will pack again unless their blobs still exist"),
             .. result.SetAside.Select(static place => ("moved aside", place)),
         ]);
 

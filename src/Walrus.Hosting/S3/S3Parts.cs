@@ -65,6 +65,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
                 SpoolFolder = spoolFolder,
                 Sponsor = sponsor,
                 SavesAtStop = !isTemporary,
+                BucketMetrics = IPAddress.IsLoopback(options.Bind) ? 100 : 0,
             };
             return (new S3Parts(opened, new IPEndPoint(options.Bind, options.S3Port ?? ServerOptions.DefaultS3Port))
             {

@@ -128,7 +128,7 @@ internal static class BucketTable
         db.Execute("DELETE FROM bucket WHERE id = $1", bucket.Id);
     }
 
-    private static Bucket Read(DbDataReader row) => Reader.Read(row);
+    public static Bucket Read(DbDataReader row) => Reader.Read(row);
 
     private static async Task<bool> HasContentAsync(this SqlSession db, Bucket bucket) => await db.NumberAsync(
         """

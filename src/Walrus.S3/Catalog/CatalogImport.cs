@@ -43,6 +43,7 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
             SnapshotState.RecordRestored(db);
             SnapshotState.RecordKnownIds(db);
             await db.MergeHoldsAsync(otherHolds);
+            await db.RunScriptAsync(UnpackedExtents.Create(engine));
             db.Execute("UPDATE state SET owner = $1", Unfinished + saved.Owner);
         });
 

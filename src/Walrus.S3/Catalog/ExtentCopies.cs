@@ -72,6 +72,7 @@ internal static class ExtentCopies
             DELETE FROM saved WHERE (
                 SELECT 1 FROM extent e JOIN blob l ON l.id = e.blob
                 WHERE e.id = saved.id AND e.created = saved.created AND e.length = length(saved.data) {hasMoved}) IS NULL;
+            {(onlyMoved ? "" : $"{UnpackedExtents.Remember};")}
             UPDATE blob SET live = live - freed.bytes, released = 1
             FROM (SELECT e.blob AS id, sum(e.length) AS bytes FROM saved JOIN extent e ON e.id = saved.id GROUP BY e.blob) freed
             WHERE blob.id = freed.id;

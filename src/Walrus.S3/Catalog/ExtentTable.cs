@@ -21,7 +21,7 @@ internal static class ExtentTable
 
     private const string OtherColumns = "e.id, e.length, e.sealed_key, l.blob_id, l.object_id, e.first_column, e.end_column, l.end_epoch";
 
-    private static readonly ExtentReader Reader = new(new SqlColumns(Columns));
+    public static readonly ExtentReader Reader = new(new SqlColumns(Columns));
 
     /// <summary>Adds the extent references of a new part, and returns its segments.</summary>
     public static async Task<List<Segment>> AddContentAsync(this SqlSession db, long bucket, NewContent content)

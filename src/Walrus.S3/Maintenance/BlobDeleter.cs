@@ -13,7 +13,8 @@ namespace Walrus.S3.Maintenance;
 /// Decides whether a blob may be deleted, and deletes it. A row only proposes its blob, because a restore can leave rows that disagree with
 /// the ledger. The transaction that marks the blob checks what depends on it. Each method returns the number of blobs that it has handled.
 /// </summary>
-internal sealed class BlobDeleter(CatalogDatabase catalog, BlobAccount account, SnapshotIndex snapshots, HoldRecovery holds)
+internal sealed class BlobDeleter(
+    CatalogDatabase catalog, BlobAccount account, SnapshotIndex snapshots, HoldRecovery holds, BlobReuse reuse)
 {
     public const int MaxDeletions = 1000;
 
@@ -52,6 +53,7 @@ internal sealed class BlobDeleter(CatalogDatabase catalog, BlobAccount account, 
         using RateLimitLease turn = await _deleting.AcquireAsync(1, cancellationToken);
         if (await catalog.QueryAsync(find) is [])
             return 0;
+        await reuse.RunAsync(cancellationToken);
         await holds.RecoverAsync(cancellationToken);
         await account.CatchUpAsync(cancellationToken);
         SnapshotLink? newest = await snapshots.FindNewestAsync(cancellationToken);

@@ -32,8 +32,8 @@ internal sealed class CatalogSnapshots(
     // At this number, even large increments are merged into one, because each is a blob that must be paid for.
     private const int MaxIncrements = 96;
 
-    // Versions that were locked after a snapshot can be restored under their old ids, so new rows skip this many ids.
-    private const long IdsSinceSnapshot = 1L << 32;
+    /// <summary>Versions that were locked after a snapshot can be restored under their old ids, so new rows skip this many ids.</summary>
+    public const long IdsSinceSnapshot = 1L << 32;
 
     private const string SnapshotExpired = "The S3 database is empty, and its last snapshot has expired. Put the database or a backup "
         + "back. Otherwise run 'walrus s3 restore --locked' to recover the versions in compliance mode. If there are none, run "

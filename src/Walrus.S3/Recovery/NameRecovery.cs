@@ -15,9 +15,6 @@ internal sealed partial class NameRecovery(
     S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, SnapshotIndex index, SnapshotReader reader, NetworkClock clock,
     ILogger<NameRecovery> logger) : IJob, IHostedLifecycleService
 {
-    // Versions that were locked after the last step can be restored under their old ids, so new rows skip this many ids.
-    private const long SkippedIds = 1L << 32;
-
     private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(20);
 
     private readonly RecoveredNames _names = new(setup.Folder);
@@ -98,7 +95,7 @@ internal sealed partial class NameRecovery(
         if (!_names.AreDueFor(await SnapshotState.ReadAsync(db)))
             throw S3Exception.ServiceUnavailable("The names were restored in another way meanwhile.");
         await SnapshotFormat.LoadAsync(db, rows, count => Progress = $"{count} rows loaded");
-        db.LastId += SkippedIds;
+        db.LastId += CatalogSnapshots.IdsSinceSnapshot;
         RecoveredNames.RecordLoaded(db);
     }
 

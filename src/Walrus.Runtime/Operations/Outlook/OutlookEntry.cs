@@ -27,6 +27,7 @@ internal enum OutlookKind
     Handover,
     Webhook,
     Backup,
+    Quota,
 }
 
 /// <summary>A resource that can run out. The strings are public, so they must not contain paths, bucket names or private URLs.</summary>

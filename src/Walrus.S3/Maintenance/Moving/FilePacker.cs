@@ -5,7 +5,7 @@ using Walrus.S3.Content.Room;
 namespace Walrus.S3.Maintenance.Moving;
 
 /// <summary>Moves small files from the database to the network. Each method packs one bounded batch, and returns its size.</summary>
-internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover)
+internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, BlobReuse reuse)
 {
     private const int QuiltsPerBatch = 10;
 
@@ -14,6 +14,7 @@ internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, Bl
     /// <summary>Packs a bucket's files. A partially filled quilt is stored only if its files have waited too long.</summary>
     public async Task<int> PackAsync(long bucket, CancellationToken cancellationToken)
     {
+        await reuse.RunAsync(cancellationToken);
         (List<ExtentSummary> files, DateTimeOffset now) = await catalog.ReadAsync(
             async db => (await ListAsync(db, bucket, createdBy: db.Now - BlobMaintenance.SettlingTime), db.Now));
         bool isOverdue = files is [var oldest, ..] && now - oldest.Created >= MaxWaitForFullQuilt;
@@ -24,6 +25,7 @@ internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, Bl
     /// <summary>Packs files of any bucket and age if they would make the next snapshot too large.</summary>
     public async Task<int> PackBeforeSnapshotAsync(CancellationToken cancellationToken)
     {
+        await reuse.RunAsync(cancellationToken);
         await budget.MeasureAsync();
         return budget.MustPack ? await PackNowAsync(cancellationToken) : 0;
     }
@@ -31,6 +33,7 @@ internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, Bl
     /// <summary>Packs files of any bucket and age.</summary>
     public async Task<int> PackNowAsync(CancellationToken cancellationToken)
     {
+        await reuse.RunAsync(cancellationToken);
         Dictionary<long, BucketUsage> usage = await catalog.QueryAsync(UsageTable.MeasureUsageAsync);
         foreach (long bucket in usage.Keys.Where(bucket => usage[bucket].PendingFiles > 0))
         {

@@ -1,4 +1,6 @@
+using System.Globalization;
 using Walrus.Client.S3;
+using Walrus.Server.Tests.Watching;
 
 namespace Walrus.Server.Tests.Backups;
 
@@ -72,6 +74,33 @@ public sealed class MovedBlobBackupTests : IAsyncDisposable
         await PutAsync("photos", 1_500_000);
         S3StatusBody status = await _network.Management.GetStatusAsync(CancellationToken.None);
         Assert.NotNull(status.LastSnapshot);
+        await _network.AssertReadsAsync(_files);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Copied_files_return_to_their_blobs_only_if_the_nodes_still_have_those(bool losesSlivers)
+    {
+        _network.Options.AddRange(["--epoch", "14d", "--s3-buckets", "quilts,packs+encoding=compact"]);
+        await _network.StartAsync();
+        await PutAsync("quilts", 1000, 1001);
+        await PutAsync("packs", 2000, 2001, 60_000);
+        await _network.AdvanceAsync(TimeSpan.FromMinutes(6));
+        await _network.RunAsync("backup", "archive");
+        await _network.StopAsync();
+        if (losesSlivers)
+            Directory.Delete(Path.Combine(_network.Data, "slivers"), recursive: true);
+
+        await _network.RunAsync("restore", "archive", "--replace");
+        await _network.StartAsync();
+        await _network.AdvanceAsync(TimeSpan.FromMinutes(6));
+
+        long packed = (await Scrape.TakeAsync(_network.Gateway)).Values
+            .Where(static series => series.Key.Contains("chore=\"pack\"", StringComparison.Ordinal))
+            .Sum(static series => long.Parse(series.Value, CultureInfo.InvariantCulture));
+        Assert.Equal(losesSlivers ? _files.Count : 0, packed);
+        S3StatusBody status = await _network.Management.GetStatusAsync(CancellationToken.None);
+        Assert.All(status.Buckets, static bucket => Assert.Equal(0, bucket.WaitingFiles));
+        await _network.AdvanceAsync(TimeSpan.FromHours(2));
         await _network.AssertReadsAsync(_files);
     }
 

@@ -1,0 +1,59 @@
+using Walrus.Core.Identifiers;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>
+/// The table <c>unpacked</c>, which remembers where the files were that a restore has copied into the database. Only a restored catalog has
+/// it, and snapshots leave it out.
+/// </summary>
+internal static class UnpackedExtents
+{
+    /// <summary>Notes the places of the extents in the temporary table <c>saved</c>.</summary>
+    public const string Remember = """
+        INSERT INTO unpacked SELECT e.id, e.created, l.object_id, e.first_column, e.end_column
+        FROM saved JOIN extent e ON e.id = saved.id JOIN blob l ON l.id = e.blob
+        """;
+
+    public static string Create(ISqlEngine engine) => $"""
+        DROP TABLE IF EXISTS unpacked;
+        CREATE TABLE unpacked (
+            id bigint PRIMARY KEY, created bigint NOT NULL, object_id {engine.Bytes} NOT NULL, first_column bigint, end_column bigint);
+        CREATE INDEX unpacked_by_blob ON unpacked (object_id)
+        """;
+
+    /// <summary>Returns a blob whose files are still noted, or null.</summary>
+    public static async Task<ObjectId?> FindFormerBlobAsync(this SqlSession db, ISqlEngine engine) =>
+        await db.NumberAsync(engine.CountTables, "unpacked") == 0
+            ? null
+            : await db.FindAsync("SELECT object_id FROM unpacked LIMIT 1", static row => (ObjectId?)row.GetObjectId(0));
+
+    /// <summary>Lists the waiting files that were in a blob, each with its former location.</summary>
+    public static Task<List<Extent>> ListFormerExtentsAsync(this SqlSession db, ObjectId blob) => db.QueryAsync(
+        $"""
+        SELECT {ExtentTable.Columns} FROM (
+            SELECT x.id, x.length, x.sealed_key, CASE WHEN 1 = 0 THEN x.data END AS data, u.object_id, u.first_column, u.end_column
+            FROM unpacked u JOIN extent x ON x.id = u.id AND x.created = u.created WHERE u.object_id = $1 AND x.blob IS NULL) e
+        JOIN blob l ON l.object_id = e.object_id
+        """,
+        ExtentTable.Reader.Read, blob);
+
+    /// <summary>Points files back to their former blob, unless it is being deleted. Either way, the blob's notes are removed.</summary>
+    public static async Task ReturnToBlobAsync(this SqlSession db, ObjectId blob, long[] extents)
+    {
+        if (await db.FindBlobAsync(blob) is { State: BlobState.Kept } row && extents is not [])
+        {
+            string waiting = $"extent.id {db.InList} AND extent.blob IS NULL";
+            long bytes = await db.NumberAsync($"SELECT sum(length) FROM extent WHERE {waiting}", extents);
+            db.Execute("UPDATE blob SET live = live + $2, touched = $3 WHERE id = $1", row.Id, bytes, db.Now);
+            db.Execute(
+                $"""
+                UPDATE extent SET data = NULL, blob = $2, first_column = u.first_column, end_column = u.end_column
+                FROM unpacked u WHERE u.id = extent.id AND {waiting}
+                """,
+                extents, row.Id);
+        }
+
+        db.Execute("DELETE FROM unpacked WHERE object_id = $1", blob);
+    }
+}

@@ -1,0 +1,54 @@
+using System.Threading.RateLimiting;
+using Walrus.Core.Identifiers;
+using Walrus.Http;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Moving;
+using Walrus.S3.Model;
+using Walrus.Storage.Spooling;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>
+/// Returns the files that a restore has copied into the database to their former blobs, if those still exist. Storing the files again would
+/// need their space twice, so a full server would have to delete blobs that its last snapshot names.
+/// </summary>
+internal sealed class BlobReuse(
+    CatalogDatabase catalog, ISqlEngine engine, BlobAccount account, ContentReader reader, SpoolSpace space, Func<SliverCensus> startCensus)
+{
+    private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
+
+    // A restore needs all servers to be stopped, so no more files can appear.
+    private volatile bool _isDone;
+
+    /// <summary>Does nothing unless the catalog was just restored. Call this before packing files or deleting a blob.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        if (_isDone)
+            return;
+
+        using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
+        SliverCensus census = startCensus();
+        while (await catalog.QueryAsync(db => db.FindFormerBlobAsync(engine)) is { } blob)
+        {
+            long[] intact = await ListIntactAsync(blob, census, cancellationToken);
+            await catalog.WriteAsync(db => db.ReturnToBlobAsync(blob, intact), cancellationToken);
+        }
+
+        _isDone = true;
+    }
+
+    /// <summary>Lists the files that can do without their copy. The nodes may have erased a blob that a restored ledger lists.</summary>
+    private async Task<long[]> ListIntactAsync(ObjectId blob, SliverCensus census, CancellationToken cancellationToken)
+    {
+        if (!account.Holds(blob))
+            await account.CatchUpAsync(cancellationToken);
+        List<Extent> files = account.Holds(blob) ? await catalog.QueryAsync(db => db.ListFormerExtentsAsync(blob)) : [];
+        if (files is [] || await census.CheckAsync(files[0].Location!.Blob, cancellationToken) is not null)
+            return [];
+
+        await using ExtentDownload download = new(reader, space);
+        List<Exception> failures = await download.ReadAsync(files, cancellationToken);
+        return failures is [] ? [.. files.Select(static file => file.Id)] : [];
+    }
+}

@@ -1,0 +1,41 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Json;
+using Walrus.Grains.Outlook;
+using Walrus.Server.Tests.Backups;
+using Walrus.Server.Tests.Recovery;
+
+namespace Walrus.Server.Tests.Watching;
+
+public sealed class BucketMetricTests
+{
+    [Fact]
+    public async Task A_nearly_full_quota_shows_in_the_metrics_and_the_outlook()
+    {
+        await using BackupNetwork network = new();
+        await network.StartAsync();
+        await network.Management.CreateBucketAsync("invoices", isPublic: false, CancellationToken.None);
+        await network.Management.SetQuotaAsync("invoices", 1000, CancellationToken.None);
+        await network.PutAsync("/invoices/first", new byte[800]);
+        Assert.Equal(OutlookBody.Ok, (await MeasureAsync()).Level);
+
+        await network.PutAsync("/invoices/second", new byte[150]);
+        OutlookBody quota = await MeasureAsync();
+
+        Assert.Equal(OutlookBody.Warning, quota.Level);
+        Assert.StartsWith("95 % of", quota.State, StringComparison.Ordinal);
+        Assert.DoesNotContain("invoices", quota.Describe(), StringComparison.Ordinal);
+        Scrape scrape = await Scrape.TakeAsync(network.Gateway);
+        Assert.Equal(("2", "950", "1000"), (Read("objects"), Read("size_bytes"), Read("quota_bytes")));
+
+        string Read(string metric) => scrape.Values.Single(series =>
+            series.Key.StartsWith($"walrus_s3_bucket_{metric}{{", StringComparison.Ordinal)
+            && series.Key.Contains("bucket=\"invoices\"", StringComparison.Ordinal)).Value;
+
+        async Task<OutlookBody> MeasureAsync()
+        {
+            await network.Services.Job("s3_maintenance").SettleAsync(CancellationToken.None);
+            await network.Services.Job("outlook").SettleAsync(CancellationToken.None);
+            return network.Services.GetRequiredService<OutlookRegistry>().Describe().Single(static entry => entry.Kind == "quota");
+        }
+    }
+}
