@@ -9,15 +9,25 @@ namespace Walrus.Hosting.Nodes;
 /// Tells a rollout whether this node protects its share of the data, so that the next node may stop. A node's <c>/health</c> is not enough
 /// for that, because it succeeds as long as the node responds.
 /// </summary>
-internal sealed class NodeReadiness(StorageNodeService node, HealthRegistry health, Func<bool> waitsToJoin)
+internal sealed class NodeReadiness(StorageNodeService node, HealthRegistry health, Func<bool> waitsToJoin, TimeProvider time)
 {
     public const string Path = "/health/ready";
 
     private static readonly string[] Blockers = ["disk_failed", "disk_hung", "disk_missing", "node_foreign_data", "node_stalled"];
 
+    // Gateways avoid a node for a while after it has failed. Kubernetes before 1.34 ignores the chart's minReadySeconds.
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(20);
+
+    private long _wellSince = time.GetTimestamp();
+
     public async Task RespondAsync(HttpContext http)
     {
         string? obstacle = await FindObstacleAsync(http.RequestAborted);
+        if (obstacle is not null)
+            Volatile.Write(ref _wellSince, time.GetTimestamp());
+        else if (time.GetElapsedTime(Volatile.Read(ref _wellSince)) < SettlingTime)
+            obstacle = $"the node has been well for less than {SettlingTime.TotalSeconds} seconds";
+
         http.Response.Headers.CacheControl = "no-store";
         IResult result = obstacle is null
             ? Results.Text("Ready")

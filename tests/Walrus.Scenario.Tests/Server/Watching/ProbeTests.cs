@@ -26,20 +26,23 @@ public sealed class ProbeTests : IAsyncLifetime
     {
         Uri node = new($"http://127.0.0.1:{_network.Ports.NodeBase}");
         await new WalrusTestClient(_network.Gateway).StoreAsync(new byte[1000], epochs: 5);
-        await UntilReadinessIsAsync(HttpStatusCode.OK);
 
         await ControlAsync("1/stop", "2/stop", "3/stop");
         await ControlAsync("0/faults");
-        await UntilReadinessIsAsync(HttpStatusCode.ServiceUnavailable);
+        await UntilProbeSaysAsync("shards are incomplete");
         Assert.Equal(HttpStatusCode.OK, await ProbeAsync(node, "/health"));
         await ControlAsync("1/start", "2/start", "3/start");
-        await UntilReadinessIsAsync(HttpStatusCode.OK);
+        await UntilProbeSaysAsync("Not ready: the node has been well for less than 20 seconds");
+        await Until("the node is ready", async () => await ProbeAsync(node, "/health/ready") == HttpStatusCode.OK);
 
         Report(new Problem("disk_missing"));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await ProbeAsync(node, "/health/ready"));
 
-        Task UntilReadinessIsAsync(HttpStatusCode status) =>
-            Until($"the readiness is {status}", async () => await ProbeAsync(node, "/health/ready") == status);
+        Task UntilProbeSaysAsync(string text) => Until($"the probe says '{text}'", async () =>
+        {
+            using HttpResponseMessage response = await _http.GetAsync(new Uri(node, "/health/ready"));
+            return !response.IsSuccessStatusCode && (await response.Content.ReadAsStringAsync()).Contains(text, StringComparison.Ordinal);
+        });
     }
 
     [Fact]
