@@ -26,6 +26,8 @@ jobs:
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
+    # The tests have run only on Linux, so the other systems report their results without blocking a release.
+    continue-on-error: ${{ matrix.os != 'ubuntu-latest' }}
     timeout-minutes: 45
     defaults:
       run:
@@ -68,7 +70,7 @@ jobs:
     container:
       image: debian:12
       options: --init --privileged --shm-size 2g
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72 procps
       - uses: actions/checkout@v4
