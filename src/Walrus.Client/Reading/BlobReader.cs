@@ -125,11 +125,11 @@ public sealed class BlobReader
     /// </summary>
     /// <exception cref="BlobUnavailableException">Too few valid columns are available.</exception>
     internal Task<FetchedColumns> FetchColumnsAsync(
-        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work,
+        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work, bool verifies,
         CancellationToken cancellationToken)
     {
         SliverFetcher fetcher = new(metadata, committee, _clients, work, Reputation);
-        return fetcher.CreateCompactFetcher(_time, askedLast).FetchWholeAsync(cancellationToken);
+        return fetcher.CreateCompactFetcher(_time, askedLast).FetchWholeAsync(verifies, cancellationToken);
     }
 
     /// <summary>

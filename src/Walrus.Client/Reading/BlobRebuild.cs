@@ -34,7 +34,8 @@ internal sealed class BlobRebuild(
         {
             if (metadata.IsCompact)
             {
-                FetchedColumns columns = await fetcher.CreateCompactFetcher(time).FetchWholeAsync(cancellationToken).ConfigureAwait(false);
+                FetchedColumns columns =
+                    await fetcher.CreateCompactFetcher(time).FetchWholeAsync(verifies: true, cancellationToken).ConfigureAwait(false);
                 slivers.AddRange(columns.ByIndex.Values);
                 fetcher.Served.Add(slivers);
             }

@@ -6,13 +6,25 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Compact;
 
-/// <summary>
-/// Decodes a compact blob and encodes it again, one row at a time. The input must be whole columns that <see cref="SliverVerifier"/>
-/// accepted. Otherwise a damaged column would make a correct blob look inconsistent.
-/// </summary>
+/// <summary>Decodes a compact blob from whole columns and encodes it again, one row at a time.</summary>
 internal static class CompactRepair
 {
-    /// <summary>Writes the wanted columns to a sink. If the blob is inconsistent, returns false, and they must not be used.</summary>
+    /// <summary>Writes the wanted columns to a sink, and hashes nothing. The caller must check them against their roots.</summary>
+    /// <exception cref="NotEnoughSliversException">There are fewer than k distinct columns.</exception>
+    public static void DecodeColumns(
+        VerifiedBlobMetadata metadata, IEnumerable<Sliver> columns, IEnumerable<SliverPairIndex> wanted, ISliverSink sink,
+        EncodingOptions options)
+    {
+        CompactGeometry geometry = metadata.Geometry;
+        DecodedRows source = new(new ColumnSet(geometry, columns, geometry.Rows));
+        SliverOutput output = SliverOutput.OfColumns(metadata.Parameters, geometry.ColumnLength, wanted, sink);
+        CompactEncoding.Run(geometry, source, output, hashes: null, options);
+    }
+
+    /// <summary>
+    /// Writes the wanted columns to a sink. If the blob is inconsistent, returns false, and they must not be used. The input must be
+    /// columns that <see cref="SliverVerifier"/> accepted. Otherwise a damaged column would make a correct blob look inconsistent.
+    /// </summary>
     /// <exception cref="NotEnoughSliversException">There are fewer than k distinct columns.</exception>
     public static bool TryRebuild(
         VerifiedBlobMetadata metadata, IEnumerable<Sliver> columns, IEnumerable<SliverPairIndex> wanted, ISliverSink? sink,

@@ -257,7 +257,8 @@ public sealed class CompactReadTests : ReadingNetwork
         int healing = HolderOf(Blob, 0);
         HashSet<ObjectId> askedLast = [Network.Committee.Members[healing].NodeId];
 
-        using FetchedColumns columns = await Reader.FetchColumnsAsync(Blob.Metadata, Network.Committee, askedLast, Network.Work, Test);
+        using FetchedColumns columns =
+            await Reader.FetchColumnsAsync(Blob.Metadata, Network.Committee, askedLast, Network.Work, verifies: true, Test);
 
         Assert.Equal(Enumerable.Repeat(SliverFault.None, 67), SliverVerifier.Check(columns.Slivers, Blob.Metadata));
         Assert.Equal(0, Network.Ways[healing].Requests);

@@ -16,14 +16,14 @@ internal sealed class CompactFetcher(VerifiedBlobMetadata metadata, ColumnSource
 
     private readonly CompactGeometry _geometry = metadata.Geometry;
 
-    /// <summary>Fetches k whole columns, and verifies each against its root.</summary>
+    /// <summary>Fetches k whole columns, and optionally verifies each against its root.</summary>
     /// <exception cref="BlobUnavailableException">Too few valid columns are available.</exception>
-    public async Task<FetchedColumns> FetchWholeAsync(CancellationToken cancellationToken)
+    public async Task<FetchedColumns> FetchWholeAsync(bool verifies, CancellationToken cancellationToken)
     {
         FetchedColumns columns = new(new RowRange(0, _geometry.Rows));
         try
         {
-            await FillAsync(new Query(columns, _geometry.SourceColumns) { Verifies = true }, cancellationToken).ConfigureAwait(false);
+            await FillAsync(new Query(columns, _geometry.SourceColumns) { Verifies = verifies }, cancellationToken).ConfigureAwait(false);
             return columns;
         }
         catch

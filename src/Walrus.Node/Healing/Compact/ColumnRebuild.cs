@@ -80,7 +80,7 @@ internal sealed class ColumnRebuild(
         Task[] writes = [];
         try
         {
-            if (!await recovery.DecodeAsync(metadata.BlobId, columns, [.. recipients.Select(static recipient => recipient.Id)], work))
+            if (!await recovery.RebuildAsync(metadata.BlobId, columns, [.. recipients.Select(static recipient => recipient.Id)], work))
                 throw new InconsistentBlobException(metadata.BlobId);
             writes = [.. recipients.Select(recipient => Task.Run(() => StoreAsync(recipient, metadata, columns)))];
         }

@@ -58,9 +58,22 @@ internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees readi
     /// <summary>Works like <see cref="CheckAsync"/>, but within the repair budget.</summary>
     public Task<CompactVerdict> CheckAsRepairAsync(BlobId blob) => JoinCheck(blob, repairs);
 
-    /// <summary>Runs a decode. Returns false if the blob is inconsistent, in which case its columns must not be stored.</summary>
+    /// <summary>Decodes lost columns. Returns false if the blob is inconsistent, in which case they must not be stored.</summary>
     /// <exception cref="BlobUnavailableException">Too few valid columns are available.</exception>
-    public async Task<bool> DecodeAsync(BlobId blob, IColumnDecode decode, HashSet<ObjectId> incompleteNodes, BoundedWork work)
+    public async Task<bool> RebuildAsync(BlobId blob, IColumnDecode decode, HashSet<ObjectId> incompleteNodes, BoundedWork work)
+    {
+        // A column that matches its root is right, whatever it was decoded from. This says nothing about the rest of the blob.
+        bool isInconsistent = FindVerdict(blob) == CompactVerdict.Inconsistent;
+        if (isInconsistent || !await decode.TryDecodeWantedAsync(reading.For(blob), incompleteNodes, work))
+            return await DecodeAllAsync(blob, decode, incompleteNodes, work);
+        Interlocked.Increment(ref _decodes);
+        return true;
+    }
+
+    public void Dispose() => _challenges.Dispose();
+
+    /// <summary>Encodes the whole blob again from verified columns, and returns whether it is consistent.</summary>
+    private async Task<bool> DecodeAllAsync(BlobId blob, IColumnDecode decode, HashSet<ObjectId> incompleteNodes, BoundedWork work)
     {
         if (FindVerdict(blob) == CompactVerdict.Inconsistent)
             return false;
@@ -80,8 +93,6 @@ internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees readi
         }
     }
 
-    public void Dispose() => _challenges.Dispose();
-
     private bool FitsInMemory(VerifiedBlobMetadata metadata) =>
         (long)metadata.Geometry.ColumnLength * metadata.Geometry.Columns <= MaxBytes;
 
@@ -97,7 +108,7 @@ internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees readi
             await budget.RunAsync(MemoryOf(metadata, rebuilt: 0), async work =>
             {
                 await using IColumnDecode decode = Prepare(metadata, wanted: []);
-                isConsistent = await DecodeAsync(blob, decode, [], work);
+                isConsistent = await DecodeAllAsync(blob, decode, [], work);
             });
             return isConsistent ? CompactVerdict.Consistent : CompactVerdict.Inconsistent;
         }

@@ -1,10 +1,12 @@
 using Walrus.Client.Committees;
 using Walrus.Client.Reading;
 using Walrus.Client.Work;
+using Walrus.Client.Writing;
 using Walrus.Core.Compact;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
+using Walrus.Core.Slivers;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Healing;
@@ -14,9 +16,25 @@ internal sealed class WholeColumnDecode(BlobReader reader, VerifiedBlobMetadata 
 {
     private readonly RepairedSlivers _rebuilt = new(metadata, wanted);
 
+    public async Task<bool> TryDecodeWantedAsync(CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work)
+    {
+        using FetchedColumns columns =
+            await reader.FetchColumnsAsync(metadata, committee, askedLast, work, verifies: false, CancellationToken.None);
+        return await work.RunAsync(Decode, CancellationToken.None);
+
+        bool Decode()
+        {
+            EncodingOptions options = new() { MaxDegreeOfParallelism = work.AvailableThreads };
+            CompactRepair.DecodeColumns(metadata, columns.Slivers, _rebuilt.Pairs, _rebuilt.Memory, options);
+            Sliver[] decoded = [.. _rebuilt.Pairs.Select(pair => _rebuilt.Read(new SliverSlot(pair, CompactGeometry.ColumnAxis)))];
+            return SliverVerifier.Check(decoded, metadata, options).All(static fault => fault == SliverFault.None);
+        }
+    }
+
     public async Task<bool> TryRunAsync(CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work)
     {
-        using FetchedColumns columns = await reader.FetchColumnsAsync(metadata, committee, askedLast, work, CancellationToken.None);
+        using FetchedColumns columns =
+            await reader.FetchColumnsAsync(metadata, committee, askedLast, work, verifies: true, CancellationToken.None);
         return await work.RunAsync(Rebuild, CancellationToken.None);
 
         bool Rebuild()

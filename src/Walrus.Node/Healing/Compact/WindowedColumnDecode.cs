@@ -41,6 +41,10 @@ internal sealed class WindowedColumnDecode : IColumnDecode, ISliverSink
 
     private int WindowLength => _rowsPerWindow * _geometry.RowLength;
 
+    // Reading in windows verifies every row anyway.
+    public Task<bool> TryDecodeWantedAsync(CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work) =>
+        Task.FromResult(false);
+
     public async Task<bool> TryRunAsync(CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work)
     {
         await DisposeAsync();

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
@@ -53,6 +54,9 @@ public sealed class CompactHealingTests : IAsyncLifetime
         await AssertHealsAsync(0, 1, 2);
 
         Assert.Equal(_compact.Count, Recovery.Decodes);
+
+        // Only the lost columns were checked, which gives no verdict.
+        Assert.All(_compact, blob => Assert.Null(Recovery.FindVerdict(blob.Id)));
         IEnumerable<BlobId> writes =
             from call in StoreOf(0).Calls where call.Method == nameof(ISliverStore.PutMetadataAsync) select call.Blob;
         Assert.Equal([_full], writes.SkipWhile(blob => blob != _full));
@@ -76,6 +80,38 @@ public sealed class CompactHealingTests : IAsyncLifetime
         foreach (int node in (int[])[1, 2, 3, 5])
             await _network.Nodes[node].InjectAsync(TestFault.Lie);
         Assert.Equal(CompactVerdict.Unavailable, await Recovery.CheckAsync(_compact[^1].Id, Test));
+    }
+
+    [Fact]
+    public async Task A_healer_stores_nothing_while_a_third_of_the_shards_send_wrong_columns()
+    {
+        BlobId blob = _compact[^1].Id;
+        await FlipColumnsAsync(2, 4, 7);
+        (await WipeAsync(0)).SetResult();
+        NodeRepair repair = NodeMonitor.HealerOf(_network.Nodes[0]).Repair;
+        await Until("only that blob remains", () => repair is { IsComplete: true, Cursor: { Left: 1, CanProgress: false } });
+
+        Assert.Empty(_network.Nodes[0].Store.ListSlivers(blob));
+        Assert.Null(Recovery.FindVerdict(blob));
+
+        // With one node's right columns back, there are exactly enough.
+        await FlipColumnsAsync(2);
+        await AssertHealsAsync(0);
+
+        async Task FlipColumnsAsync(params int[] nodes)
+        {
+            foreach (ISliverStore store in nodes.Select(node => _network.Nodes[node].Store))
+            {
+                foreach (SliverKey key in store.ListSlivers(blob))
+                {
+                    using IMemoryOwner<byte> column = (await store.ReadSliverAsync(key, Test))!;
+                    byte[] bytes = column.Memory.ToArray();
+                    bytes[bytes.Length / 2] ^= 1;
+                    await store.DeleteSliverAsync(key, Test);
+                    await store.PutSliverAsync(key, bytes, Test);
+                }
+            }
+        }
     }
 
     [Fact]
