@@ -31,7 +31,10 @@ internal interface IInProcessNode
     /// <summary>
     /// Stores and confirms a bundle that contains the metadata and all of the node's slivers. The buffers are copied immediately.
     /// </summary>
-    Task<SignedMessage?> TryStoreAsync(VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence);
+    Task<NodeConfirmation?> TryStoreAsync(VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence);
+
+    /// <summary>Confirms a blob whose slivers the node has already received.</summary>
+    Task<NodeConfirmation?> TryConfirmAsync(BlobId blob, BlobPersistence persistence);
 }
 
 /// <summary>Unverified slivers in their untagged form. They are valid until the buffers are disposed.</summary>

@@ -50,7 +50,7 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     /// Performs the whole upload in one request and returns the confirmation. Returns null if the upload is too large or the node does not
     /// support this.
     /// </summary>
-    public async Task<SignedMessage?> TrySendAtOnceAsync(SliverBatch slivers, CancellationToken cancellationToken)
+    public async Task<NodeConfirmation?> TrySendAtOnceAsync(SliverBatch slivers, CancellationToken cancellationToken)
     {
         // An in-process node copies the pieces into one buffer. For a large upload, that costs more than the additional requests.
         IInProcessNode? own = client.FindInProcess();
@@ -61,14 +61,14 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
             return RequireEpoch(confirmation);
         return await OnceRegisteredAsync(SendAsync, cancellationToken).ConfigureAwait(false);
 
-        async Task<SignedMessage?> SendAsync(CancellationToken token) =>
+        async Task<NodeConfirmation?> SendAsync(CancellationToken token) =>
             await client.Bundles.TryPutAndConfirmAsync(Blob, body, job.Persistence, token).ConfigureAwait(false) is { } signed
-                ? RequireEpoch(signed)
+                ? RequireEpoch(new NodeConfirmation(signed))
                 : null;
     }
 
     /// <summary>Sends the metadata and finds out which slivers the node lacks. Returns its confirmation if it lacks none.</summary>
-    public async Task<SignedMessage?> PrepareAsync(CancellationToken cancellationToken)
+    public async Task<NodeConfirmation?> PrepareAsync(CancellationToken cancellationToken)
     {
         StoreOutcome outcome = await OnceRegisteredAsync(
             token => client.PutMetadataAsync(Blob, job.MetadataBody, token), cancellationToken).ConfigureAwait(false);
@@ -112,16 +112,33 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     /// <exception cref="NodeInOtherEpochException">
     /// The confirmation is for another epoch, even after waiting for a lagging node.
     /// </exception>
-    public Task<SignedMessage> ConfirmAsync(CancellationToken cancellationToken) => RetryAsync(
+    public Task<NodeConfirmation> ConfirmAsync(CancellationToken cancellationToken) => RetryAsync(
         async token => RequireEpoch(
-            await client.GetConfirmationAsync(Blob, job.Persistence, job.Options.RegistrationWait, token).ConfigureAwait(false)),
+            await TryConfirmDirectlyAsync(token).ConfigureAwait(false) ?? new NodeConfirmation(
+                await client.GetConfirmationAsync(Blob, job.Persistence, job.Options.RegistrationWait, token).ConfigureAwait(false))),
         cancellationToken);
+
+    /// <summary>Asks an in-process node without HTTP. Returns null for any other node, and if the node fails or hangs.</summary>
+    private async Task<NodeConfirmation?> TryConfirmDirectlyAsync(CancellationToken stop)
+    {
+        if (client.FindInProcess() is not { } node)
+            return null;
+        try
+        {
+            TimeSpan timeout = client.Bundles.ConfirmTimeout([]);
+            return await node.TryConfirmAsync(Blob, job.Persistence).WaitAsync(timeout, job.Time, stop).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>
     /// Stores a bundle on an in-process node without HTTP. Returns null if the node fails or hangs, and the caller then retries over HTTP
     /// to learn the cause.
     /// </summary>
-    private async Task<SignedMessage?> TryStoreDirectlyAsync(IInProcessNode node, ReadOnlyMemory<byte>[] body, CancellationToken stop)
+    private async Task<NodeConfirmation?> TryStoreDirectlyAsync(IInProcessNode node, ReadOnlyMemory<byte>[] body, CancellationToken stop)
     {
         MemoryBudget budget = DirectBudgets.GetOrAdd(node, static (_, time) => new MemoryBudget(MaxDirectBytesPerNode, time), job.Time);
         TimeSpan timeout = client.Bundles.ConfirmTimeout(body);
@@ -135,7 +152,7 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
             return null;
         }
 
-        async Task<SignedMessage?> StoreAsync(MemoryLease lease)
+        async Task<NodeConfirmation?> StoreAsync(MemoryLease lease)
         {
             using (lease)
                 return await node.TryStoreAsync(job.Metadata, body, job.Persistence).ConfigureAwait(false);
@@ -144,9 +161,9 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
 
     private long BundleLength(SliverBatch slivers) => job.MetadataEntry.Length + _share.Sum(slot => (long)slivers.EntryLength(slot));
 
-    private SignedMessage RequireEpoch(SignedMessage confirmation)
+    private NodeConfirmation RequireEpoch(NodeConfirmation confirmation)
     {
-        Epoch signed = ProtocolMessage.ParsePrefix(confirmation.SerializedMessage.Span).Epoch;
+        Epoch signed = ProtocolMessage.ParsePrefix(confirmation.Message.Span).Epoch;
         return signed == job.Epoch ? confirmation : throw new NodeInOtherEpochException(client.Url, signed, job.Epoch);
     }
 

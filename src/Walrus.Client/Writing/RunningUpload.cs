@@ -97,7 +97,7 @@ internal sealed class RunningUpload : IAsyncDisposable
         try
         {
             // A retry uses the step-by-step protocol, which quickly detects that the node is back and sends only the missing slivers.
-            SignedMessage? confirmation = isFirst && _atOnce is not null
+            NodeConfirmation? confirmation = isFirst && _atOnce is not null
                 ? await node.TrySendAtOnceAsync(_atOnce, stop).ConfigureAwait(false)
                 : null;
             confirmation ??= await SendInStepsAsync(member, node, stop).ConfigureAwait(false);
@@ -117,9 +117,9 @@ internal sealed class RunningUpload : IAsyncDisposable
         }
     }
 
-    private async Task<SignedMessage> SendInStepsAsync(int member, NodeUpload node, CancellationToken stop)
+    private async Task<NodeConfirmation> SendInStepsAsync(int member, NodeUpload node, CancellationToken stop)
     {
-        SignedMessage? confirmation = await node.PrepareAsync(stop).ConfigureAwait(false);
+        NodeConfirmation? confirmation = await node.PrepareAsync(stop).ConfigureAwait(false);
         _quorum.Resume(member);
         if (confirmation is null && node.LackingPairs is { Length: > 0 } lacking)
         {

@@ -50,7 +50,7 @@ internal sealed class UploadQuorum : IDisposable
 
     /// <summary>Records a node's confirmation.</summary>
     /// <exception cref="InvalidMessageException">The confirmation is for a different message.</exception>
-    public void Confirm(int member, SignedMessage confirmation)
+    public void Confirm(int member, NodeConfirmation confirmation)
     {
         lock (_gate)
         {

@@ -13,7 +13,7 @@ public sealed class ConfirmationAggregator
     private readonly byte[] _message;
     private readonly IAggregateVerifier _verifier;
     private readonly CertificateStrength _strength;
-    private readonly SortedDictionary<ushort, ReadOnlyMemory<byte>> _signatures = [];
+    private readonly SortedDictionary<ushort, NodeConfirmation> _confirmations = [];
     private readonly HashSet<ushort> _verified = [];
     private readonly SortedSet<ushort> _rejected = [];
 
@@ -35,7 +35,7 @@ public sealed class ConfirmationAggregator
     }
 
     /// <summary>The total number of shards of the members whose confirmations have been collected.</summary>
-    public int Weight => _signatures.Keys.Sum(member => _committee.Members[member].Weight);
+    public int Weight => _confirmations.Keys.Sum(member => _committee.Members[member].Weight);
 
     /// <summary>Whether the collected confirmations are enough for a certificate, assuming that they are all valid.</summary>
     public bool IsEnough => _strength.IsReachedBy(Weight, _committee.Shards);
@@ -49,10 +49,7 @@ public sealed class ConfirmationAggregator
     public bool Add(ushort member, SignedMessage confirmation)
     {
         ArgumentNullException.ThrowIfNull(confirmation);
-        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(member, _committee.Members.Length);
-        if (!confirmation.SerializedMessage.Span.SequenceEqual(_message))
-            throw new InvalidMessageException($"Member {member} confirms another message.");
-        return !_rejected.Contains(member) && _signatures.TryAdd(member, confirmation.Signature);
+        return Add(member, new NodeConfirmation(confirmation));
     }
 
     /// <summary>Returns the certificate, or null if there are not enough valid confirmations yet.</summary>
@@ -66,16 +63,29 @@ public sealed class ConfirmationAggregator
         return IsEnough ? TryAggregate() : null;
     }
 
+    /// <inheritdoc cref="Add(ushort, SignedMessage)"/>
+    internal bool Add(ushort member, NodeConfirmation confirmation)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(member, _committee.Members.Length);
+        if (!confirmation.Message.Span.SequenceEqual(_message))
+            throw new InvalidMessageException($"Member {member} confirms another message.");
+        return !_rejected.Contains(member) && _confirmations.TryAdd(member, confirmation);
+    }
+
     private ConfirmationCertificate? TryAggregate()
     {
         SignatureSum sum = new();
-        foreach (ReadOnlyMemory<byte> signature in _signatures.Values)
+        foreach (NodeConfirmation signed in _confirmations.Values.Where(static confirmation => confirmation.Signer is null))
         {
-            if (!sum.TryAdd(signature.Span))
+            if (!sum.TryAdd(signed.Signature.Span))
                 return null;
         }
 
-        ImmutableArray<ushort> signers = [.. _signatures.Keys];
+        IEnumerable<BlsSecretKey> ownKeys = _confirmations.Values.Select(static confirmation => confirmation.Signer).OfType<BlsSecretKey>();
+        if (BlsSecretKey.SignTogether(ownKeys, _message) is { } joint && !sum.TryAdd(joint.Bytes.Span))
+            return null;
+
+        ImmutableArray<ushort> signers = [.. _confirmations.Keys];
         return sum.TryFinish(out BlsSignature? aggregate) && _verifier.IsSignedBy(_committee, signers, _message, aggregate.Bytes.Span)
             ? new ConfirmationCertificate(signers, _message, aggregate.Bytes)
             : null;
@@ -83,19 +93,22 @@ public sealed class ConfirmationAggregator
 
     private void DropBad()
     {
-        foreach ((ushort member, ReadOnlyMemory<byte> bytes) in _signatures.ToArray())
+        foreach ((ushort member, NodeConfirmation confirmation) in _confirmations.ToArray())
         {
             if (_verified.Contains(member))
                 continue;
-            if (BlsSignature.TryParse(bytes.Span, out BlsSignature? signature)
-                && BlsVerifier.Verify(_committee.Members[member].Key, _message, signature))
+            if (IsFrom(_committee.Members[member].Key, confirmation))
             {
                 _verified.Add(member);
                 continue;
             }
 
-            _signatures.Remove(member);
+            _confirmations.Remove(member);
             _rejected.Add(member);
         }
     }
+
+    private bool IsFrom(BlsPublicKey key, NodeConfirmation confirmation) => confirmation.Signer is { } signer
+        ? signer.PublicKey == key
+        : BlsSignature.TryParse(confirmation.Signature.Span, out BlsSignature? signature) && BlsVerifier.Verify(key, _message, signature);
 }

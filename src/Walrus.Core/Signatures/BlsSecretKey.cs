@@ -85,13 +85,21 @@ public sealed class BlsSecretKey
     /// <summary>
     /// Signs a message, which the caller does not need to hash first. The same message always produces the same signature.
     /// </summary>
-    public BlsSignature Sign(ReadOnlySpan<byte> message)
-    {
-        // The point has order r and the scalar is less than r, so the multiple is not infinity.
-        Point<Fields.Fp2, G2> point = new(RecentHashes.Of(message));
-        return RecentSignatures.Add(new BlsSignature(SecretMultiple.OfG2(point, _scalar).ToAffine()));
-    }
+    public BlsSignature Sign(ReadOnlySpan<byte> message) => Sign(_scalar, message);
 
     /// <summary>Returns a string that contains only the public key, so that the secret key never appears in logs.</summary>
     public override string ToString() => $"secret key of {PublicKey}";
+
+    /// <summary>
+    /// Returns the aggregate of these keys' signatures, at the cost of one signature. Returns null if the keys cancel each other out.
+    /// </summary>
+    internal static BlsSignature? SignTogether(IEnumerable<BlsSecretKey> keys, ReadOnlySpan<byte> message) =>
+        SecretScalar.TrySum(keys.Select(static key => key._scalar), out SecretScalar sum) ? Sign(sum, message) : null;
+
+    private static BlsSignature Sign(in SecretScalar scalar, ReadOnlySpan<byte> message)
+    {
+        // The point has order r and the scalar is less than r, so the multiple is not infinity.
+        Point<Fields.Fp2, G2> point = new(RecentHashes.Of(message));
+        return RecentSignatures.Add(new BlsSignature(SecretMultiple.OfG2(point, scalar).ToAffine()));
+    }
 }

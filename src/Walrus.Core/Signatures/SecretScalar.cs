@@ -65,6 +65,31 @@ internal readonly struct SecretScalar
         }
     }
 
+    /// <summary>Adds scalars modulo r. Returns false if the sum is zero.</summary>
+    public static bool TrySum(IEnumerable<SecretScalar> terms, out SecretScalar sum)
+    {
+        Span<ulong> words = stackalloc ulong[Words];
+        words.Clear();
+        Span<ulong> reduced = stackalloc ulong[Words];
+        foreach (SecretScalar term in terms)
+        {
+            // The sum cannot overflow, because r has only 255 bits.
+            ReadOnlySpan<ulong> addend = [term._w0, term._w1, term._w2, term._w3];
+            ulong carry = 0, borrow = 0;
+            for (int i = 0; i < Words; i++)
+            {
+                words[i] = Limbs.Add(words[i], addend[i], ref carry);
+                reduced[i] = Limbs.Subtract(words[i], Order[i], ref borrow);
+            }
+
+            for (int i = 0; i < Words; i++)
+                words[i] = Limbs.Select(0 - borrow, words[i], reduced[i]);
+        }
+
+        sum = new SecretScalar(words);
+        return (words[0] | words[1] | words[2] | words[3]) != 0;
+    }
+
     /// <summary>Writes the 32 bytes.</summary>
     public void Write(Span<byte> destination)
     {

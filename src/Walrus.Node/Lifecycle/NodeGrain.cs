@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orleans.Concurrency;
 using Orleans.Placement;
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
@@ -20,12 +21,21 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Grains.Nodes;
 
+/// <summary>The part of <see cref="NodeGrain"/> that only its own process calls.</summary>
+[Alias("walrus.own-node")]
+internal interface IOwnNode : IGrainWithStringKey
+{
+    /// <summary>Works like <see cref="INodeGrain.ConfirmAsync"/>, but leaves the signature to the caller.</summary>
+    [Alias("confirm-unsigned"), ReadOnly]
+    Task<ConfirmationReply> ConfirmUnsignedAsync(BlobId blob, ObjectId? deletableObject);
+}
+
 /// <summary>
 /// A storage node in the committee. It signs confirmations for the data in its shards, and follows the ledger through a
 /// <see cref="NodeFollower"/>. The decision to sign depends only on the replica, the shard table and the store.
 /// </summary>
 [NodePinned, Immovable, KeepAlive]
-internal sealed class NodeGrain : Grain, INodeGrain
+internal sealed class NodeGrain : Grain, INodeGrain, IOwnNode
 {
     // Orleans times out a call after this long, and a call that remained open would delay the silo's shutdown.
     private static readonly TimeSpan SettleLimit = TimeSpan.FromSeconds(30);
@@ -70,39 +80,10 @@ internal sealed class NodeGrain : Grain, INodeGrain
 
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) => _ledger.KeepAsync(now: true);
 
-    public async Task<ConfirmationReply> ConfirmAsync(BlobId blob, ObjectId? deletableObject)
-    {
-        StorageConfirmation confirmation = new(blob, new BlobPersistence(deletableObject));
-        Task<SignedMessage> signing;
-        Epoch epoch;
-        Guid store;
-        do
-        {
-            _node.ThrowIfStopped();
-            store = _node.Store.StoreId;
-            (epoch, ConfirmationRefusal refusal) =
-                _replica.Read(machine => (machine.Epoch, Registration(machine.FindBlob(blob), deletableObject, machine.Epoch)));
-            if (refusal != ConfirmationRefusal.None)
-                return new ConfirmationReply(refusal, null, null);
-            if (_node.Deletions.Contains(blob) || !_node.Store.ContainsMetadata(blob) || !AllShardsHold(blob))
-                return new ConfirmationReply(ConfirmationRefusal.MissingSlivers, null, null);
-            // The signature is computed during the flush, but is returned only after the flush completes.
-            ValueTask flush = _node.Store.FlushAsync();
-            signing = SignAsync(epoch, confirmation);
-            await flush;
-        }
-        // Check again if the epoch changed or a disk was lost in the meantime, because the earlier check is then no longer valid.
-        while (_replica.Read(static machine => machine.Epoch) != epoch || _node.Store.StoreId != store);
-        if (_replica.Retention is { } retention)
-        {
-            _node.Ended.TryRemove(blob, out _);
-            await retention.RecordConfirmationAsync(epoch);
-        }
+    public Task<ConfirmationReply> ConfirmAsync(BlobId blob, ObjectId? deletableObject) => ConfirmAsync(blob, deletableObject, signs: true);
 
-        _healer.RecordHeld(blob);
-        SignedMessage signed = await signing;
-        return new ConfirmationReply(ConfirmationRefusal.None, signed.SerializedMessage.ToArray(), signed.Signature.ToArray());
-    }
+    public Task<ConfirmationReply> ConfirmUnsignedAsync(BlobId blob, ObjectId? deletableObject) =>
+        ConfirmAsync(blob, deletableObject, signs: false);
 
     public Task<byte[]?> SignCheckpointAsync(ulong height) =>
         _node.Stopped ? throw new NodeUnavailableException(_node.Name) : Task.Run(() => _checkpoints.SignAsync(_node, height));
@@ -160,6 +141,40 @@ internal sealed class NodeGrain : Grain, INodeGrain
     /// <summary>A newly gained shard is not ready, even before the node has entered the epoch and begun to fetch it.</summary>
     private ShardReport ReportOfOwned(ShardIndex shard) =>
         _node.Shards.Repair.Covered?.Contains(shard) == false ? new ShardReport(shard, ShardStatus.InTransfer, 0) : _node.ReportOf(shard);
+
+    private async Task<ConfirmationReply> ConfirmAsync(BlobId blob, ObjectId? deletableObject, bool signs)
+    {
+        StorageConfirmation confirmation = new(blob, new BlobPersistence(deletableObject));
+        Task<SignedMessage>? signing;
+        Epoch epoch;
+        Guid store;
+        do
+        {
+            _node.ThrowIfStopped();
+            store = _node.Store.StoreId;
+            (epoch, ConfirmationRefusal refusal) =
+                _replica.Read(machine => (machine.Epoch, Registration(machine.FindBlob(blob), deletableObject, machine.Epoch)));
+            if (refusal != ConfirmationRefusal.None)
+                return new ConfirmationReply(refusal, null, null);
+            if (_node.Deletions.Contains(blob) || !_node.Store.ContainsMetadata(blob) || !AllShardsHold(blob))
+                return new ConfirmationReply(ConfirmationRefusal.MissingSlivers, null, null);
+            // The signature is computed during the flush, but is returned only after the flush completes.
+            ValueTask flush = _node.Store.FlushAsync();
+            signing = signs ? SignAsync(epoch, confirmation) : null;
+            await flush;
+        }
+        // Check again if the epoch changed or a disk was lost in the meantime, because the earlier check is then no longer valid.
+        while (_replica.Read(static machine => machine.Epoch) != epoch || _node.Store.StoreId != store);
+        if (_replica.Retention is { } retention)
+        {
+            _node.Ended.TryRemove(blob, out _);
+            await retention.RecordConfirmationAsync(epoch);
+        }
+
+        _healer.RecordHeld(blob);
+        byte[]? signature = signing is null ? null : (await signing).Signature.ToArray();
+        return new ConfirmationReply(ConfirmationRefusal.None, new ProtocolMessage(epoch, confirmation).ToBytes(), signature);
+    }
 
     /// <summary>Signs a confirmation. The work is queued behind other thread pool work, so that the disk syncs start first.</summary>
     private Task<SignedMessage> SignAsync(Epoch epoch, StorageConfirmation confirmation) => Task.Factory.StartNew(

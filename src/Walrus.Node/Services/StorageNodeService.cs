@@ -77,6 +77,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
 
     private INodeGrain Grain => field ??= _grains.GetGrain<INodeGrain>(_node.Name);
 
+    private IOwnNode OwnGrain => field ??= _grains.GetGrain<IOwnNode>(_node.Name);
+
     /// <inheritdoc/>
     public async ValueTask<IMemoryOwner<byte>> GetMetadataAsync(BlobId blob, CancellationToken cancellation)
     {
@@ -155,14 +157,29 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     ValueTask<IMemoryOwner<byte>?> IInProcessNode.TryLendMetadataAsync(BlobId blob, CancellationToken cancellationToken) =>
         TryLendAsync<IMemoryOwner<byte>>(async () => await GetMetadataAsync(blob, cancellationToken), cancellationToken);
 
-    async Task<SignedMessage?> IInProcessNode.TryStoreAsync(
+    async Task<NodeConfirmation?> IInProcessNode.TryStoreAsync(
         VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence)
     {
         using Activity? trace = WalrusTelemetry.Activities.StartActivity("store at node");
         try
         {
             await _intake.PutOwnBundleAsync(metadata, bundle);
-            return await ConfirmAsync(metadata.BlobId, persistence, TimeSpan.Zero, CancellationToken.None);
+            return await ConfirmUnsignedAsync(metadata.BlobId, persistence);
+        }
+        catch (Exception failure)
+        {
+            // The uploader retries over HTTP, where the failure is logged and its cause is returned.
+            trace?.SetStatus(ActivityStatusCode.Error, failure.Message);
+            return null;
+        }
+    }
+
+    async Task<NodeConfirmation?> IInProcessNode.TryConfirmAsync(BlobId blob, BlobPersistence persistence)
+    {
+        using Activity? trace = WalrusTelemetry.Activities.StartActivity("confirm at node");
+        try
+        {
+            return await ConfirmUnsignedAsync(blob, persistence);
         }
         catch (Exception failure)
         {
@@ -319,6 +336,15 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
             && await _metadata.FindAsync(blob, cancellationToken) is { } metadata)
             return metadata;
         throw Refuse(StorageNodeReason.MetadataNotFound, $"this node has no metadata of blob {blob}");
+    }
+
+    /// <summary>Returns null after a refusal. The request over HTTP then stores any pending slivers, or names the cause.</summary>
+    private async Task<NodeConfirmation?> ConfirmUnsignedAsync(BlobId blob, BlobPersistence persistence)
+    {
+        ConfirmationReply reply = await OwnGrain.ConfirmUnsignedAsync(blob, persistence.DeletableObject);
+        return reply is { Refusal: ConfirmationRefusal.None, Message: { } message }
+            ? new NodeConfirmation(message, _node.KeyIn(_replica, ProtocolMessage.ParsePrefix(message).Epoch))
+            : null;
     }
 
     private async ValueTask<ConfirmationReply> RequestConfirmationAsync(BlobId blob, ObjectId? deletable)

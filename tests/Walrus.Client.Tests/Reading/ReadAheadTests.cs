@@ -128,7 +128,9 @@ public sealed class ReadAheadTests : ReadingNetwork
 
         public ValueTask<IMemoryOwner<byte>?> TryLendMetadataAsync(BlobId blob, CancellationToken cancellationToken) => default;
 
-        public Task<SignedMessage?> TryStoreAsync(
+        public Task<NodeConfirmation?> TryConfirmAsync(BlobId blob, BlobPersistence persistence) => throw new NotSupportedException();
+
+        public Task<NodeConfirmation?> TryStoreAsync(
             VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence) => throw new NotSupportedException();
     }
 }

@@ -206,9 +206,13 @@ public sealed class BundledUploadTests : IAsyncLifetime
 
         public TaskCompletionSource Called { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public TaskCompletionSource<SignedMessage?> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource<NodeConfirmation?> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public Task<SignedMessage?> TryStoreAsync(VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence)
+        public Task<NodeConfirmation?> TryConfirmAsync(BlobId blob, BlobPersistence persistence) =>
+            Task.FromResult<NodeConfirmation?>(null);
+
+        public Task<NodeConfirmation?> TryStoreAsync(
+            VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence)
         {
             Interlocked.Add(ref _receivedBytes, bundle.Sum(static piece => piece.Length));
             Called.TrySetResult();

@@ -31,6 +31,30 @@ public sealed class ConfirmationAggregatorTests
         Assert.Empty(aggregator.Rejected);
     }
 
+    [Theory, InlineData(1), InlineData(3), InlineData(7)]
+    public void Signing_once_for_own_members_gives_the_same_certificate(int own)
+    {
+        ConfirmationAggregator separate = new(Committee, Message), joint = new(Committee, Message);
+        for (ushort member = 0; member < Committee.Members.Length; member++)
+        {
+            separate.Add(member, Confirm(member));
+            joint.Add(member, member < own ? new(Message.ToBytes(), Signing.Keys[member]) : new NodeConfirmation(Confirm(member)));
+        }
+
+        Assert.Equal(separate.TryCertify()!.Signature.ToArray(), joint.TryCertify()!.Signature.ToArray());
+    }
+
+    [Fact]
+    public void An_own_member_with_the_wrong_key_is_dropped()
+    {
+        ConfirmationAggregator aggregator = new(Committee, Message);
+        for (ushort member = 0; member < Committee.Members.Length; member++)
+            aggregator.Add(member, new NodeConfirmation(Message.ToBytes(), Signing.Keys[Math.Max((int)member, 1)]));
+
+        AssertValid(aggregator.TryCertify()!);
+        Assert.Equal([0], aggregator.Rejected);
+    }
+
     [Fact]
     public void The_aggregate_signature_is_checked_by_the_injected_verifier()
     {

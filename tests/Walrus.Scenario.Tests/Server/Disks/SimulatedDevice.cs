@@ -48,7 +48,8 @@ internal sealed class SimulatedDevice : IStorageDevice
             DeviceOperationKind.Open or DeviceOperationKind.Lock => DiskCalls.Opens,
             _ => DiskCalls.Writes,
         };
-        if (!Allows(call) || _disk.Sectors.Fail(Location, operation))
+        bool isFailingSync = operation.Kind == DeviceOperationKind.Sync && _disk.Failing.HasFlag(DiskCalls.Syncs);
+        if (isFailingSync || !Allows(call) || _disk.Sectors.Fail(Location, operation))
             return new DeviceFault(DeviceFaultKind.Error);
         if (_disk.IsReadOnly && (call == DiskCalls.Writes || operation.Kind == DeviceOperationKind.Lock))
             return new DeviceFault(DeviceFaultKind.ReadOnly);

@@ -17,6 +17,9 @@ internal enum DiskCalls
     /// <summary>Calls that list a folder or measure the free space. The disk probe uses listings, opens and reads.</summary>
     Listing = 8,
     All = Reads | Writes | Opens | Listing,
+
+    /// <summary>Only the syncs of files, as on a thin pool that is full.</summary>
+    Syncs = 16,
 }
 
 /// <summary>A single disk of <see cref="SimulatedDisks"/>. A test can inject faults while a server is using the disk.</summary>

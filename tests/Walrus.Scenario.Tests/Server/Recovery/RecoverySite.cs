@@ -30,6 +30,8 @@ internal sealed class RecoverySite : IAsyncDisposable
 
     public S3Users Users { get; }
 
+    public int Shards { get; init; } = 10;
+
     public bool? KeysOnDisks { get; set; } = true;
 
     /// <summary>Whether the next start has the development controls. The network keeps the rules of its first start.</summary>
@@ -52,7 +54,7 @@ internal sealed class RecoverySite : IAsyncDisposable
     private string[] Arguments =>
     [
         .. ServerProcessHandle.Arguments(_ports, Data, "--roles", "node,gateway,s3", "--s3-port", $"{_s3Port}"),
-        "--dev", $"{HasControls}", "--nodes", "4", "--shards", "10", .. SimulatedDisks.Option(Disks),
+        "--dev", $"{HasControls}", "--nodes", "4", "--shards", $"{Shards}", .. SimulatedDisks.Option(Disks),
         .. KeysOnDisks is { } isOn ? ["--keys-on-disks", $"{isOn}"] : Array.Empty<string>(),
     ];
 

@@ -1,0 +1,21 @@
+using Walrus.Core.Signatures;
+
+namespace Walrus.Core.Messages;
+
+/// <summary>
+/// A node's statement that it holds a blob and has synced it. A node in the uploader's own process gives its key instead of a signature, so
+/// that the process can sign once for all its nodes.
+/// </summary>
+internal sealed class NodeConfirmation
+{
+    public NodeConfirmation(SignedMessage signed) => (Message, Signature) = (signed.SerializedMessage, signed.Signature);
+
+    public NodeConfirmation(ReadOnlyMemory<byte> message, BlsSecretKey signer) => (Message, Signer) = (message, signer);
+
+    public ReadOnlyMemory<byte> Message { get; }
+
+    /// <summary>The unverified signature. It is empty if there is a <see cref="Signer"/>.</summary>
+    public ReadOnlyMemory<byte> Signature { get; }
+
+    public BlsSecretKey? Signer { get; }
+}
