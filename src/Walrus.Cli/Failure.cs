@@ -1,3 +1,4 @@
+using Walrus.Client.Buffers;
 using Walrus.Client.Text;
 using Walrus.Core;
 using Walrus.Core.Parameters;
@@ -29,6 +30,9 @@ internal sealed record Failure(string Message, string Next)
         UpgradeRequiredException later => new Failure(later.Message, "Nothing is known to be wrong with the ledger."),
         ProtocolException invalid => new Failure(invalid.Message, "The input is damaged, or of the wrong type. Fetch it again."),
         OperationCanceledException => new Failure("Interrupted before the end.", "Run the command again to start over."),
+        IOException or UnauthorizedAccessException when TemporaryFile.IsNamedIn(exception) => new Failure(
+            $"The temporary folder cannot be written. {exception.Message}",
+            $"Set {(OperatingSystem.IsWindows() ? "TMP" : "TMPDIR")} to a writable folder with enough free space."),
         UnauthorizedAccessException denied => new Failure(denied.Message, "Check the permissions of the file and its folder."),
         InvalidDataException damaged => new Failure(damaged.Message, "Restore the file, or choose another one."),
         FolderException folder => new Failure(folder.Message, folder.Advice),

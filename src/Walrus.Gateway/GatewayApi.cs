@@ -65,7 +65,8 @@ public static class GatewayApi
         AggregatorEndpoints.Map(routes, aggregator, services.GetRequiredService<ReadPayments>(), readers.Guard, options.Reading);
         readers.Collections.Map(routes);
         new BlockedCollectionEndpoint(readers.Blobs).Map(routes, readers.Guard);
-        ActivatorUtilities.CreateInstance<HoldingEndpoints>(services).Map(routes);
+        UnreadableBlobs probe = ActivatorUtilities.CreateInstance<UnreadableBlobs>(services);
+        ActivatorUtilities.CreateInstance<HoldingEndpoints>(services, probe).Map(routes);
         ActivatorUtilities.CreateInstance<EvmProofEndpoints>(services, readers.Collections.Opened, readers.Guard).Map(routes);
         ActivatorUtilities.CreateInstance<ReadProofEndpoint>(services, aggregator, readers.Guard).Map(routes);
         routes.MapLedgerApi(services);

@@ -9,18 +9,22 @@ namespace Walrus;
 /// <summary>A secret that encrypts content with AES-256-GCM before it leaves the client. Readers can still seek.</summary>
 public sealed class EncryptionKey
 {
-    private const int KeyBytes = 32, MagicBytes = 4, HeaderBytes = MagicBytes + SHA256.HashSizeInBytes,
+    private const int KeyBytes = EncryptionKeyFile.KeyBytes, MagicBytes = 4, HeaderBytes = MagicBytes + SHA256.HashSizeInBytes,
         ChunkBytes = 64 << 10, TagBytes = 16;
 
     private readonly byte[] _key;
 
-    /// <summary>Creates a key from 32 random bytes. Do not use a password.</summary>
+    /// <summary>
+    /// Creates a key from 32 random bytes, or from the content of a key file that holds them in hex or Base64. Do not use a password.
+    /// </summary>
     public EncryptionKey(ReadOnlySpan<byte> key) =>
         _key = key.Length == KeyBytes
             ? key.ToArray()
-            : throw new ArgumentException($"A key has {KeyBytes} bytes, not {key.Length}.", nameof(key));
+            : EncryptionKeyFile.Parse(key)
+                ?? throw new ArgumentException($"A key has {KeyBytes} bytes, not {key.Length}. They may be in hex or Base64.", nameof(key));
 
-    private static ReadOnlySpan<byte> Magic => "WCE1"u8;
+    /// <summary>The first bytes of all encrypted content.</summary>
+    internal static ReadOnlySpan<byte> Magic => "WCE1"u8;
 
     /// <summary>Generates a random key. Save its bytes, because the content cannot be decrypted without them.</summary>
     public static EncryptionKey Generate() => new(RandomNumberGenerator.GetBytes(KeyBytes));

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Sdk;
@@ -151,6 +152,13 @@ public sealed class WalrusCollectionClient
         return Publication.PlanAsync(_parts, files, options, hashing, warn, cancellationToken);
     }
 
+    /// <summary>Returns the first of these blobs that is compact, or null if there is none.</summary>
+    internal async Task<BlobId?> FindCompactAsync(IEnumerable<BlobId> blobs, CancellationToken cancellationToken)
+    {
+        HoldingsBody holdings = await _holdings.GetAsync(blobs, cancellationToken).ConfigureAwait(false);
+        return Array.Find(holdings.Blobs, static blob => blob.GetEncoding() == EncodingType.Compact)?.BlobId;
+    }
+
     internal async Task<Epoch> GetEpochAfterAsync(TimeSpan duration, CancellationToken cancellationToken) =>
         (await Prices.GetAsync(_parts.Gateway, cancellationToken).ConfigureAwait(false)).EpochAfter(duration);
 
@@ -203,6 +211,13 @@ public sealed record PublishOptions
     /// <summary>Also funds the collection's automatic renewal until this epoch begins. Set either this or <see cref="KeepFor"/>.</summary>
     public Epoch? KeepUntil { get; init; }
 
+    /// <summary>
+    /// The encoding of the files' packs, on which the collection's id depends. The default is that of the previous version, or else
+    /// <see cref="EncodingType.RS2"/>. <see cref="EncodingType.Compact"/> takes a third of the space, but survives fewer lost nodes, and
+    /// can be published only while every node is up.
+    /// </summary>
+    public EncodingType? Encoding { get; init; }
+
     /// <summary>Publishes a folder even if it holds secret keys, which anyone can then read.</summary>
     public bool AllowSecrets { get; init; }
 
@@ -233,7 +248,11 @@ public sealed record PublishOptions
 /// <param name="Cost">The total that the gateway and the account paid, in FROST, including the funds for renewals.</param>
 /// <param name="Status">The collection's lifetime.</param>
 public sealed record PublishedCollection(
-    BlobId Id, Uri Url, long FileCount, long Size, long UploadedBytes, ulong Cost, CollectionStatus Status);
+    BlobId Id, Uri Url, long FileCount, long Size, long UploadedBytes, ulong Cost, CollectionStatus Status)
+{
+    /// <summary>The encoding of the files' packs.</summary>
+    public EncodingType Encoding { get; init; } = EncodingType.RS2;
+}
 
 /// <summary>The lifetime of a collection, which ends when its first blob expires.</summary>
 /// <param name="Blobs">The number of blobs, including the root.</param>

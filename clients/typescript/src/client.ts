@@ -1,11 +1,10 @@
 import { WalrusAccountClient } from './account/account-client.js';
 import type { Content } from './blobs/content.js';
-import { readBlob } from './blobs/read.js';
+import { openBlob } from './blobs/read.js';
 import { type StoreOptions, storeBlob, type WalrusBlob } from './blobs/store.js';
 import { WalrusCollectionClient } from './collections/collection-client.js';
 import type { Bytes } from './encoding/bytes.js';
 import { requireBlobId } from './encoding/ids.js';
-import { openStored } from './encryption/stored-blob.js';
 import { findLifetime, type Lifetime } from './lifetime.js';
 import { Network } from './network.js';
 import type { CallOptions, ReadOptions, TrustOptions, WalrusClientOptions } from './options.js';
@@ -42,12 +41,12 @@ export class WalrusClient {
     return storeBlob(this.#network, content, options);
   }
 
-  /** Reads a blob, or a range of it, into memory. Unless the gateway is trusted, the whole blob is fetched to check its id. */
+  /** Reads a blob, or a range of it, into memory. Unless the gateway is trusted, a full blob is fetched whole to check its id. */
   async read(blobId: string, options: ReadOptions & TrustOptions = {}): Promise<Bytes> {
     return collect(this.#reader(blobId, options)(options.signal));
   }
 
-  /** Streams a blob, or a range of it. Unless the gateway is trusted, the whole blob is fetched first, to check its id. */
+  /** Streams a blob, or a range of it. Unless the gateway is trusted, a full blob is fetched whole first, to check its id. */
   async openRead(blobId: string, options: ReadOptions & TrustOptions = {}): Promise<ReadableStream<Bytes>> {
     return openStream(this.#reader(blobId, options), options.signal);
   }
@@ -62,8 +61,9 @@ export class WalrusClient {
     const network = this.#network;
     const { encryption } = network.options;
     return async function* (signal: AbortSignal | undefined) {
-      if (encryption) yield* encryption.decrypt(await openStored(network, id, isTrusted, signal), range);
-      else yield* readBlob(network, id, range, isTrusted, signal);
+      // Tags do not replace the check of the blob id: a gateway could send another blob that was encrypted with the same key.
+      const blob = await openBlob(network, id, isTrusted, signal);
+      yield* encryption ? encryption.decrypt(blob, range) : blob.read(range);
     };
   }
 }

@@ -1,4 +1,5 @@
 import { computeBlobId } from './blobs/blob-id.js';
+import type { CompactBlob } from './blobs/compact.js';
 import { ANY_BLOB } from './encoding/ids.js';
 import { requireInteger, WalrusError } from './errors.js';
 import { Gateway } from './gateway/gateway.js';
@@ -83,6 +84,12 @@ export class Network {
 
   async computeBlobId(bytes: Uint8Array, signal: AbortSignal | undefined): Promise<string> {
     return computeBlobId(bytes, await this.getShards(signal), this.options.wasmUrl);
+  }
+
+  /** Undefined unless the gateway proves that the blob is compact. */
+  async findCompactBlob(blobId: string, signal: AbortSignal | undefined): Promise<CompactBlob | undefined> {
+    const { CompactBlob } = await import('./blobs/compact.js');
+    return CompactBlob.find(this.gateway, blobId, await this.getShards(signal), signal);
   }
 
   /** What the ledger proves of a blob. Undefined without a genesis. */

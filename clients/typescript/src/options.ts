@@ -53,6 +53,9 @@ export interface LifetimeOptions {
   readonly expiresOn?: Date | undefined;
 }
 
+/** A compact blob takes a third of the space of a full one. It survives fewer lost nodes, and storing it needs every node. */
+export type BlobEncoding = 'full' | 'compact';
+
 /** Notes that let an interrupted upload resume. A `Map` fits, and `openJournal` of the `/node` entry keeps them in a file. */
 export interface Journal {
   get(key: string): string | null | undefined | Promise<string | null | undefined>;

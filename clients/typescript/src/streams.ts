@@ -7,6 +7,13 @@ export interface Range {
   readonly end: number;
 }
 
+/** Random access to the stored bytes of a blob. */
+export interface StoredBlob {
+  read(range: Range): AsyncIterable<Bytes>;
+  /** Undefined if the gateway does not report the size. */
+  findSize(): Promise<number | undefined>;
+}
+
 export const WHOLE: Range = { start: 0, end: Number.POSITIVE_INFINITY };
 
 export function rangeOf({ offset = 0, length }: { offset?: number | undefined; length?: number | undefined }): Range {

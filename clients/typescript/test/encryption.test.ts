@@ -80,6 +80,15 @@ test('a gateway cannot substitute another blob that has the same key', async () 
   await failure(gateway.client({ encryption }).read(blobId), 'VerificationFailed');
 });
 
+test("a key can be the content of the command's key file", () => {
+  const { key, valid, invalid } = readVectors<{ key_files: { key: string; valid: string[]; invalid: string[] } }>(
+    'encryption.json',
+  ).key_files;
+  const formsOf = (text: string) => [text, Buffer.from(text), Buffer.from(`\ufeff${text}`), Buffer.from(`\ufeff${text}`, 'utf16le')];
+  for (const content of valid.flatMap(formsOf)) assert.deepEqual(new EncryptionKey(content).export(), fromHex(key));
+  for (const content of invalid.flatMap(formsOf)) assert.throws(() => new EncryptionKey(content), /hex or Base64/);
+});
+
 test('invalid keys are rejected, and a client that encrypts does not publish', async () => {
   const gateway = new MemoryGateway();
   assert.throws(() => new EncryptionKey(new Uint8Array(16)), /32 bytes, not 16/);

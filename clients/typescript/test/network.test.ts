@@ -1,6 +1,7 @@
 import { after, before, describe } from 'node:test';
 import { blobTests } from './network/blobs.js';
 import { collectionTests } from './network/collections.js';
+import { compactTests } from './network/compact.js';
 import { encryptionTests } from './network/encryption.js';
 import { genesisTests } from './network/genesis.js';
 import { keepingTests } from './network/keeping.js';
@@ -18,6 +19,7 @@ describe('a real network', () => {
   describe('encryption', () => encryptionTests(server));
   describe('collections', () => collectionTests(server));
   describe('publishing', () => publishingTests(server));
+  describe('the compact encoding', () => compactTests(server));
   describe('sites', () => siteTests(server));
   describe('a trusted genesis', () => genesisTests(server));
   describe('keeping', () => keepingTests(server));

@@ -121,12 +121,12 @@ test('a lying gateway cannot change a blob, even outside the range that is read'
   await failure(walrus.read(blobId), 'VerificationFailed', /more than 393204 bytes/);
 });
 
-test('a compact blob is refused by name unless the gateway is trusted', async () => {
+test('without its metadata, a compact blob is refused by name unless the gateway is trusted', async () => {
   const gateway = new MemoryGateway();
   const blobId = await gateway.add(utf8('any other id'));
   gateway.blobs.set(blobId, long);
   gateway.compact.add(blobId);
-  await failure(gateway.client().read(blobId), 'VerificationFailed', /is compact, and this client can verify only full/);
+  await failure(gateway.client().read(blobId), 'VerificationFailed', /is compact, but did not send its metadata/);
   assertBytes(await gateway.client().read(blobId, { trustGateway: true }), long);
 });
 

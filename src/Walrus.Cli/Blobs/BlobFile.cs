@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Walrus.Cli.Output;
 using Walrus.Client.Buffers;
 using Walrus.Core.Encoding;
+using Walrus.Sdk;
 
 namespace Walrus.Cli.Blobs;
 
@@ -11,28 +12,27 @@ internal sealed class BlobFile : IDisposable
     private const string StandardInput = "-";
     private const int CopyBytes = 1 << 20;
 
-    private readonly FileStream _file;
+    private readonly IDisposable _file;
 
-    private BlobFile(FileStream file)
-    {
-        _file = file;
-        Source = new FileBlobSource(file.SafeFileHandle);
-    }
+    private BlobFile(FileStream file) => (_file, Source) = (file, new FileBlobSource(file.SafeFileHandle));
+
+    private BlobFile(EncryptedSpool spool) => (_file, Source) = (spool, spool);
 
     /// <summary>The file's contents.</summary>
     public IBlobSource Source { get; }
 
     /// <summary>
-    /// Opens a file, or standard input for the name <c>-</c>. Input that cannot seek is copied to a temporary file first.
+    /// Opens a file, or standard input for the name <c>-</c>. Input that cannot seek is copied to a temporary file first. That
+    /// file is encrypted if the input is secret.
     /// </summary>
     /// <exception cref="CommandFailedException">There is no such file.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public static BlobFile Open(string path, CommandConsole console)
+    public static BlobFile Open(string path, CommandConsole console, bool isSecret = false)
     {
         if (path == StandardInput)
         {
             using Stream input = console.OpenInput();
-            return new BlobFile(Spool(input));
+            return isSecret ? SpoolEncrypted(input) : Spool(input);
         }
 
         if (Directory.Exists(path))
@@ -42,7 +42,7 @@ internal sealed class BlobFile : IDisposable
         if (file.CanSeek && HasLength(file))
             return new BlobFile(file);
         using (file)
-            return new BlobFile(Spool(file));
+            return isSecret ? SpoolEncrypted(file) : Spool(file);
     }
 
     /// <summary>Encrypts the contents into a temporary file, with a new salt.</summary>
@@ -88,10 +88,19 @@ internal sealed class BlobFile : IDisposable
             && (length == 0 || RandomAccess.Read(file.SafeFileHandle, piece, length - 1) == 1);
     }
 
-    private static FileStream Spool(Stream stream)
+    private static BlobFile Spool(Stream stream)
     {
         FileStream spool = TemporaryFile.Create();
         stream.CopyTo(spool, CopyBytes);
-        return spool;
+        return new BlobFile(spool);
+    }
+
+    private static BlobFile SpoolEncrypted(Stream stream)
+    {
+        EncryptedSpool spool = new();
+        byte[] buffer = new byte[CopyBytes];
+        while (stream.Read(buffer) is > 0 and int count)
+            spool.Append(buffer.AsSpan(0, count));
+        return new BlobFile(spool);
     }
 }

@@ -5,15 +5,19 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Blobs;
 
-/// <summary>The <c>--encoding</c> option of the commands that turn a file into a blob.</summary>
+/// <summary>The <c>--encoding</c> option of the commands that turn files into blobs.</summary>
 internal static class EncodingOption
 {
-    public static Option<string> Create() => new Option<string>("--encoding")
+    public static Option<string> Create() =>
+        Create("The blob's encoding; full by default. A compact blob takes a third of the space, but storing it needs every node.");
+
+    public static Option<string> Create(string description) => new Option<string>("--encoding")
     {
-        Description = "The blob's encoding; full by default. A compact blob takes a third of the space, but storing it needs every node.",
+        Description = description,
         HelpName = "full|compact",
     }.Accept(static text => EncodingNames.Find(text) is not null, "full or compact");
 
-    public static EncodingType Read(ParseResult parsed, Option<string> option) =>
-        parsed.GetValue(option) is { } name ? EncodingNames.Find(name)!.Value : EncodingType.RS2;
+    public static EncodingType Read(ParseResult parsed, Option<string> option) => Find(parsed, option) ?? EncodingType.RS2;
+
+    public static EncodingType? Find(ParseResult parsed, Option<string> option) => EncodingNames.Find(parsed.GetValue(option));
 }

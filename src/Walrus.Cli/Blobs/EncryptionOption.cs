@@ -1,13 +1,13 @@
-using System.Buffers.Text;
 using System.CommandLine;
+using Walrus.Sdk;
 
 namespace Walrus.Cli.Blobs;
 
 /// <summary>The option that names an encryption key's file. The key is never an argument, which other users could see.</summary>
 internal sealed class EncryptionOption(string description)
 {
-    private const string Name = "--encryption-key-file";
-    private const int KeyBytes = 32, MaxFileBytes = 1024;
+    public const string Name = "--encryption-key-file";
+
     private const string Advice =
         "Name a file with 32 random bytes: raw, in hex or in Base64. `openssl rand -hex 32` prints a new key. Do not use a password.";
 
@@ -27,22 +27,10 @@ internal sealed class EncryptionOption(string description)
 
         // The file may be a pipe, whose length is unknown.
         using FileStream file = File.OpenRead(path);
-        byte[] content = new byte[MaxFileBytes];
+        byte[] content = new byte[EncryptionKeyFile.MaxBytes + 1];
         int length = file.ReadAtLeast(content, content.Length, throwOnEndOfStream: false);
-        byte[] key = Parse(content[..length]) ?? throw new CommandFailedException($"The file of {Name} does not contain a key.", Advice);
+        byte[] key = EncryptionKeyFile.Parse(content.AsSpan(0, length))
+            ?? throw new CommandFailedException($"The file of {Name} does not contain a key.", Advice);
         return new EncryptionKey(key);
-    }
-
-    private static byte[]? Parse(byte[] content)
-    {
-        // Random bytes are practically never all printable, so such a file holds a password or half of a key.
-        if (content.Length == KeyBytes)
-            return content.All(static value => (char)value is (>= ' ' and <= '~') or '\r' or '\n') ? null : content;
-
-        using StreamReader reader = new(new MemoryStream(content));
-        string text = reader.ReadToEnd().Trim();
-        if (text.Length == 2 * KeyBytes && text.All(char.IsAsciiHexDigit))
-            return Convert.FromHexString(text);
-        return Base64.IsValid(text, out int length) && length == KeyBytes ? Convert.FromBase64String(text) : null;
     }
 }

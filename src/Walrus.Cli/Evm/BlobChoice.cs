@@ -51,10 +51,20 @@ internal sealed class BlobChoice
         LedgerInfo network = await session.Gateway.Ledger.GetInfoAsync(session.Cancellation);
         List<ChosenBlob> blobs = [.. files.Select(file =>
             new ChosenBlob(NetworkBlobId.Compute(file, network, session.Console, session.Cancellation), new FileInfo(file).Length, file))];
+        await RequireFullAsync(session, walrus, ids.Select(BlobId.Parse));
         foreach (BlobId id in ids.Select(BlobId.Parse))
             blobs.Add(new ChosenBlob(id, await MeasureAsync(session, walrus, id), File: null));
         ChosenBlob[] distinct = [.. blobs.DistinctBy(static blob => blob.Id)];
         return new ChosenBlobs(distinct, new RootContents([.. distinct.Select(static blob => blob.Id)], IsCollection: false));
+    }
+
+    /// <summary>Refuses compact blobs, because deployed light clients assume the full encoding.</summary>
+    private static async Task RequireFullAsync(EvmSession session, WalrusClient walrus, IEnumerable<BlobId> blobs)
+    {
+        if (await walrus.Collections.FindCompactAsync(blobs, session.Cancellation) is { } compact)
+            throw new CommandFailedException(
+                $"The blob {compact} is compact, and contracts support only full blobs.",
+                "Nothing was spent. Store or publish it again with --encoding full.");
     }
 
     private static async Task<long> MeasureAsync(EvmSession session, WalrusClient walrus, BlobId id)
@@ -75,6 +85,7 @@ internal sealed class BlobChoice
             if (blobs.Length > BlobTree.MaxBlobs)
                 throw new CommandFailedException(
                     $"One proof covers at most {BlobTree.MaxBlobs} blobs, not {blobs.Length}.", "Nothing was spent. Split the collection.");
+            await RequireFullAsync(session, walrus, blobs.Select(static blob => blob.Id));
             return new ChosenBlobs(blobs, new RootContents([id], IsCollection: true));
         }
         catch (InvalidManifestException invalid)

@@ -12,7 +12,8 @@ internal sealed class BlobReading(Gateway gateway, ReadPayer payer, CommandConso
     public async Task<ReadReceipt> ReadAsync(BlobId blob, Stream destination, CancellationToken cancellationToken)
     {
         // Hide the progress line if the blob is printed to the terminal, so that the two are not interleaved.
-        using Line? line = console.OutputIsTerminal && destination == console.Bytes ? null : new Line(console);
+        Stream target = destination is CiphertextWatch watch ? watch.Destination : destination;
+        using Line? line = console.OutputIsTerminal && target == console.Bytes ? null : new Line(console);
         try
         {
             return await payer.ReadAsync(blob, destination, line, cancellationToken);

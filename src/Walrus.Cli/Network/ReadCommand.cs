@@ -67,6 +67,8 @@ internal static class ReadCommand
                 copy = ThroughClient(gateway, parsed.GetValue(genesis), console, DecryptRangeAsync);
             else if (key is not null)
                 copy = ThroughTemporaryFile(copy, DecryptRangeAsync);
+            if (key is null)
+                copy = WarningOfCiphertext(copy, console);
             BlobId wanted = await gateway.Ledger.ResolveBlobAsync(parsed.GetValue(blob)!, cancellationToken);
             await ReadAsync(console, copy, wanted, parsed.GetValue(output), parsed.WantsJson(), cancellationToken);
 
@@ -102,6 +104,15 @@ internal static class ReadCommand
             stored.Position = 0;
             return receipt with { Bytes = await copy(stored, destination, cancellationToken) };
         };
+
+    private static CopyBlob WarningOfCiphertext(CopyBlob copy, CommandConsole console) => async (blob, destination, cancellationToken) =>
+    {
+        await using CiphertextWatch watch = new(destination);
+        ReadReceipt receipt = await copy(blob, watch, cancellationToken);
+        if (watch.HasSeenCiphertext)
+            console.Error.WriteLine($"Warning: this blob looks encrypted. To decrypt it, name its key with {EncryptionOption.Name}.");
+        return receipt;
+    };
 
     private static async Task ReadAsync(
         CommandConsole console, CopyBlob copy, BlobId blob, string? file, bool asJson, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using Walrus.Cli.Blobs;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Storing;
@@ -48,6 +49,9 @@ internal sealed class PublishCommand(CommandConsole console)
         HelpName = "FILE",
     };
 
+    private readonly Option<string> _encoding = EncodingOption.Create(
+        "By default that of the previous version, or else full. Compact takes a third of the space, but publishing needs every node.");
+
     private readonly Option<string> _permanent = Flag.Create("--permanent", "Not even its owner can delete it before it expires.");
     private readonly Option<string> _followLinks = Flag.Create("--follow-links", "Also publish what links point to outside the folder.");
     private readonly Option<string> _allowSecrets =
@@ -61,7 +65,7 @@ internal sealed class PublishCommand(CommandConsole console)
     {
         Command command = new("publish", "Publishes a folder under one id, and prints its URL.")
         {
-            _folder, _site, _keep.Option, _keep.MaxCost, _permanent, _previous, _name,
+            _folder, _site, _keep.Option, _keep.MaxCost, _permanent, _encoding, _previous, _name,
             _ignore, _followLinks, _allowSecrets, _allowLeftovers, _state, _dryRun, _yes,
         };
         _lifetime.AddTo(command);
@@ -75,6 +79,7 @@ internal sealed class PublishCommand(CommandConsole console)
         .Add("site id", site?.Id.ToString())
         .Add("collection id", published.Id.ToString())
         .Add("files", $"{published.FileCount} ({HumanText.Size(published.Size)})")
+        .Add("encoding", EncodingNames.Of(published.Encoding))
         .Add("sent", HumanText.Size(published.UploadedBytes))
         .AddLifetime(published.Status)
         .Add("cost", HumanText.Wal(published.Cost));
@@ -86,6 +91,7 @@ internal sealed class PublishCommand(CommandConsole console)
         .Add("siteId", site?.Id.ToString())
         .Add("files", published.FileCount)
         .Add("size", published.Size)
+        .Add("encoding", EncodingNames.Of(published.Encoding))
         .Add("uploadedBytes", published.UploadedBytes)
         .Add("cost", (long)published.Cost)
         .AddLifetimeJson(published.Status);
@@ -95,7 +101,8 @@ internal sealed class PublishCommand(CommandConsole console)
     private static string PriceOf(Publication plan)
     {
         string own = plan.AccountCost > 0 ? $", and the account about {HumanText.Wal(plan.AccountCost)}" : "";
-        return $"{HumanText.Size(plan.NewBytes)} to send for {HumanText.Count(plan.FileCount, "file")}. "
+        string packs = plan.Encoding == EncodingType.Compact ? " in compact packs" : "";
+        return $"{HumanText.Size(plan.NewBytes)} to send for {HumanText.Count(plan.FileCount, "file")}{packs}. "
             + $"The gateway pays about {HumanText.Wal(plan.StoreCost)}{own}, to last until {HumanText.Time(plan.LastsUntil)}.";
     }
 
@@ -105,6 +112,7 @@ internal sealed class PublishCommand(CommandConsole console)
         FieldReport json = new FieldReport()
             .Add("files", plan.FileCount)
             .Add("size", plan.Size)
+            .Add("encoding", EncodingNames.Of(plan.Encoding))
             .Add("uploadedBytes", plan.NewBytes)
             .Add("cost", long.CreateSaturating((UInt128)plan.StoreCost + plan.AccountCost));
         if (site is not null && await walrus.Sites.FindShorteningAsync(site, plan.End, cancellationToken) is { } change)
@@ -131,6 +139,7 @@ internal sealed class PublishCommand(CommandConsole console)
             Name = parsed.GetValue(_name) ?? (site is null ? siteName : site.Name) ?? scan.Name,
             Epochs = _lifetime.EpochsFrom(parsed, network),
             Permanent = parsed.Has(_permanent),
+            Encoding = EncodingOption.Find(parsed, _encoding),
             AllowLeftovers = parsed.Has(_allowLeftovers),
             KeepUntil = await _keep.FindEndAsync(session, site, parsed, cancellationToken),
             Previous = parsed.GetValue(_previous) is { } previous ? BlobId.Parse(previous) : site?.CollectionId,

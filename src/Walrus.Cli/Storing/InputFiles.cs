@@ -11,15 +11,15 @@ internal sealed class InputFiles : IDisposable
     private readonly List<BlobFile> _files = [];
     private readonly IReadOnlyList<string> _paths;
 
-    /// <summary>Opens the files.</summary>
+    /// <summary>Opens the files. Secret input from a pipe is never written to the disk in the clear.</summary>
     /// <exception cref="CommandFailedException">A path does not exist or is a folder.</exception>
-    public InputFiles(IReadOnlyList<string> paths, CommandConsole console)
+    public InputFiles(IReadOnlyList<string> paths, CommandConsole console, bool areSecret = false)
     {
         _paths = paths;
         try
         {
             foreach (string path in paths)
-                _files.Add(BlobFile.Open(path, console));
+                _files.Add(BlobFile.Open(path, console, areSecret));
         }
         catch (CommandFailedException failed)
         {

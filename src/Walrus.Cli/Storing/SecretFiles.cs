@@ -58,7 +58,7 @@ internal static class SecretFiles
 
     private static void Check(InputFiles files, CommandConsole console)
     {
-        RequireNone([.. files.All.Where(static file => SecretContent.IsSecret(file.Source)).Select(static file => file.Path)]);
+        RequireNone([.. files.All.Where(static file => SecretContent.IsSecret(file.Path, file.Source)).Select(static file => file.Path)]);
         foreach (string path in files.All.Select(static file => FindSuspect(file.Path)).OfType<string>().Distinct())
             console.Error.WriteLine($"Warning: '{path.Visible()}' may hold secrets, and anyone can read what is stored.");
     }

@@ -34,7 +34,7 @@ internal static class StoreCommand
             EncryptionKey? key = encryption.Load(parsed);
             string[] paths = parsed.GetValue(files)!;
             // Files with secrets are refused only if they would be stored in the clear.
-            using InputFiles open = key is null ? options.Open(parsed, paths, console) : new InputFiles(paths, console);
+            using InputFiles open = key is null ? options.Open(parsed, paths, console) : new InputFiles(paths, console, areSecret: true);
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             open.RequireFit(Gateway.ParametersOf(network.Info));
             if (key is not null)

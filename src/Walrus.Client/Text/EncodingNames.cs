@@ -12,4 +12,7 @@ internal static class EncodingNames
         "COMPACT" => EncodingType.Compact,
         _ => null,
     };
+
+    /// <summary>Returns the name that the command's options and reports use.</summary>
+    public static string Of(EncodingType encoding) => encoding == EncodingType.Compact ? "compact" : "full";
 }

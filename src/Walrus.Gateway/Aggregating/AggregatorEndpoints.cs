@@ -33,6 +33,7 @@ internal static class AggregatorEndpoints
         Map("/v1/blobs/{blob_id}", blobs.ReadAsync);
         Map("/v1/blobs/by-object-id/{object_id}", blobs.ReadObjectAsync);
         Map("/v1/blobs/{blob_id}/byte-range", new ByteRangeEndpoint(aggregator, delivery, attributes).ReadAsync);
+        Map("/v1/blobs/{blob_id}/metadata", new MetadataEndpoint(aggregator.WithoutSizeLimit()).ReadAsync);
         Map("/v1/blobs/by-quilt-patch-id/{patch_id}", quilts.ReadPatchAsync);
         Map(PathReader.QuiltFiles + "{**file}", quilts.ReadNamedAsync);
         Map("/v1/quilts/{quilt_id}/patches", quilts.ListAsync);

@@ -11,8 +11,8 @@ using Walrus.Gateway.Aggregating;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Reads short ranges of blobs through a cache of verified pieces. A piece consists of whole slivers, because nodes return nothing smaller
-/// and the neighbors of a small file are often requested next.
+/// Reads short ranges of blobs through a cache of verified pieces. A piece consists of whole slivers, or of whole rows of a compact
+/// blob. Nothing smaller can be verified, and the neighbors of a small file are often requested next.
 /// </summary>
 internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = null)
 {
@@ -64,15 +64,13 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
     public async ValueTask<VerifiedBlobMetadata> FindAsync(BlobId blob, ByteRange range, CancellationToken cancellationToken)
     {
         VerifiedBlobMetadata metadata = await aggregator.FindAsync(blob, cancellationToken);
-        if (metadata.IsCompact)
-            throw new InvalidManifestException($"blob {blob} is compact, and collections need the RS2 encoding");
         return range.End <= metadata.UnencodedLength ? metadata : throw new InvalidManifestException($"blob {blob} is shorter than listed");
     }
 
     private static int PieceBytesOf(VerifiedBlobMetadata metadata)
     {
-        int sliver = metadata.SliverLength(Axis.Primary);
-        return Math.Min((MinPieceBytes + sliver - 1) / sliver * sliver, MaxPieceBytes);
+        int unit = metadata.IsCompact ? metadata.Geometry.RowLength : metadata.SliverLength(Axis.Primary);
+        return Math.Min((MinPieceBytes + unit - 1) / unit * unit, MaxPieceBytes);
     }
 
     /// <summary>Caches all pieces of a range, so that any failure occurs before the response starts.</summary>

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
@@ -8,18 +9,22 @@ using Walrus.Gateway.Websites;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Publishing;
 
 namespace Walrus.Gateway.Collections;
 
 /// <summary>Reports which collections and sites exist, where they are served, and who owns their blobs (collections 5).</summary>
-internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock, GatewayOptions options)
+internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock, GatewayOptions options, UnreadableBlobs probe)
 {
     private const uint DefaultLimit = 100;
     private const int MaxOwned = 16;
 
     private readonly LedgerReads _reads = new(replica, clock);
+
+    // Probes are limited, because each blob costs a request to every node.
+    private readonly ClientBudget _probes = new(burst: 2000, perSecond: 200, maxWait: TimeSpan.FromSeconds(5), clock.Underlying);
 
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -94,7 +99,9 @@ internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock
     {
         BlobId[] blobs = ParseBlobs(query.Text("blobs"));
         Address? owner = query.Address("owner");
+        bool probes = query.Flag("probe") ?? false;
         await replica.RequireCaughtUpAsync(http.RequestAborted);
+        HashSet<BlobId> unreadable = probes ? await ProbeAsync(http, blobs) : [];
         await _reads.TryAnswerAsync(http, machine =>
         {
             var keeping = Keeping.Of(machine);
@@ -105,13 +112,20 @@ internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock
             {
                 MaxBodySize = (ulong?)options.MaxBodySize,
                 MaxBlobSize = (ulong?)options.Reading.MaxBlobSize,
+                CompactPacks = machine.IsActive(Feature.CompactBlobs) ? true : null,
             };
 
             HoldingBody Describe(BlobId blob) => ToBody(machine.FindHolding(blob, owner), keeping) with
             {
                 SharedEndEpoch = machine.FindSharedCopy(blob)?.Blob.End.Value,
                 EncodingType = machine.IsCompact(blob) ? nameof(EncodingType.Compact) : null,
+                Unreadable = unreadable.Contains(blob) ? true : null,
             };
         });
     }
+
+    private async Task<HashSet<BlobId>> ProbeAsync(HttpContext http, BlobId[] blobs) =>
+        await _probes.TryPayAsync(http.Connection.RemoteIpAddress, blobs.Length, http.RequestAborted)
+            ? await probe.FindAsync(blobs, http.RequestAborted)
+            : throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many probes; try again later");
 }

@@ -4,6 +4,7 @@ using Walrus.Client.Reading;
 using Walrus.Client.Text;
 using Walrus.Core.Buffers;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Metadata;
 using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Websites;
 
@@ -66,7 +67,11 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
 
     private async Task<Manifest> LoadAsync(BlobId id, CancellationToken cancellationToken)
     {
-        long length = (await aggregator.FindAsync(id, cancellationToken)).UnencodedLength;
+        VerifiedBlobMetadata metadata = await aggregator.FindAsync(id, cancellationToken);
+        if (metadata.IsCompact)
+            throw new InvalidManifestException($"blob {id} is compact, and the root of a collection is a full blob");
+
+        long length = metadata.UnencodedLength;
         ByteRange start = new(0, Math.Min(length, ManifestRoot.Magic.Length));
         // Check the first bytes so that most blobs that are not collections are rejected without a full read.
         if (length is 0 or > ManifestRoot.MaxBytes

@@ -77,6 +77,8 @@ internal static class ReadingCalls
                 Parameter.Query("length", "How many bytes.", new("""{"type":"integer","format":"int64","minimum":1}"""), 100).Required(),
             ],
             [Bytes]),
+        Metadata,
+        Metadata.AsHead("Get only the headers"),
         .. Read("/v1/blobs/by-quilt-patch-id/{patch_id}", "readQuiltPatch", "Read one file of a quilt",
             [Parameter.InPath("patch_id", "Quilt patch id: 50 characters of URL-safe base64.", Values.PatchId), Range],
             [File, MissingFile, .. Ranges]),
@@ -126,6 +128,15 @@ internal static class ReadingCalls
         BlockedCollection,
         BlockedCollection.AsHead("Get only the headers"),
     ];
+
+    private static Operation Metadata => new(
+        "GET", "/v1/blobs/{blob_id}/metadata", "readBlobMetadata", "Read the hashes that verify a blob, for free")
+    {
+        Parameters = [BlobId, IfNoneMatch],
+        Answers = Answer.Join(
+            Common.Where(static answer => answer.Status is not (402 or 403)),
+            [new(200, "The blob id and the metadata, in BCS.", Content.Bytes) { Headers = [Tag] }]),
+    };
 
     private static Operation BlockedCollection => new(
         "GET", "/v1/blocked-collections/{collection_id}", "getBlockedCollection", "List the blobs of a blocked collection")

@@ -70,11 +70,11 @@ internal sealed record Prices(LedgerInfo Info, RedStuffParameters Encoding, Epoc
     public ulong EncodedSize(long size, EncodingType type = EncodingType.RS2) =>
         (ulong)Encoding.EncodedLength(Math.Min(size, Encoding.MaxBlobSize), type);
 
-    public ulong OfExtension(long size, uint epochs, EncodingType type = EncodingType.RS2) =>
+    public ulong OfExtension(long size, uint epochs, EncodingType type) =>
         Pricing.Storage(Info.StoragePrice, EncodedSize(size, type), epochs);
 
-    public ulong OfStore(long size, uint epochs) =>
-        OfExtension(size, epochs) + Pricing.WriteFee(Info.WritePrice, EncodedSize(size)) + StoreFee;
+    public ulong OfStore(long size, uint epochs, EncodingType type) =>
+        OfExtension(size, epochs, type) + Pricing.WriteFee(Info.WritePrice, EncodedSize(size, type)) + StoreFee;
 
     public Keeping KeepingWith(ulong renewalFee) => new(Info.MaxEpochsAhead, Info.StoragePrice, renewalFee);
 }
@@ -84,15 +84,18 @@ internal sealed class Holdings(ClientDependencies parts)
 {
     private const int ProofsAtOnce = 8;
 
+    /// <summary>Whether the gateway also asks the nodes, and marks the blobs that they have lost.</summary>
+    public bool Probes { get; init; }
+
     /// <summary>Gets the stored copies of each blob, in the given order.</summary>
     public async Task<HoldingsBody> GetAsync(IEnumerable<BlobId> blobs, CancellationToken cancellationToken)
     {
-        string owner = parts.Account is { } account ? $"&owner={account.Address}" : "";
+        string options = (parts.Account is { } account ? $"&owner={account.Address}" : "") + (Probes ? "&probe=true" : "");
         HoldingsBody page = new(0, 0, []);
         List<HoldingBody> all = [];
         foreach (BlobId[] some in blobs.Chunk(HoldingsBody.MaxBlobs))
         {
-            page = await parts.Gateway.GetAsync<HoldingsBody>($"/v1/holdings?blobs={string.Join(',', some)}{owner}", cancellationToken)
+            page = await parts.Gateway.GetAsync<HoldingsBody>($"/v1/holdings?blobs={string.Join(',', some)}{options}", cancellationToken)
                 .ConfigureAwait(false);
             if (!page.Blobs.Select(static blob => blob.BlobId).SequenceEqual(some))
                 throw new WalrusException(WalrusError.VerificationFailed, "The gateway reports other blobs than it was asked for.");
@@ -125,7 +128,8 @@ internal sealed class Holdings(ClientDependencies parts)
             ending.Select(pair => new ExtendBlob(need.FindOwned(pair.Holding)!.ObjectId, need.MissingEpochs(pair.Holding)));
         await parts.Account!.SubmitAllAsync(extensions, static (all, extension) => all.Add(extension), 1, cancellationToken)
             .ConfigureAwait(false);
-        return ending.Aggregate(0UL, (sum, pair) => sum + prices.OfExtension(pair.Blob.Size, need.MissingEpochs(pair.Holding)));
+        return ending.Aggregate(
+            0UL, (sum, pair) => sum + prices.OfExtension(pair.Blob.Size, need.MissingEpochs(pair.Holding), pair.Holding.GetEncoding()));
     }
 
     public async Task<CollectionStatus> GetStatusAsync(SizedBlob[] blobs, CancellationToken cancellationToken)

@@ -1,7 +1,6 @@
 using Walrus.Client.Buffers;
 using Walrus.Client.Collections;
 using Walrus.Client.Json;
-using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Publishing;
@@ -35,11 +34,11 @@ internal sealed class KeepPlan
     /// <param name="Owned">The account's permanent object to share, or null if the blob is already kept or must be stored again.</param>
     /// <param name="Epochs">The number of epochs by which that object is extended first.</param>
     /// <param name="Funds">The funds to add, in FROST.</param>
-    private sealed record Step(SizedBlob Blob, HoldingBody? Holding, ObjectId? Owned, uint Epochs, UInt128 Funds)
+    private sealed record Step(SizedBlob Blob, HoldingBody Holding, ObjectId? Owned, uint Epochs, UInt128 Funds)
     {
-        public bool NeedsCopy => Owned is null && Holding?.Kept is null;
+        public bool NeedsCopy => Owned is null && Holding.Kept is null;
 
-        public UInt128 CostAt(Prices prices) => Funds + prices.OfExtension(Blob.Size, Epochs, EncodingOf(Holding)) + prices.StoreFee;
+        public UInt128 CostAt(Prices prices) => Funds + prices.OfExtension(Blob.Size, Epochs, Holding.GetEncoding()) + prices.StoreFee;
     }
 
     /// <summary>The epoch at whose start the funds run out.</summary>
@@ -65,15 +64,15 @@ internal sealed class KeepPlan
         return new KeepPlan(parts, blobs, until, await Prices.GetAsync(parts.Gateway, cancellationToken).ConfigureAwait(false), holdings);
     }
 
-    /// <summary>
-    /// Estimates the cost of funding a blob's automatic renewal. A null holding means that the blob is about to be stored until
-    /// <paramref name="end"/>.
-    /// </summary>
-    public static UInt128 Estimate(long size, HoldingBody? holding, Epoch end, Epoch until, Prices prices, Keeping keeping)
+    /// <summary>Estimates the cost of funding a stored blob's automatic renewal.</summary>
+    public static UInt128 Estimate(long size, HoldingBody holding, Epoch until, Prices prices, Keeping keeping) =>
+        Plan(new SizedBlob(default, size), holding, until, prices, keeping)?.CostAt(prices) ?? 0;
+
+    /// <summary>Estimates that cost for a blob that is about to be stored until <paramref name="end"/>.</summary>
+    public static UInt128 EstimateNew(long size, EncodingType encoding, Epoch end, Epoch until, Prices prices, Keeping keeping)
     {
-        SizedBlob blob = new(default, size);
-        Step? step = holding is null ? Share(blob, null, null, end, until, prices, keeping) : Plan(blob, holding, until, prices, keeping);
-        return step?.CostAt(prices) ?? 0;
+        HoldingBody planned = new(default, end.Value, end.Value, Owned: [], Kept: null, EncodingType: $"{encoding}");
+        return Share(new SizedBlob(default, size), planned, owned: null, end, until, prices, keeping).CostAt(prices);
     }
 
     /// <summary>
@@ -125,7 +124,7 @@ internal sealed class KeepPlan
     {
         if (holding.Kept is { } kept)
         {
-            ulong encodedSize = prices.EncodedSize(blob.Size, EncodingOf(holding));
+            ulong encodedSize = prices.EncodedSize(blob.Size, holding.GetEncoding());
             UInt128 needed = keeping.FundsFor(encodedSize, EpochsBetween(new Epoch(kept.EndEpoch), until));
             return needed > kept.Funds.Value ? new Step(blob, holding, Owned: null, Epochs: 0, needed - kept.Funds.Value) : null;
         }
@@ -139,15 +138,13 @@ internal sealed class KeepPlan
     /// Creates the step that shares a blob. The blob is first extended towards the target epoch, up to the network's limit, so that
     /// gateways have time for the first renewal.
     /// </summary>
-    private static Step Share(SizedBlob blob, HoldingBody? holding, ObjectId? owned, Epoch end, Epoch until, Prices prices, Keeping keeping)
+    private static Step Share(SizedBlob blob, HoldingBody holding, ObjectId? owned, Epoch end, Epoch until, Prices prices, Keeping keeping)
     {
         Epoch limit = prices.Calendar.Current.Plus(prices.Info.MaxEpochsAhead);
         uint epochs = Math.Min(EpochsBetween(end, until), EpochsBetween(end, limit));
-        UInt128 funds = keeping.FundsFor(prices.EncodedSize(blob.Size, EncodingOf(holding)), EpochsBetween(end.Plus(epochs), until));
+        UInt128 funds = keeping.FundsFor(prices.EncodedSize(blob.Size, holding.GetEncoding()), EpochsBetween(end.Plus(epochs), until));
         return new Step(blob, holding, owned, epochs, funds);
     }
-
-    private static EncodingType EncodingOf(HoldingBody? holding) => EncodingNames.Find(holding?.EncodingType) ?? EncodingType.RS2;
 
     private static uint EpochsBetween(Epoch start, Epoch end) => end > start ? end.Value - start.Value : 0;
 
@@ -159,7 +156,7 @@ internal sealed class KeepPlan
 
     private void AddCommands(TransactionBuilder commands, Step step)
     {
-        ObjectArgument shared = step.Holding!.Kept?.ObjectId ?? default;
+        ObjectArgument shared = step.Holding.Kept?.ObjectId ?? default;
         if (step.Owned is { } owned)
         {
             if (step.Epochs > 0)
@@ -179,10 +176,10 @@ internal sealed class KeepPlan
     private async Task CopyAsync(Step step, CancellationToken cancellationToken)
     {
         StoreOptions options =
-            new() { Permanent = true, Epochs = CopyEpochs(_prices), Encoding = EncodingOf(step.Holding), IsVerbatim = true };
+            new() { Permanent = true, Epochs = CopyEpochs(_prices), Encoding = step.Holding.GetEncoding(), IsVerbatim = true };
         if (_blobs.Length > 1)
             options = options with { ContentType = step.Blob == _blobs[^1] ? PublishedObjects.RootType : PublishedObjects.PartType };
-        if (step.Holding!.Owned is [var first, ..])
+        if (step.Holding.Owned is [var first, ..])
         {
             WalrusBlob original = await _parts.Client.GetPropertiesAsync(first.ObjectId, cancellationToken).ConfigureAwait(false);
             options = options with { Name = original.Name, ContentType = options.ContentType ?? original.ContentType };

@@ -21,7 +21,7 @@ internal sealed class Publication
     private readonly ClientDependencies _parts;
     private readonly PublishOptions _options;
     private readonly Prices _prices;
-    private readonly Holdings _holdings;
+    private readonly Holdings _holdings, _probed;
     private readonly PublishState _state;
     private readonly CollectionLayout _layout;
     private readonly Need _need;
@@ -39,7 +39,9 @@ internal sealed class Publication
     {
         (_parts, _options, _prices) = (parts, options, prices);
         _holdings = new Holdings(parts);
+        _probed = new Holdings(parts) { Probes = true };
         _state = new PublishState(options.StateFile, epochs);
+        Encoding = options.Encoding ?? _state.Encoding ?? EncodingType.RS2;
         _layout = layout;
         _keptUntil = KeptEndOf(options, prices);
         bool isKept = _keptUntil is not null;
@@ -49,6 +51,9 @@ internal sealed class Publication
         _epochs = end.Value - now.Value;
         _need = new Need(end, options.Permanent || isKept, parts.Account is not null) { WillBeKept = isKept };
     }
+
+    /// <summary>The encoding of the packs of files. The root and the packs of pages are always full blobs.</summary>
+    public EncodingType Encoding { get; private set; }
 
     public long FileCount { get; private set; }
 
@@ -95,19 +100,19 @@ internal sealed class Publication
         if (AccountCost > 0)
             await _parts.Client.Account.RequireBalanceAsync(AccountCost, cancellationToken).ConfigureAwait(false);
         _state.Begin(_need.End);
-        await StoreAllAsync(_filePacks, cancellationToken).ConfigureAwait(false);
-        await StoreAllAsync(_layout.PackPages(), cancellationToken).ConfigureAwait(false);
+        await StoreAllAsync(_filePacks, Encoding, cancellationToken).ConfigureAwait(false);
+        await StoreAllAsync(_layout.PackPages(), EncodingType.RS2, cancellationToken).ConfigureAwait(false);
         (ManifestRoot root, byte[] bytes) = _layout.WriteRoot();
-        BlobId id = await StoreAsync(bytes, Chunk.HashOf(bytes), isRoot: true, cancellationToken).ConfigureAwait(false);
+        BlobId id = await StoreAsync(bytes, Chunk.HashOf(bytes), EncodingType.RS2, isRoot: true, cancellationToken).ConfigureAwait(false);
 
         SizedBlob[] blobs = [.. root.Blobs.Select(static blob => new SizedBlob(blob.Id, blob.Size)), new SizedBlob(id, bytes.Length)];
         _paid += await _holdings.ExtendAsync(blobs, _need, cancellationToken).ConfigureAwait(false);
-        _state.Finish(id);
+        _state.Finish(id, Encoding);
         CollectionStatus status = _keptUntil is { } until
             ? await KeepAsync(blobs, until, cancellationToken).ConfigureAwait(false)
             : await _holdings.GetStatusAsync(blobs, cancellationToken).ConfigureAwait(false);
         Uri url = await _parts.Gateway.GetOriginAsync(id.ToString(), cancellationToken).ConfigureAwait(false);
-        return new PublishedCollection(id, url, FileCount, Size, _uploaded, _paid, status);
+        return new PublishedCollection(id, url, FileCount, Size, _uploaded, _paid, status) { Encoding = Encoding };
     }
 
     private static Epoch? KeptEndOf(PublishOptions options, Prices prices) => options switch
@@ -119,7 +124,8 @@ internal sealed class Publication
 
     private static uint EpochsOf(PublishOptions options, Prices prices)
     {
-        WalrusClient.Validate(new StoreOptions { Name = options.Name, Epochs = options.Epochs, ExpiresOn = options.ExpiresOn });
+        EncodingType encoding = options.Encoding ?? EncodingType.RS2;
+        WalrusClient.Validate(new() { Name = options.Name, Epochs = options.Epochs, ExpiresOn = options.ExpiresOn, Encoding = encoding });
         uint max = prices.Info.MaxEpochsAhead;
         uint epochs = options.ExpiresOn is { } date
             ? prices.Calendar.EpochsUntil(date, max)
@@ -134,26 +140,41 @@ internal sealed class Publication
     {
         if ((_options.Previous ?? _state.Collection) is { } previous)
             await ReuseAsync(previous, warn, cancellationToken).ConfigureAwait(false);
+        limits.RequireSupported(Encoding);
         await FindUsableAsync(_state.Packs.Values, cancellationToken).ConfigureAwait(false);
 
         _filePacks = _layout.PackFiles();
-        _filePacks.ForEach(PlaceForNow);
+        HashSet<BlobId> newFilePacks = [.. _filePacks.Select(pack => PlaceForNow(pack, Encoding))];
         List<Pack> pagePacks = _layout.PackPages();
-        pagePacks.ForEach(PlaceForNow);
+        pagePacks.ForEach(pack => PlaceForNow(pack, EncodingType.RS2));
         (ManifestRoot root, byte[] bytes) = _layout.WriteRoot();
         pagePacks.ForEach(_layout.Remove);
         limits.RequireAccepted([bytes.Length, .. _filePacks.Concat(pagePacks).Select(static pack => pack.Length)]);
         limits.RequireServed([bytes.Length, .. root.Blobs.Select(static blob => blob.Size)]);
 
         BlobId id = ChunkSource.IdOf(bytes, _prices.Encoding);
-        HoldingsBody held = await _holdings.GetAsync([id], cancellationToken).ConfigureAwait(false);
+        HoldingsBody held = await _probed.GetAsync([id], cancellationToken).ConfigureAwait(false);
         (FileCount, Size, _renewalFee) = (root.FileCount, root.Size, held.RenewalFee);
         foreach (ListedBlob blob in root.Blobs)
-            AddToPlan(blob.Size, _usable.GetValueOrDefault(blob.Id));
-        AddToPlan(bytes.Length, IsUsableRoot(held.Blobs[0]) ? held.Blobs[0] : null);
+        {
+            if (_usable.TryGetValue(blob.Id, out HoldingBody? usable))
+                PlanReuse(blob.Size, usable);
+            else
+                PlanStore(blob.Size, newFilePacks.Contains(blob.Id) ? Encoding : EncodingType.RS2);
+        }
+
+        if (IsUsableRoot(held.Blobs[0]) && IsReadable(held.Blobs[0]))
+            PlanReuse(bytes.Length, held.Blobs[0]);
+        else
+            PlanStore(bytes.Length, EncodingType.RS2);
         return this;
 
-        void PlaceForNow(Pack pack) => _layout.Place(pack, FindStored(pack) ?? new BlobId(pack.Digest));
+        BlobId PlaceForNow(Pack pack, EncodingType encoding)
+        {
+            BlobId blob = FindStored(pack, encoding) ?? new BlobId(pack.Digest);
+            _layout.Place(pack, blob);
+            return blob;
+        }
     }
 
     private async Task ReuseAsync(BlobId previous, Action<string> warn, CancellationToken cancellationToken)
@@ -162,10 +183,9 @@ internal sealed class Publication
         {
             ChunkSource source = new(_parts);
             Manifest earlier = await source.OpenAsync(previous, cancellationToken).ConfigureAwait(false);
+            HashSet<BlobId> usable = await SelectPacksAsync(earlier.Root, cancellationToken).ConfigureAwait(false);
             IAsyncEnumerable<Chunk> listed = earlier.ReadAllAsync(cancellationToken).SelectMany(static file => file.Chunks);
             List<Chunk> chunks = await listed.ToListAsync(cancellationToken).ConfigureAwait(false);
-            await FindUsableAsync(earlier.Root.Blobs.Select(static blob => blob.Id), cancellationToken).ConfigureAwait(false);
-            HashSet<BlobId> usable = [.. _usable.Keys];
             Chunk[] reusable = _layout.FindReusable(earlier.Root, chunks, usable);
 
             // Verify the chunks unless the state file records this collection. Anyone can send the account a collection or a site, and its
@@ -182,6 +202,20 @@ internal sealed class Publication
         }
     }
 
+    /// <summary>Adopts the earlier version's encoding unless the options name one, and returns the usable packs that fit it.</summary>
+    private async Task<HashSet<BlobId>> SelectPacksAsync(ManifestRoot earlier, CancellationToken cancellationToken)
+    {
+        HoldingBody[] packs = await FindUsableAsync(earlier.Blobs.Select(static blob => blob.Id), cancellationToken).ConfigureAwait(false);
+        EncodingType[] known = [.. packs.Where(static pack => pack.EndEpoch is not null).Select(static pack => pack.GetEncoding())];
+        if (_options.Encoding is null && known.Length > 0)
+            Encoding = known.Contains(EncodingType.Compact) ? EncodingType.Compact : EncodingType.RS2;
+
+        HashSet<BlobId> pagePacks = [.. PageRef.PlacesOf(earlier.Pages).Select(static page => page.Blob)];
+        return [.. _usable.Values.Where(HasWantedEncoding).Select(static pack => pack.BlobId)];
+
+        bool HasWantedEncoding(HoldingBody pack) => pack.GetEncoding() == (pagePacks.Contains(pack.BlobId) ? EncodingType.RS2 : Encoding);
+    }
+
     private static async Task VerifyAsync(ChunkSource source, Chunk[] chunks, CancellationToken cancellationToken)
     {
         long total = 0;
@@ -193,14 +227,20 @@ internal sealed class Publication
         }
     }
 
-    private async Task FindUsableAsync(IEnumerable<BlobId> blobs, CancellationToken cancellationToken)
+    /// <summary>Records which of the blobs are usable, and returns the holdings of all of them.</summary>
+    private async Task<HoldingBody[]> FindUsableAsync(IEnumerable<BlobId> blobs, CancellationToken cancellationToken)
     {
-        foreach (HoldingBody blob in (await _holdings.GetAsync(blobs, cancellationToken).ConfigureAwait(false)).Blobs.Where(_need.IsUsable))
+        HoldingBody[] holdings = (await _probed.GetAsync(blobs, cancellationToken).ConfigureAwait(false)).Blobs;
+        foreach (HoldingBody blob in holdings.Where(_need.IsUsable).Where(IsReadable))
             _usable[blob.BlobId] = blob;
+        return holdings;
     }
 
-    private BlobId? FindStored(Pack pack) =>
-        _state.Packs.TryGetValue(pack.Digest, out BlobId blob) && _usable.ContainsKey(blob) ? blob : null;
+    /// <summary>Whether the nodes hold a blob. After a restore, the ledger may list blobs that they have deleted.</summary>
+    private static bool IsReadable(HoldingBody blob) => blob.Unreadable is not true;
+
+    private BlobId? FindStored(Pack pack, EncodingType encoding) =>
+        _state.Packs.TryGetValue((pack.Digest, encoding), out BlobId blob) && _usable.ContainsKey(blob) ? blob : null;
 
     /// <summary>
     /// Whether an existing root blob can be reused. The account needs its own copy or an automatically renewed copy, because deleting a
@@ -209,30 +249,42 @@ internal sealed class Publication
     private bool IsUsableRoot(HoldingBody root) =>
         _need.IsUsable(root) && (!_need.HasAccount || _need.FindOwned(root) is not null || root.Kept is not null);
 
-    private void AddToPlan(long size, HoldingBody? usable)
+    private void PlanStore(long size, EncodingType encoding)
     {
-        NewBytes += usable is null ? size : 0;
-        StoreCost += usable is null ? _prices.OfStore(size, _epochs) : 0;
-        UInt128 own = _keptUntil is { } until
-            ? KeepPlan.Estimate(size, usable, _need.End, until, _prices, _prices.KeepingWith(_renewalFee))
-            : _prices.OfExtension(size, usable is null ? 0 : _need.MissingEpochs(usable));
-        AccountCost = ulong.CreateSaturating(AccountCost + own);
+        NewBytes += size;
+        StoreCost += _prices.OfStore(size, _epochs, encoding);
+        UInt128 cost = _keptUntil is { } until
+            ? KeepPlan.EstimateNew(size, encoding, _need.End, until, _prices, _prices.KeepingWith(_renewalFee))
+            : 0;
+        AddToPlan(cost, _need.End);
+    }
 
-        Epoch stored = usable is null ? _need.End : Lifespan.EndOf(usable);
+    private void PlanReuse(long size, HoldingBody usable)
+    {
+        UInt128 cost = _keptUntil is { } until
+            ? KeepPlan.Estimate(size, usable, until, _prices, _prices.KeepingWith(_renewalFee))
+            : _prices.OfExtension(size, _need.MissingEpochs(usable), usable.GetEncoding());
+        AddToPlan(cost, Lifespan.EndOf(usable));
+    }
+
+    private void AddToPlan(UInt128 accountCost, Epoch stored)
+    {
+        AccountCost = ulong.CreateSaturating(AccountCost + accountCost);
         Epoch wanted = _keptUntil ?? _need.End;
         End = new Epoch(Math.Min(End.Value, Math.Max(stored.Value, wanted.Value)));
     }
 
-    private async Task StoreAllAsync(List<Pack> packs, CancellationToken cancellationToken)
+    private async Task StoreAllAsync(List<Pack> packs, EncodingType encoding, CancellationToken cancellationToken)
     {
         ConcurrentDictionary<Bytes32, BlobId> stored = [];
         ParallelOptions turns = new() { MaxDegreeOfParallelism = PacksAtOnce, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(packs, turns, async (pack, stop) =>
-            stored[pack.Digest] = FindStored(pack) ?? await StorePackAsync(pack, stop).ConfigureAwait(false)).ConfigureAwait(false);
+            stored[pack.Digest] = FindStored(pack, encoding) ?? await StorePackAsync(pack, encoding, stop).ConfigureAwait(false))
+            .ConfigureAwait(false);
         packs.ForEach(pack => _layout.Place(pack, stored[pack.Digest]));
     }
 
-    private async Task<BlobId> StorePackAsync(Pack pack, CancellationToken cancellationToken)
+    private async Task<BlobId> StorePackAsync(Pack pack, EncodingType encoding, CancellationToken cancellationToken)
     {
         byte[] buffer = ArrayPool<byte>.Shared.Rent(pack.Length);
         int offset = 0;
@@ -242,38 +294,40 @@ internal sealed class Publication
             offset += piece.Length;
         }
 
-        BlobId blob =
-            await StoreAsync(buffer.AsMemory(0, pack.Length), pack.Digest, isRoot: false, cancellationToken).ConfigureAwait(false);
+        ReadOnlyMemory<byte> bytes = buffer.AsMemory(0, pack.Length);
+        BlobId blob = await StoreAsync(bytes, pack.Digest, encoding, isRoot: false, cancellationToken).ConfigureAwait(false);
         // The buffer is returned only on success. After a failure, a request may still be reading it.
         ArrayPool<byte>.Shared.Return(buffer);
-        _state.AddPack(pack.Digest, blob);
+        _state.AddPack(pack.Digest, encoding, blob);
         return blob;
     }
 
     /// <summary>
     /// Stores a blob. The client computes the id itself, because otherwise a gateway could choose what the manifest points to.
     /// </summary>
-    private async Task<BlobId> StoreAsync(ReadOnlyMemory<byte> bytes, Bytes32 digest, bool isRoot, CancellationToken cancellationToken)
+    private async Task<BlobId> StoreAsync(
+        ReadOnlyMemory<byte> bytes, Bytes32 digest, EncodingType encoding, bool isRoot, CancellationToken cancellationToken)
     {
-        BlobId id = await ComputeIdAsync(bytes, cancellationToken).ConfigureAwait(false);
-        HoldingBody holding = await _holdings.GetAsync(id, cancellationToken).ConfigureAwait(false);
-        if (IsUsable())
+        BlobId id = await ComputeIdAsync(bytes, encoding, cancellationToken).ConfigureAwait(false);
+        HoldingBody holding = await _probed.GetAsync(id, cancellationToken).ConfigureAwait(false);
+        if (IsUsable() && IsReadable(holding))
             return id;
 
         // Derive the idempotency key from the content, so that an interrupted upload is not paid for twice. If an earlier copy cannot be
-        // reused, the key must differ from that copy's key.
-        string owner = _parts.Account?.Address.ToString() ?? "gateway", kind = _need.IsPermanent ? "permanent" : "deletable";
+        // reused, the key must differ from that copy's key. A lost copy keeps its key, so that the gateway restores it for free.
+        string suffix = holding.EndEpoch is null || IsUsable() ? "" : $"/{_need.End}";
         StoreOptions options = new()
         {
             Name = _options.Name,
             ContentType = isRoot ? PublishedObjects.RootType : PublishedObjects.PartType,
             Epochs = _epochs,
             Permanent = _need.IsPermanent,
-            IdempotencyKey = $"collection/{owner}/{kind}/{digest}{(holding.EndEpoch is null ? "" : $"/{_need.End}")}",
+            Encoding = encoding,
+            IdempotencyKey = KeyOf(digest, encoding) + suffix,
             IsVerbatim = true,
         };
         await SendAsync(options).ConfigureAwait(false);
-        if (!IsUsable())
+        if (!IsUsable() || !IsReadable(holding))
             await SendAsync(options with { IdempotencyKey = null }).ConfigureAwait(false);
 
         long uploaded = Interlocked.Add(ref _uploaded, bytes.Length);
@@ -287,17 +341,24 @@ internal sealed class Publication
             WalrusBlob blob = await _parts.Client.StoreAsync(bytes, how, cancellationToken).ConfigureAwait(false);
             if (blob.BlobId != id)
                 throw new WalrusException(WalrusError.VerificationFailed, $"The gateway stored blob {blob.BlobId} instead of {id}.");
-            Interlocked.Add(ref _paid, blob.Cost ?? _prices.OfStore(bytes.Length, _epochs));
-            holding = await _holdings.GetAsync(id, cancellationToken).ConfigureAwait(false);
+            Interlocked.Add(ref _paid, blob.Cost ?? _prices.OfStore(bytes.Length, _epochs, encoding));
+            holding = await _probed.GetAsync(id, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private async Task<BlobId> ComputeIdAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    private string KeyOf(Bytes32 digest, EncodingType encoding)
+    {
+        string owner = _parts.Account?.Address.ToString() ?? "gateway";
+        string kind = _need.IsPermanent ? "permanent" : "deletable";
+        return $"collection/{owner}/{kind}/{(encoding == EncodingType.Compact ? "compact/" : "")}{digest}";
+    }
+
+    private async Task<BlobId> ComputeIdAsync(ReadOnlyMemory<byte> bytes, EncodingType encoding, CancellationToken cancellationToken)
     {
         await Encoder.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            return ChunkSource.IdOf(bytes, _prices.Encoding);
+            return ChunkSource.IdOf(bytes, _prices.Encoding, encoding);
         }
         finally
         {
@@ -310,39 +371,5 @@ internal sealed class Publication
         KeepPlan plan = await KeepPlan.CreateAsync(_parts, blobs, until, cancellationToken).ConfigureAwait(false);
         _paid += plan.Cost;
         return await plan.RunAsync(cancellationToken).ConfigureAwait(false);
-    }
-}
-
-/// <summary>The largest blob that the gateway accepts, and the largest that it serves.</summary>
-internal sealed record GatewayLimits(long Accepted, long Served)
-{
-    // With smaller packs, most of the cost would be overhead.
-    private const long MinPackBytes = 1 << 20;
-
-    public long PackBytes => Math.Max(Accepted, MinPackBytes);
-
-    public static async Task<GatewayLimits> GetAsync(ClientDependencies parts, CancellationToken cancellationToken)
-    {
-        HoldingsBody stated = await new Holdings(parts).GetAsync([default(BlobId)], cancellationToken).ConfigureAwait(false);
-        bool uploadsToNodes = parts is { Verified: not null, Account: not null };
-        return new GatewayLimits(uploadsToNodes ? long.MaxValue : BytesOf(stated.MaxBodySize), BytesOf(stated.MaxBlobSize));
-
-        static long BytesOf(Amount? limit) => long.CreateSaturating(limit?.Value ?? ulong.MaxValue);
-    }
-
-    public void RequireAccepted(long[] sizes) => Require(sizes.Max(), Accepted, "--max-body-size");
-
-    /// <summary>
-    /// Throws if a blob is too large for the gateway to serve. Packs are not made smaller to fit, because the collection's id would then
-    /// depend on the gateway.
-    /// </summary>
-    public void RequireServed(long[] sizes) => Require(sizes.Max(), Served, "--max-blob-size");
-
-    private static void Require(long size, long limit, string option)
-    {
-        if (size <= limit)
-            return;
-        string problem = $"The collection needs a blob of {size} bytes, but the gateway's {option} is {limit}.";
-        throw new WalrusException(WalrusError.Refused, $"{problem} Nothing was stored. Use another gateway, or ask its operator.");
     }
 }

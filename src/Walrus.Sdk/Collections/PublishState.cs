@@ -1,3 +1,4 @@
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Sdk;
@@ -8,9 +9,12 @@ namespace Walrus.Sdk;
 /// </summary>
 internal sealed class PublishState
 {
+    // Compact packs have a word of their own, so that an earlier release does not mistake them for full ones.
+    private const string FullPack = "pack", CompactPack = "compact-pack";
+
     private readonly string? _path;
     private readonly string _epochs;
-    private readonly Dictionary<Bytes32, BlobId> _packs = [];
+    private readonly Dictionary<(Bytes32 Digest, EncodingType Encoding), BlobId> _packs = [];
     private readonly Lock _writing = new();
 
     /// <summary>Loads the state for a run that stores for the given number of epochs. If the path is null, nothing is saved.</summary>
@@ -24,27 +28,34 @@ internal sealed class PublishState
                 Collection = collection;
             else if (words is ["end", var end, "after", var count] && count == _epochs && Epoch.TryParse(end, out Epoch epoch))
                 End = epoch;
-            else if (words is ["pack", var key, var id] && Bytes32.TryParse(key, out Bytes32 digest) && BlobId.TryParse(id, out var blob))
-                _packs[digest] = blob;
+            else if (words is ["encoding", string name])
+                Encoding = EncodingNames.Find(name);
+            else if (words is [FullPack or CompactPack, var key, var id]
+                && Bytes32.TryParse(key, out Bytes32 digest) && BlobId.TryParse(id, out BlobId blob))
+                _packs[(digest, words[0] == CompactPack ? EncodingType.Compact : EncodingType.RS2)] = blob;
         }
     }
 
     public BlobId? Collection { get; }
 
-    public IReadOnlyDictionary<Bytes32, BlobId> Packs => _packs;
+    /// <summary>The encoding of that collection's packs, which the network may no longer know.</summary>
+    public EncodingType? Encoding { get; }
+
+    public IReadOnlyDictionary<(Bytes32 Digest, EncodingType Encoding), BlobId> Packs => _packs;
 
     /// <summary>The end epoch of the packs that an interrupted run stored, if that run requested the same lifetime.</summary>
     public Epoch? End { get; }
 
     public void Begin(Epoch end) => Append($"end {end} after {_epochs}");
 
-    public void AddPack(Bytes32 digest, BlobId blob) => Append($"pack {digest} {blob}");
+    public void AddPack(Bytes32 digest, EncodingType encoding, BlobId blob) =>
+        Append($"{(encoding == EncodingType.Compact ? CompactPack : FullPack)} {digest} {blob}");
 
-    public void Finish(BlobId collection)
+    public void Finish(BlobId collection, EncodingType encoding)
     {
         if (_path is null)
             return;
-        File.WriteAllText($"{_path}.new", $"collection {collection}");
+        File.WriteAllText($"{_path}.new", $"collection {collection}\nencoding {EncodingNames.Of(encoding)}");
         File.Move($"{_path}.new", _path, overwrite: true);
     }
 

@@ -6,7 +6,10 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Sdk;
 
-/// <summary>Recognizes key files and backups by their content, so that renamed copies are detected too.</summary>
+/// <summary>
+/// Recognizes key files and backups by their content, so that renamed copies are detected too. An encryption key looks like a hash, so it
+/// counts only in a file named <c>*.key</c>.
+/// </summary>
 internal static partial class SecretContent
 {
     private const int SampleBytes = 16 << 10;
@@ -18,12 +21,14 @@ internal static partial class SecretContent
     public static bool IsSecret(CollectionFile file)
     {
         using Stream content = file.Open();
-        return content is FileStream opened && IsSecret(new FileBlobSource(opened.SafeFileHandle));
+        return content is FileStream opened && IsSecret(file.Path, new FileBlobSource(opened.SafeFileHandle));
     }
 
-    public static bool IsSecret(IBlobSource content)
+    public static bool IsSecret(string path, IBlobSource content)
     {
         byte[] start = ReadSample(content, 0);
+        if (path.EndsWith(".key", StringComparison.OrdinalIgnoreCase) && EncryptionKeyFile.Parse(start) is not null)
+            return true;
         if (start.AsSpan().StartsWith("PK"u8))
             return IsBackup(content);
         string text = TextFile.Decode(start).Trim();

@@ -7,13 +7,13 @@ namespace Walrus.Sdk;
 
 /// <summary>
 /// Provides random access to the streams of one upload, which encoding and retries need. Non-seekable streams and ciphertext are buffered
-/// in memory if they are small, and otherwise in a temporary file.
+/// in memory if they are small, and otherwise in a temporary file. Content that is to be encrypted never reaches that file in the clear.
 /// </summary>
 internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? encryption, string idempotencyKey) : IDisposable
 {
     private const int MaxMemoryBytes = 256 << 10;
 
-    private readonly List<FileStream> _files = [];
+    private readonly List<IDisposable> _files = [];
     private readonly List<(Stream Content, long Start)> _given = [];
     private long _usedBytes;
 
@@ -24,13 +24,14 @@ internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? e
     {
         if (content.CanSeek)
             Remember(content);
-        StreamSource source = new(content.CanSeek ? content : await CopyAsync(content, cancellationToken).ConfigureAwait(false));
+        IBlobSource source =
+            content.CanSeek ? new StreamSource(content) : await CopyAsync(content, cancellationToken).ConfigureAwait(false);
         long length = encryption is null ? source.Length : EncryptionKey.EncryptedLength(source.Length);
         RequireFit(length);
         _usedBytes += length;
         if (encryption is null)
             return source;
-        Stream encrypted = length <= MaxMemoryBytes ? new MemoryStream((int)length) : AddFile();
+        Stream encrypted = length <= MaxMemoryBytes ? new MemoryStream((int)length) : Track(TemporaryFile.Create());
         await Task.Run(
             () => encryption.Encrypt(source, idempotencyKey, encrypted, cancellationToken), cancellationToken).ConfigureAwait(false);
         encrypted.Position = 0;
@@ -60,28 +61,40 @@ internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? e
         _given.Add((content, content.Position));
     }
 
-    private async Task<Stream> CopyAsync(Stream content, CancellationToken cancellationToken)
+    private async Task<IBlobSource> CopyAsync(Stream content, CancellationToken cancellationToken)
     {
         byte[] buffer = new byte[MaxMemoryBytes];
         int count =
             await content.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false);
         if (count < buffer.Length)
-            return new MemoryStream(buffer, 0, count);
-        FileStream file = AddFile();
-        for (; count > 0; count = await content.ReadAsync(buffer, cancellationToken).ConfigureAwait(false))
+            return new MemoryBlobSource(buffer.AsMemory(0, count));
+        if (encryption is not null)
         {
-            RequireFit(file.Position + count);
-            await file.WriteAsync(buffer.AsMemory(0, count), cancellationToken).ConfigureAwait(false);
+            EncryptedSpool spool = Track(new EncryptedSpool());
+            await CopyRestAsync(bytes => spool.Append(bytes.Span)).ConfigureAwait(false);
+            return spool;
         }
 
+        FileStream file = Track(TemporaryFile.Create());
+        await CopyRestAsync(bytes => file.Write(bytes.Span)).ConfigureAwait(false);
         file.Position = 0;
-        return file;
+        return new StreamSource(file);
+
+        async Task CopyRestAsync(Action<ReadOnlyMemory<byte>> write)
+        {
+            for (long total = 0; count > 0; count = await content.ReadAsync(buffer, cancellationToken).ConfigureAwait(false))
+            {
+                total += count;
+                RequireFit(total);
+                write(buffer.AsMemory(0, count));
+            }
+        }
     }
 
-    private FileStream AddFile()
+    private T Track<T>(T file) where T : IDisposable
     {
-        _files.Add(TemporaryFile.Create());
-        return _files[^1];
+        _files.Add(file);
+        return file;
     }
 
     private void RequireFit(long length)

@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Text.Json;
+using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Contracts;
 using Walrus.Server.Tests;
@@ -31,6 +32,8 @@ public sealed class CommandTests
         Assert.Equal(added.GetProperty("balance").GetString(), status.GetProperty("balance").GetString());
         await Until("the dashboard shows both", async () => await rig.Http.GetStringAsync($"http://127.0.0.1:{DashboardPort}/keeper")
             is var page && page.Contains(">Kept<", StringComparison.Ordinal) && page.Contains(">Settled<", StringComparison.Ordinal));
+
+        await AssertCompactIsRefusedAsync(rig);
 
         Order idle = await rig.OrderAsync([[1, 2, 3]]);
         Assert.Contains("may still settle", (await rig.TryAsync("refund", "--order", Hex.Of(idle.Id))).Error, StringComparison.Ordinal);
@@ -81,6 +84,18 @@ public sealed class CommandTests
         CommandRun run = await HostedCommand.RunAsync("evm", "deploy", "--chain", url, "--url", url, "--key", AnvilChain.Keys[0]);
         Assert.Contains("not the key itself", run.Error, StringComparison.Ordinal);
         Assert.DoesNotContain(AnvilChain.Keys[0][2..], run.Error, StringComparison.Ordinal);
+    }
+
+    private static async Task AssertCompactIsRefusedAsync(KeeperRig rig)
+    {
+        using WalrusClient walrus = new(rig.Http.BaseAddress!);
+        BlobId id = (await walrus.Collections.PublishAsync(
+            [CollectionFile.FromBytes("a", [1])], new() { Encoding = EncodingType.Compact })).Id;
+        BlobId pack = (await walrus.Collections.OpenAsync(id)).Blobs.First();
+        string[][] commands =
+            [["order", $"--collection={id}"], ["order", $"--blob-id={pack}"], ["endow", $"--collection={id}", "--for", "1y"]];
+        foreach (string[] command in commands)
+            Assert.Contains($"{pack} is compact", (await rig.TryAsync(command[0], command[1..])).Error, StringComparison.Ordinal);
     }
 
     private int DashboardPort { get; } = FreePorts.Take();

@@ -4,6 +4,7 @@ export const MIN_SHARDS = 4;
 export const MAX_SHARDS = 1000;
 
 const MAX_SYMBOL_SIZE = 65_534;
+const MAX_COMPACT_SYMBOL_SIZE = 1022;
 
 function sourceSymbols(shards: number): [primary: number, secondary: number] {
   const faulty = Math.floor((shards - 1) / 3);
@@ -20,6 +21,14 @@ export function encodedLength(size: number, shards: number): number {
   const [primary, secondary] = sourceSymbols(shards);
   const symbolSize = 2 * Math.ceil(Math.max(size, 1) / (2 * primary * secondary));
   return shards * ((primary + secondary) * symbolSize + 64 * shards + 32);
+}
+
+/** The shape of a compact blob (compact 1.1). */
+export function compactGeometry(size: number, shards: number) {
+  const [, sourceColumns] = sourceSymbols(shards);
+  const rows = Math.ceil(Math.max(size, 1) / (MAX_COMPACT_SYMBOL_SIZE * sourceColumns));
+  const symbolSize = 2 * Math.ceil(Math.max(size, 1) / (2 * rows * sourceColumns));
+  return { rows, symbolSize, rowSize: sourceColumns * symbolSize };
 }
 
 /** Storage is priced by started mebibytes. */

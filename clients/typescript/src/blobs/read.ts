@@ -1,37 +1,56 @@
 import type { Bytes } from '../encoding/bytes.js';
 import { WalrusError } from '../errors.js';
+import type { Gateway } from '../gateway/gateway.js';
 import { isReportedCompact } from '../ledger/queries.js';
 import type { Network } from '../network.js';
-import { collect, type Range, WHOLE } from '../streams.js';
+import { collect, type StoredBlob, WHOLE } from '../streams.js';
 import { download } from './download.js';
 import { maxBlobSize } from './geometry.js';
 
-/** Only a whole blob can be checked against its id, so no byte is passed on before the last has arrived. */
-export async function* readBlob(
-  network: Network,
-  blobId: string,
-  range: Range,
-  isTrusted: boolean,
-  signal: AbortSignal | undefined,
-): AsyncGenerator<Bytes, void> {
-  if (isTrusted) {
-    yield* download(network.gateway, blobId, range, signal);
-    return;
-  }
+/** A compact blob is checked row by row. A full blob can only be checked as a whole, so all of it is fetched first. */
+export async function openBlob(network: Network, blobId: string, isTrusted: boolean, signal: AbortSignal | undefined): Promise<StoredBlob> {
+  if (isTrusted) return openUnchecked(network.gateway, blobId, signal);
+  const compact = await network.findCompactBlob(blobId, signal);
+  if (compact) return { read: (range) => compact.read(range, signal), findSize: () => Promise.resolve(compact.size) };
+
   const bytes = await collect(download(network.gateway, blobId, WHOLE, signal), maxBlobSize(await network.getShards(signal)));
-  await requireBlob(network, blobId, bytes, signal);
-  const wanted = bytes.subarray(range.start, range.end);
-  if (wanted.length > 0) yield wanted;
+  await requireFullBlob(network, blobId, bytes, signal);
+  return {
+    async *read(range) {
+      const wanted = bytes.subarray(range.start, range.end);
+      if (wanted.length > 0) yield wanted;
+    },
+    findSize: () => Promise.resolve(bytes.length),
+  };
 }
 
 /** A gateway gains nothing by lying about the shards: other bytes have another id with any number of them. */
-export async function requireBlob(network: Network, blobId: string, bytes: Bytes, signal: AbortSignal | undefined): Promise<void> {
+export async function isFullBlob(network: Network, blobId: string, bytes: Bytes, signal: AbortSignal | undefined): Promise<boolean> {
   const fits = bytes.length <= maxBlobSize(await network.getShards(signal));
-  if (fits && (await network.computeBlobId(bytes, signal)) === blobId) return;
-  if (await isReportedCompact(network.gateway, blobId, signal)) {
-    const problem = `The gateway reports that blob ${blobId} is compact, and this client can verify only full (RS2) blobs.`;
-    const advice = 'Verify it with `walrus read --genesis` or the .NET client, or set trustGateway to read it without verification.';
-    throw new WalrusError('VerificationFailed', `${problem} ${advice}`, { reason: 'UNSUPPORTED_ENCODING' });
-  }
-  throw new WalrusError('VerificationFailed', `The gateway sent bytes that do not match blob ${blobId}.`);
+  return fits && (await network.computeBlobId(bytes, signal)) === blobId;
+}
+
+export function mismatchError(blobId: string): WalrusError {
+  return new WalrusError('VerificationFailed', `The gateway sent bytes that do not match blob ${blobId}.`);
+}
+
+async function requireFullBlob(network: Network, blobId: string, bytes: Bytes, signal: AbortSignal | undefined): Promise<void> {
+  if (await isFullBlob(network, blobId, bytes, signal)) return;
+  if (!(await isReportedCompact(network.gateway, blobId, signal))) throw mismatchError(blobId);
+  const problem = `The gateway reports that blob ${blobId} is compact, but did not send its metadata.`;
+  const advice = 'Use a gateway of release 1.4, or set trustGateway.';
+  throw new WalrusError('VerificationFailed', `${problem} ${advice}`, { reason: 'UNSUPPORTED_ENCODING' });
+}
+
+function openUnchecked(gateway: Gateway, blobId: string, signal: AbortSignal | undefined): StoredBlob {
+  return {
+    read: (range) => download(gateway, blobId, range, signal),
+    async findSize() {
+      const request = { headers: { Range: 'bytes=0-0' }, signal };
+      const response = await gateway.retries(signal).run(() => gateway.send(`v1/blobs/${blobId}`, request));
+      response.discard();
+      const size = /\/(\d{1,15})$/.exec(response.headers.get('Content-Range') ?? '')?.[1];
+      return size === undefined ? undefined : Number(size);
+    },
+  };
 }

@@ -2,8 +2,9 @@ import { randomBytes, toHex, utf8 } from '../encoding/bytes.js';
 import { sha256Of } from '../encoding/hashes.js';
 import { encryptedSize } from '../encryption/format.js';
 import { afterPayment, WalrusError } from '../errors.js';
+import { requireCompactSupport } from '../ledger/queries.js';
 import type { Network } from '../network.js';
-import type { CallOptions, Journal, LifetimeOptions, TransferProgress, TrustOptions } from '../options.js';
+import type { BlobEncoding, CallOptions, Journal, LifetimeOptions, TransferProgress, TrustOptions } from '../options.js';
 import { type Content, inMemory, type Source, sourceOf } from './content.js';
 import { fileHeaders } from './file-headers.js';
 import { findType } from './file-types.js';
@@ -17,6 +18,8 @@ export interface StoreOptions extends CallOptions, LifetimeOptions, TrustOptions
   readonly contentType?: string | undefined;
   /** If true, not even its owner can delete the blob before it expires. */
   readonly permanent?: boolean | undefined;
+  /** The blob's id depends on it. The default is `full`. */
+  readonly encoding?: BlobEncoding | undefined;
   /** 1 to 255 visible ASCII characters. Calls with the same key and content are paid for once. Retries within a call need no key. */
   readonly idempotencyKey?: string | undefined;
   /** Lets a later call with the same content and options resume an upload of more than 4 MiB. */
@@ -42,11 +45,20 @@ export function randomKey(): string {
   return toHex(randomBytes(16));
 }
 
-export async function storeBlob(network: Network, content: Content, options: StoreOptions): Promise<WalrusBlob> {
-  const { signal, permanent = false } = options;
-  if (options.idempotencyKey !== undefined && !/^[!-~]{1,255}$/.test(options.idempotencyKey)) {
+export function requireEncoding(encoding: BlobEncoding | undefined): void {
+  if (encoding !== undefined && encoding !== 'full' && encoding !== 'compact') throw new TypeError("An encoding is 'full' or 'compact'.");
+}
+
+function requireValid({ idempotencyKey, encoding }: StoreOptions): void {
+  if (idempotencyKey !== undefined && !/^[!-~]{1,255}$/.test(idempotencyKey)) {
     throw new TypeError('An idempotencyKey has 1 to 255 visible ASCII characters.');
   }
+  requireEncoding(encoding);
+}
+
+export async function storeBlob(network: Network, content: Content, options: StoreOptions): Promise<WalrusBlob> {
+  const { signal, permanent = false, encoding = 'full' } = options;
+  requireValid(options);
   const { encryption } = network.options;
   const plain = sourceOf(content, 'The content');
   // Names and types are public, so a client that encrypts stores only those that the caller sets.
@@ -54,16 +66,18 @@ export async function storeBlob(network: Network, content: Content, options: Sto
   const { calendar, shards } = await network.getState(signal);
   const epochs = calendar.epochsOf(options);
   requireFit(encryption ? encryptedSize(plain.size) : plain.size, shards);
+  if (encoding === 'compact' && !network.trusts(options)) await requireCompactSupport(network.gateway, signal);
 
   const settings = [network.address, headers, permanent, options.epochs, options.expiresOn];
   if (encryption) settings.push(await encryption.getJournalSecret());
+  if (encoding === 'compact') settings.push(encoding);
   const note = await openNote(plain, settings, options);
   const idempotencyKey = options.idempotencyKey ?? note?.idempotencyKey ?? randomKey();
   const source = encryption ? await encryption.encrypt(plain, idempotencyKey, signal) : plain;
   // An owner and a name need an object of their own, even where a permanent copy exists.
   const force = network.address !== undefined || Object.keys(headers).length > 0;
   try {
-    const receipt = await uploadChecked(network, source, network.trusts(options), {
+    const receipt = await uploadChecked(network, source, encoding, network.trusts(options), {
       query: { epochs, permanent, force, send_object_to: network.address },
       headers,
       idempotencyKey,
@@ -87,22 +101,27 @@ export async function storeBlob(network: Network, content: Content, options: Sto
   }
 }
 
-/** Uploads, and requires that the gateway reports the content's own id. That is computed first, so that a failure costs nothing. */
+/** Uploads, and requires that the gateway reports the content's own id. A full blob's id is computed before anything is paid. */
 export async function uploadChecked(
   network: Network,
   source: Source,
+  encoding: BlobEncoding,
   isTrusted: boolean,
   order: Omit<UploadOrder, 'tokens'>,
 ): Promise<Receipt> {
-  const upload = (content: Source) => new Upload(network.gateway, content, { ...order, tokens: network.options.uploadTokens }).run();
+  const query = { ...order.query, encoding_type: encoding === 'compact' ? encoding : undefined };
+  const upload = (content: Source) => new Upload(network.gateway, content, { ...order, query, tokens: network.options.uploadTokens }).run();
   if (isTrusted) return upload(source);
   const bytes = await source.read(0, source.size);
-  const blobId = await network.computeBlobId(bytes, order.signal);
+  const blobId = encoding === 'full' ? await network.computeBlobId(bytes, order.signal) : undefined;
   const receipt = await upload(inMemory(bytes));
-  if (receipt.blobId === blobId) return receipt;
-  const error = new WalrusError('VerificationFailed', `The gateway reports blob ${receipt.blobId}, but the content is blob ${blobId}.`);
-  error.mayHavePaid = true;
-  throw error;
+  return afterPayment(async () => {
+    // The id of a compact blob depends on the erasure code, but its metadata shows which content it has.
+    const isOwn = blobId ? receipt.blobId === blobId : (await network.findCompactBlob(receipt.blobId, order.signal))?.hasContent(bytes);
+    if (isOwn) return receipt;
+    const actual = blobId ? `the content is blob ${blobId}` : 'its metadata does not match the content';
+    throw new WalrusError('VerificationFailed', `The gateway reports blob ${receipt.blobId}, but ${actual}.`);
+  });
 }
 
 function requireFit(size: number, shards: number): void {

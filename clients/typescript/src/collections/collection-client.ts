@@ -5,8 +5,8 @@ import { findLifetime, type Lifetime } from '../lifetime.js';
 import type { Network } from '../network.js';
 import type { BlobRef, CallOptions, TrustOptions } from '../options.js';
 import { WalrusCollection } from './collection.js';
-import type { CollectionFiles } from './files.js';
-import { type PublishedCollection, publish } from './publish.js';
+import { type CollectionFiles, inputsOf } from './files.js';
+import type { PublishedCollection } from './publish.js';
 import type { PublishOptions } from './publish-options.js';
 import { findBlobsOf, getBlobsOf, ManifestReader } from './reader.js';
 
@@ -23,7 +23,9 @@ export class WalrusCollectionClient {
   async publish(files: CollectionFiles, options: PublishOptions = {}): Promise<PublishedCollection> {
     if (this.#network.options.encryption)
       throw new TypeError('Collections are not encrypted. Publish with a client that has no encryption.');
-    return publish(this.#network, files, options);
+    const inputs = inputsOf(files);
+    const { publish } = await import('./publish.js');
+    return publish(this.#network, inputs, options);
   }
 
   /** Fetches a collection's root, and checks it against the id unless the gateway is trusted. */

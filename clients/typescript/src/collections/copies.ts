@@ -38,14 +38,22 @@ export function isUsable(holding: Holding, term: Term): boolean {
   return findOwnCopy(holding, term.permanent) !== undefined || assuredEnd(holding, term) >= term.endEpoch;
 }
 
+/** Also asks the nodes, because a restored ledger may list blobs that they have deleted. */
+export function probeHoldings(network: Network, blobIds: readonly string[], signal: AbortSignal | undefined): Promise<Holding[]> {
+  return getHoldings(network.gateway, blobIds, network.address, signal, { probe: true });
+}
+
+export function selectUsable(holdings: readonly Holding[], term: Term): Set<string> {
+  return new Set(holdings.filter((holding) => !holding.unreadable && isUsable(holding, term)).map((holding) => holding.blobId));
+}
+
 export async function findUsable(
   network: Network,
   blobIds: readonly string[],
   term: Term,
   signal: AbortSignal | undefined,
 ): Promise<Set<string>> {
-  const holdings = await getHoldings(network.gateway, blobIds, network.address, signal);
-  return new Set(holdings.filter((holding) => isUsable(holding, term)).map((holding) => holding.blobId));
+  return selectUsable(await probeHoldings(network, blobIds, signal), term);
 }
 
 /** Extends the account's copies that end before the term does. With a genesis, the ledger must then prove the term. */

@@ -15,8 +15,10 @@ const MAX_INLINE_SIZE = 256 << 10;
 const PAGE_WEIGHT = 128 << 10;
 const CHUNKS_FOR_NEW_PAGE = 1024;
 
-/** Stores packs, and returns their blob ids in the same order. */
-export type StorePacks = (packs: readonly Pack[]) => Promise<string[]>;
+type PackContent = 'files' | 'pages';
+
+/** Stores packs of files or of pages, and returns their blob ids in the same order. */
+export type StorePacks = (packs: readonly Pack[], content: PackContent) => Promise<string[]>;
 
 export function chunkSizeOf(maxBlobSize: number): number {
   return Math.min(MAX_CHUNK_SIZE, maxBlobSize);
@@ -33,14 +35,14 @@ export async function layOut(
   for (const piece of files.flatMap((file) => file.pieces)) if (!needed.has(piece.sha256)) needed.set(piece.sha256, piece);
   const places = new Places(Math.min(MAX_PACK_SIZE, maxBlobSize), store);
   if (earlier) places.reuse(findReusable(files, earlier), earlier.root.blobs);
-  await places.pack([...needed.values()]);
+  await places.pack([...needed.values()], 'files');
 
   const placed = files.map(({ pieces, ...file }) => ({ ...file, chunks: pieces.map((piece) => places.get(piece)) }));
   const pages = await Promise.all(splitIntoPages(placed).map((page) => toPage(page, chunkSizeOf(maxBlobSize))));
   const pagePieces = pages.map((page) => page.piece);
   if (earlier) places.reuse(findReusablePages(pagePieces, earlier), earlier.root.blobs);
   const newPages = pagePieces.filter((piece) => !places.has(piece));
-  if (sum(newPages, (piece) => piece.length) > MAX_INLINE_SIZE) await places.pack(newPages);
+  if (sum(newPages, (piece) => piece.length) > MAX_INLINE_SIZE) await places.pack(newPages, 'pages');
 
   const root: Root = {
     fileCount: files.length,
@@ -108,10 +110,10 @@ class Places {
   }
 
   /** Stores the pieces that have no place yet. */
-  async pack(pieces: readonly Piece[]): Promise<void> {
+  async pack(pieces: readonly Piece[], content: PackContent): Promise<void> {
     const unplaced = pieces.filter((piece) => !this.has(piece));
     const packs = splitIntoPacks(unplaced, this.#packSize);
-    const blobIds = await this.#store(await Promise.all(packs.map(packOf)));
+    const blobIds = await this.#store(await Promise.all(packs.map(packOf)), content);
     for (const [index, pack] of packs.entries()) {
       const blobId = itemAt(blobIds, index);
       let offset = 0;

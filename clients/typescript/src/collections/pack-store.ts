@@ -4,7 +4,7 @@ import { randomKey, uploadChecked } from '../blobs/store.js';
 import { isBlobId } from '../encoding/ids.js';
 import { WalrusError } from '../errors.js';
 import type { Network } from '../network.js';
-import type { CallOptions, Journal } from '../options.js';
+import type { BlobEncoding, CallOptions, Journal } from '../options.js';
 import { findUsable, type Term } from './copies.js';
 import type { Pack } from './packs.js';
 
@@ -13,12 +13,20 @@ const PACKS_AT_ONCE = 3;
 /** The journal's key for the collection that was last published with it. */
 export const LAST_PUBLISHED = 'collection';
 
+/** The journal's key for the encoding of that collection, which the network may no longer know. */
+export const LAST_ENCODING = 'encoding';
+
 export interface PackOrder extends CallOptions {
   readonly epochs: number;
   readonly term: Term;
   readonly journal: Journal | undefined;
   readonly isTrusted: boolean;
   readonly onProgress: (bytes: number, totalBytes: number) => void;
+}
+
+/** The same bytes are another blob in each encoding. */
+function keyOf({ digest }: Pack, encoding: BlobEncoding): string {
+  return encoding === 'compact' ? `compact/${digest}` : digest;
 }
 
 /** Stores the blobs of one collection, and pays for none twice. */
@@ -38,21 +46,23 @@ export class PackStore {
   }
 
   /** Returns the blob ids in the order of the packs. */
-  async store(packs: readonly Pack[], headers: Record<string, string>): Promise<string[]> {
+  async store(packs: readonly Pack[], encoding: BlobEncoding, headers: Record<string, string>): Promise<string[]> {
     const { journal, term, signal } = this.#order;
-    const noted = await mapConcurrently(packs, PACKS_AT_ONCE, async (pack) => (await journal?.get(pack.digest)) ?? '');
+    const noted = await mapConcurrently(packs, PACKS_AT_ONCE, async (pack) => (await journal?.get(keyOf(pack, encoding))) ?? '');
     const usable = await findUsable(this.#network, noted.filter(isBlobId), term, signal);
     const jobs = packs.map((pack, index) => ({ pack, blobId: itemAt(noted, index) }));
     this.#totalBytes += sum(jobs, ({ pack, blobId }) => (usable.has(blobId) ? 0 : pack.size));
-    return mapConcurrently(jobs, PACKS_AT_ONCE, async ({ pack, blobId }) => (usable.has(blobId) ? blobId : this.#upload(pack, headers)));
+    return mapConcurrently(jobs, PACKS_AT_ONCE, async ({ pack, blobId }) =>
+      usable.has(blobId) ? blobId : this.#upload(pack, encoding, headers),
+    );
   }
 
-  async #upload(pack: Pack, headers: Record<string, string>): Promise<string> {
+  async #upload(pack: Pack, encoding: BlobEncoding, headers: Record<string, string>): Promise<string> {
     const { epochs, term, journal, isTrusted, signal } = this.#order;
     const owner = this.#network.address;
     const source = inMemory(await pack.read());
     const upload = (idempotencyKey: string) =>
-      uploadChecked(this.#network, source, isTrusted, {
+      uploadChecked(this.#network, source, encoding, isTrusted, {
         // The owner needs an object of its own to extend or keep, even where a permanent copy exists.
         query: { epochs, permanent: term.permanent, force: owner !== undefined, send_object_to: owner },
         headers,
@@ -61,13 +71,14 @@ export class PackStore {
         onProgress: this.#track(),
       });
 
-    const { blobId, isNew } = await upload(`collection/${owner ?? 'gateway'}/${term.permanent ? 'permanent' : 'deletable'}/${pack.digest}`);
+    const kind = term.permanent ? 'permanent' : 'deletable';
+    const { blobId, isNew } = await upload(`collection/${owner ?? 'gateway'}/${kind}/${keyOf(pack, encoding)}`);
     if (!isNew && !(await findUsable(this.#network, [blobId], term, signal)).has(blobId)) {
       this.#totalBytes += pack.size;
       if ((await upload(randomKey())).blobId !== blobId)
         throw new WalrusError('VerificationFailed', 'The gateway gave two ids to one blob.');
     }
-    await journal?.set(pack.digest, blobId);
+    await journal?.set(keyOf(pack, encoding), blobId);
     return blobId;
   }
 

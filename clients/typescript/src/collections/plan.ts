@@ -4,7 +4,7 @@ import { maxBlobSize } from '../blobs/geometry.js';
 import { fromHex } from '../encoding/bytes.js';
 import { toBlobId } from '../encoding/ids.js';
 import { WalrusError } from '../errors.js';
-import { getInfo, getLimits } from '../ledger/queries.js';
+import { getInfo, getLimits, requireCompactSupport } from '../ledger/queries.js';
 import type { Network } from '../network.js';
 import { checkFiles } from './checks/checks.js';
 import type { Term } from './copies.js';
@@ -28,7 +28,8 @@ export async function plan(network: Network, inputs: readonly InputFile[], term:
   const blobSize = Math.min(maxBlobSize(await network.getShards(signal)), Math.max(accepted, MIN_PACK_SIZE));
   const onHashed = (bytes: number, totalBytes: number) => onProgress?.({ phase: 'hashing', bytes, totalBytes });
   const hashed = await hashFiles(inputs, chunkSizeOf(blobSize), signal, onHashed);
-  const earlier = await readPrevious(network, hashed, term, options);
+  const { encoding, earlier } = await readPrevious(network, hashed, term, options);
+  if (encoding === 'compact') await requireCompactSupport(network.gateway, signal);
 
   // A layout with digests in place of blob ids gives the sizes.
   const { root, bytes } = await layOut(hashed, blobSize, earlier, async (packs) => {
@@ -37,7 +38,7 @@ export async function plan(network: Network, inputs: readonly InputFile[], term:
   });
   requireWithin(bytes.length, accepted, '--max-body-size');
   for (const { size } of [{ size: bytes.length }, ...root.blobs.values()]) requireWithin(size, served, '--max-blob-size');
-  return { hashed, blobSize, earlier };
+  return { hashed, blobSize, earlier, encoding };
 }
 
 function requireWithin(size: number, limit: number, option: string): void {

@@ -3,40 +3,67 @@
 import { download } from '../blobs/download.js';
 import { sha256Of } from '../encoding/hashes.js';
 import { WalrusError } from '../errors.js';
+import type { Holding } from '../ledger/queries.js';
 import type { Network } from '../network.js';
+import type { BlobEncoding } from '../options.js';
 import { collect } from '../streams.js';
-import { findUsable, type Term } from './copies.js';
+import { probeHoldings, selectUsable, type Term } from './copies.js';
 import type { HashedFile } from './files.js';
 import { MAX_PACK_SIZE } from './layout.js';
 import type { Chunk } from './manifest.js';
-import { LAST_PUBLISHED } from './pack-store.js';
+import { LAST_ENCODING, LAST_PUBLISHED } from './pack-store.js';
 import type { PublishOptions } from './publish-options.js';
 import { ManifestReader } from './reader.js';
 import { type EarlierVersion, findReusable, groupByPack } from './reuse.js';
+import type { Root } from './root.js';
 
-/** Undefined if there is none, or if it is gone, blocked, priced or false. */
-export async function readPrevious(
-  network: Network,
-  files: readonly HashedFile[],
-  term: Term,
-  options: PublishOptions,
-): Promise<EarlierVersion | undefined> {
+export interface Basis {
+  /** The encoding of the new version's packs of files. */
+  readonly encoding: BlobEncoding;
+  /** Undefined if there is none, or if it is gone, lost, blocked, priced or false. */
+  readonly earlier?: EarlierVersion;
+}
+
+/** Unless the options name an encoding, the new version keeps that of the previous one. */
+export async function readPrevious(network: Network, files: readonly HashedFile[], term: Term, options: PublishOptions): Promise<Basis> {
   const { previous, allowLeftovers, journal, signal } = options;
-  if (previous === undefined) return undefined;
+  const wasCompact = (await journal?.get(LAST_ENCODING)) === 'compact';
+  let encoding = options.encoding ?? (wasCompact ? 'compact' : 'full');
+  if (previous === undefined) return { encoding };
   try {
     const manifest = await ManifestReader.open(network, previous, network.trusts(options), signal);
+    const packs = [...manifest.root.blobs.values()].filter((blob) => blob.size <= MAX_PACK_SIZE).map((blob) => blob.blobId);
+    const holdings = await probeHoldings(network, packs, signal);
+    encoding = options.encoding ?? findEncoding(holdings) ?? encoding;
     const chunks: Chunk[] = [];
     for await (const file of manifest.listFiles('', signal)) for (const chunk of file.chunks) chunks.push(chunk);
-    const packs = [...manifest.root.blobs.values()].filter((blob) => blob.size <= MAX_PACK_SIZE).map((blob) => blob.blobId);
-    const earlier = { root: manifest.root, chunks, usable: await findUsable(network, packs, term, signal), allowLeftovers };
+    const usable = selectUsable(inEncoding(holdings, manifest.root, encoding), term);
+    const earlier = { root: manifest.root, chunks, usable, allowLeftovers };
     if ((await journal?.get(LAST_PUBLISHED)) !== previous) await verify(network, files, earlier, signal);
     if (allowLeftovers && term.permanent) network.warn('Leftovers of removed or changed files become permanent with this version.');
-    return earlier;
+    return { encoding, earlier };
   } catch (error) {
-    if (!(error instanceof WalrusError) || error.isTransient) throw error;
+    // A blob that the nodes have lost stays unavailable, however often the call is repeated.
+    if (!(error instanceof WalrusError) || (error.isTransient && error.reason !== 'BLOB_UNAVAILABLE')) throw error;
     network.warn(`Everything counts as new, because the previous version is not used. ${error.message}`);
-    return undefined;
+    return { encoding };
   }
+}
+
+function findEncoding(packs: readonly Holding[]): BlobEncoding | undefined {
+  const known = packs.filter((pack) => pack.endEpoch !== undefined);
+  if (known.length === 0) return undefined;
+  return known.some(isCompact) ? 'compact' : 'full';
+}
+
+/** The packs that the new version could have written. Packs of pages are always full. */
+function inEncoding(packs: readonly Holding[], root: Root, encoding: BlobEncoding): Holding[] {
+  const ofPages = new Set(root.pages.flatMap(({ content }) => (content instanceof Uint8Array ? [] : [content.blobId])));
+  return packs.filter((pack) => isCompact(pack) === (encoding === 'compact' && !ofPages.has(pack.blobId)));
+}
+
+function isCompact(pack: Holding): boolean {
+  return pack.encodingType === 'Compact';
 }
 
 /** A stranger's manifest may claim a known hash for other bytes. */

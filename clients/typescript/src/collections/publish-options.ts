@@ -1,10 +1,12 @@
-import type { CallOptions, Journal, LifetimeOptions, TransferProgress, TrustOptions } from '../options.js';
+import type { BlobEncoding, CallOptions, Journal, LifetimeOptions, TransferProgress, TrustOptions } from '../options.js';
 
 export interface PublishOptions extends CallOptions, LifetimeOptions, TrustOptions {
   /** A public name of up to 255 characters. It does not change the id. */
   readonly name?: string | undefined;
   /** If true, not even its owner can delete the collection before it expires. Only a permanent collection can be kept. */
   readonly permanent?: boolean | undefined;
+  /** The encoding of the files' packs, on which the id depends. The default is that of the previous version, or else `full`. */
+  readonly encoding?: BlobEncoding | undefined;
   /** An earlier version. Its unchanged packs are not sent again. They are downloaded and checked, unless it is the journal's last. */
   readonly previous?: string | undefined;
   /** Also reuses packs that hold removed or changed files. An update sends less, but those files stay readable. */

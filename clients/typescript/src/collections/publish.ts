@@ -1,13 +1,16 @@
 import { itemAt } from '../arrays.js';
 import { fileHeaders } from '../blobs/file-headers.js';
+import { requireEncoding } from '../blobs/store.js';
 import { WalrusError } from '../errors.js';
 import { getHoldings, getUrl } from '../ledger/queries.js';
 import type { Network } from '../network.js';
+import type { BlobEncoding } from '../options.js';
 import { meetTerm, PART_TYPE, ROOT_TYPE } from './copies.js';
-import { type CollectionFiles, inputsOf } from './files.js';
+import type { InputFile } from './files.js';
 import { layOut } from './layout.js';
-import { LAST_PUBLISHED, PackStore } from './pack-store.js';
+import { LAST_ENCODING, LAST_PUBLISHED, PackStore } from './pack-store.js';
 import { pieceInMemory } from './packs.js';
+import { plan } from './plan.js';
 import type { PublishOptions } from './publish-options.js';
 
 export interface PublishedCollection {
@@ -17,6 +20,8 @@ export interface PublishedCollection {
   readonly fileCount: number;
   /** The bytes of all files. */
   readonly size: number;
+  /** The encoding of the files' packs. */
+  readonly encoding: BlobEncoding;
   /** The bytes that this call has uploaded. */
   readonly sentBytes: number;
   /** It lasts at least until this epoch begins. */
@@ -24,15 +29,14 @@ export interface PublishedCollection {
   readonly expiresOn: Date;
 }
 
-export async function publish(network: Network, files: CollectionFiles, options: PublishOptions): Promise<PublishedCollection> {
+export async function publish(network: Network, inputs: readonly InputFile[], options: PublishOptions): Promise<PublishedCollection> {
   const { signal, name, journal, permanent = false } = options;
-  const inputs = inputsOf(files);
+  requireEncoding(options.encoding);
   const headers = { part: fileHeaders(name, PART_TYPE), root: fileHeaders(name, ROOT_TYPE) };
   const { calendar } = await network.getState(signal);
   const epochs = calendar.epochsOf(options);
   const term = { endEpoch: calendar.epoch + epochs, permanent, hasAccount: network.address !== undefined };
-  const { plan } = await import('./plan.js');
-  const { hashed, blobSize, earlier } = await plan(network, inputs, term, options);
+  const { hashed, blobSize, earlier, encoding } = await plan(network, inputs, term, options);
 
   const store = new PackStore(network, {
     epochs,
@@ -43,9 +47,11 @@ export async function publish(network: Network, files: CollectionFiles, options:
     onProgress: (bytes, totalBytes) => options.onProgress?.({ phase: 'storing', bytes, totalBytes }),
   });
   try {
-    const { root, bytes } = await layOut(hashed, blobSize, earlier, (packs) => store.store(packs, headers.part));
+    const { root, bytes } = await layOut(hashed, blobSize, earlier, (packs, content) =>
+      store.store(packs, content === 'files' ? encoding : 'full', headers.part),
+    );
     const { sha256: digest, read } = await pieceInMemory(bytes);
-    const collectionId = itemAt(await store.store([{ digest, size: bytes.length, read }], headers.root), 0);
+    const collectionId = itemAt(await store.store([{ digest, size: bytes.length, read }], 'full', headers.root), 0);
     await meetTerm(
       network,
       await getHoldings(network.gateway, [...root.blobs.keys(), collectionId], network.address, signal),
@@ -53,9 +59,10 @@ export async function publish(network: Network, files: CollectionFiles, options:
       signal,
     );
     await journal?.set(LAST_PUBLISHED, collectionId);
+    await journal?.set(LAST_ENCODING, encoding);
     const url = await getUrl(network.gateway, collectionId, signal);
     const lifetime = { endEpoch: term.endEpoch, expiresOn: calendar.startOf(term.endEpoch) };
-    return { collectionId, url, fileCount: root.fileCount, size: root.size, sentBytes: store.sentBytes, ...lifetime };
+    return { collectionId, url, fileCount: root.fileCount, size: root.size, encoding, sentBytes: store.sentBytes, ...lifetime };
   } catch (error) {
     if (error instanceof WalrusError) error.mayHavePaid ||= store.sentBytes > 0;
     throw error;

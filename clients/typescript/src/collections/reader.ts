@@ -1,6 +1,6 @@
 import { itemAt, sum } from '../arrays.js';
 import { download } from '../blobs/download.js';
-import { requireBlob } from '../blobs/read.js';
+import { isFullBlob, mismatchError } from '../blobs/read.js';
 import { type Bytes, concat } from '../encoding/bytes.js';
 import { sha256Of } from '../encoding/hashes.js';
 import { requireBlobId } from '../encoding/ids.js';
@@ -35,7 +35,10 @@ export class ManifestReader {
     }
     const bytes = concat(parts);
     // A longer blob has been cut, and is no root whatever its id.
-    if (!isTrusted && bytes.length <= MAX_ROOT_SIZE) await requireBlob(network, collectionId, bytes, signal);
+    if (!isTrusted && bytes.length <= MAX_ROOT_SIZE && !(await isFullBlob(network, collectionId, bytes, signal))) {
+      if (!(await network.findCompactBlob(collectionId, signal))) throw mismatchError(collectionId);
+      throw new WalrusError('InvalidCollection', `Blob ${collectionId} is compact, and the root of a collection is a full blob.`);
+    }
     const root = parsing('InvalidCollection', `Collection ${collectionId}`, () => parseRoot(bytes));
     return new ManifestReader(network.gateway, collectionId, root);
   }

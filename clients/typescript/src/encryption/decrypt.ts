@@ -1,14 +1,7 @@
 import type { Bytes } from '../encoding/bytes.js';
 import { WalrusError } from '../errors.js';
-import { collect, type Range } from '../streams.js';
+import { collect, type Range, type StoredBlob } from '../streams.js';
 import { CHUNK_SIZE, chunkAt, createCipher, HEADER_SIZE, MAGIC, offsetOf, parametersOf, SEALED_SIZE } from './format.js';
-
-/** Random access to the encrypted bytes of a blob. */
-export interface StoredBlob {
-  read(range: Range): AsyncIterable<Bytes>;
-  /** Undefined if the gateway does not report the size. */
-  findSize(): Promise<number | undefined>;
-}
 
 interface SealedChunk {
   readonly index: number;

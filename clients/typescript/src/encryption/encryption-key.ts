@@ -1,20 +1,30 @@
 import type { Source } from '../blobs/content.js';
 import { type Bytes, randomBytes, toHex } from '../encoding/bytes.js';
-import type { Range } from '../streams.js';
-import { decrypt, type StoredBlob } from './decrypt.js';
+import type { Range, StoredBlob } from '../streams.js';
+import { decrypt } from './decrypt.js';
 import { encrypt } from './encrypt.js';
 import { derive, KEY_SIZE } from './format.js';
+import { parseKeyFile, parseKeyText } from './key-file.js';
+
+function parseKey(key: Uint8Array | string): Bytes {
+  if (key instanceof Uint8Array) {
+    const parsed = parseKeyFile(key);
+    if (!parsed) throw new RangeError(`A key has ${KEY_SIZE} bytes, not ${key.length}. They may be in hex or Base64.`);
+    return parsed;
+  }
+  const parsed = typeof key === 'string' && parseKeyText(key);
+  if (!parsed) throw new TypeError(`A key must be ${KEY_SIZE} random bytes: a Uint8Array, or their hex or Base64.`);
+  return parsed;
+}
 
 /** A secret that encrypts blobs with AES-256-GCM before they leave the client. The .NET client and the command use the same format. */
 export class EncryptionKey {
   readonly #key: Bytes;
 
-  /** Creates a key from 32 random bytes. Do not use a password. */
-  constructor(key: Uint8Array) {
-    if (!(key instanceof Uint8Array)) throw new TypeError(`A key must be a Uint8Array of ${KEY_SIZE} random bytes.`);
-    if (key.length !== KEY_SIZE) throw new RangeError(`A key has ${KEY_SIZE} bytes, not ${key.length}.`);
+  /** Creates a key from 32 random bytes, or from the content of a key file that holds them in hex or Base64. Do not use a password. */
+  constructor(key: Uint8Array | string) {
     if (!('subtle' in crypto)) throw new TypeError('Encryption needs Web Crypto, which browsers offer only over HTTPS and on localhost.');
-    this.#key = new Uint8Array(key);
+    this.#key = parseKey(key);
   }
 
   /** Generates a random key. Save its bytes, because the content cannot be decrypted without them. */

@@ -88,6 +88,7 @@ const holding = json.record({
   blobId: json.blobId,
   endEpoch: json.optional(json.count),
   encodingType: json.optional(json.text),
+  unreadable: json.optional(json.flag),
   permanentEndEpoch: json.optional(json.count),
   owned: json.optional(
     json.list(json.record({ objectId: json.objectId, endEpoch: json.count, deletable: json.flag, contentType: json.optional(json.text) })),
@@ -101,16 +102,18 @@ const holdings = json.record({ renewalFee: json.amount, blobs: json.list(holding
 export type Holding = ReturnType<typeof holding> & { readonly renewalFee: bigint };
 export type OwnedCopy = NonNullable<Holding['owned']>[number];
 
-/** Returns one holding for each blob, in the same order. */
+/** Returns one holding for each blob, in the same order. With `probe`, the gateway marks the blobs that the nodes have lost. */
 export async function getHoldings(
   gateway: Gateway,
   blobIds: readonly string[],
   owner: string | undefined,
   signal: AbortSignal | undefined,
+  { probe }: { probe?: true } = {},
 ): Promise<Holding[]> {
   const all: Holding[] = [];
   for (const batch of batches(blobIds, HOLDINGS_PER_REQUEST)) {
-    const { blobs, renewalFee } = await gateway.get('v1/holdings', { blobs: [...new Set(batch)].join(','), owner }, holdings, signal);
+    const query = { blobs: [...new Set(batch)].join(','), owner, probe };
+    const { blobs, renewalFee } = await gateway.get('v1/holdings', query, holdings, signal);
     for (const blobId of batch) {
       const found = blobs.find((blob) => blob.blobId === blobId);
       if (!found) throw new WalrusError('VerificationFailed', `The gateway was asked who holds blob ${blobId}, but left it out.`);
@@ -137,6 +140,14 @@ const limits = json.record({ maxBodySize: json.optional(json.amount), maxBlobSiz
 export async function getLimits(gateway: Gateway, signal: AbortSignal | undefined): Promise<{ accepted: number; served: number }> {
   const { maxBodySize = Infinity, maxBlobSize = Infinity } = await gateway.get('v1/holdings', { blobs: ANY_BLOB }, limits, signal);
   return { accepted: Number(maxBodySize), served: Number(maxBlobSize) };
+}
+
+const support = json.record({ compactPacks: json.optional(json.flag) });
+
+/** An earlier gateway would store compact blobs, but could neither prove their content nor serve files from them. */
+export async function requireCompactSupport(gateway: Gateway, signal: AbortSignal | undefined): Promise<void> {
+  if ((await gateway.get('v1/holdings', { blobs: ANY_BLOB }, support, signal)).compactPacks) return;
+  throw new WalrusError('Refused', 'The compact encoding needs a gateway of release 1.4, on a network that has adopted compact blobs.');
 }
 
 const origin = json.record({ url: json.text });

@@ -1,5 +1,7 @@
 import type { ContentSource } from '../blobs/content.js';
 import { decodeText } from '../encoding/text.js';
+import { KEY_SIZE } from '../encryption/format.js';
+import { parseKeyFile } from '../encryption/key-file.js';
 
 const SAMPLE_LENGTH = 16 << 10;
 
@@ -12,10 +14,20 @@ const S3_SECRET = /^(?:export |set |\$env:)?AWS_SECRET_ACCESS_KEY ?= ?['"]?[^\s$
 export function refusingKeys(source: ContentSource, path: string): ContentSource {
   const read = async (offset: number, length: number) => {
     const bytes = await source.read(offset, length);
-    if (offset > 0 || !(await isSecret(source, decodeText(bytes.subarray(0, SAMPLE_LENGTH)).trim()))) return bytes;
+    if (offset > 0) return bytes;
+    const start = bytes.subarray(0, SAMPLE_LENGTH);
+    const isKey = start.length === source.size && isEncryptionKey(path, start);
+    if (!isKey && !(await isSecret(source, decodeText(start).trim()))) return bytes;
     throw new Error(`Anyone can read what is stored, and ${JSON.stringify(path)} holds a secret key. Ignore it, or set allowSecrets.`);
   };
   return { ...source, read };
+}
+
+/** An encryption key looks like a hash, so it counts only in a file named `*.key`. Raw random bytes are never all printable. */
+function isEncryptionKey(path: string, content: Uint8Array): boolean {
+  if (!/\.key$/i.test(path)) return false;
+  const isShortText = content.length === KEY_SIZE && /^[ -~\r\n]*$/.test(String.fromCharCode(...content));
+  return !isShortText && parseKeyFile(content) !== undefined;
 }
 
 async function isSecret(source: ContentSource, start: string): Promise<boolean> {

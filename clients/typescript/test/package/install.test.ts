@@ -137,7 +137,7 @@ describe('the tarball in an empty project', () => {
     await mkdir(join(project, 'dist'));
     const files = {
       'manual.ts': examplesOf('docs/use/typescript.md').join(''),
-      'account.key': account.export(),
+      'wallet.key': account.export(),
       'genesis.json': await server.getText('v1/ledger/genesis'),
       'dist/index.html': '<h1>New</h1>',
     };

@@ -15,6 +15,8 @@ export class MemoryGateway {
   readonly blobs = new Map<string, Uint8Array<ArrayBuffer>>();
   /** The ids of the blobs that the ledger reports as compact. */
   readonly compact = new Set<string>();
+  /** Responses of the route for metadata. Without one, the gateway behaves like one of release 1.3. */
+  readonly metadata = new Map<string, Uint8Array<ArrayBuffer>>();
   readonly shards: number;
   sentBytes = 0;
 
@@ -48,6 +50,8 @@ export class MemoryGateway {
       const blobId = url.searchParams.get('blobs') ?? '';
       return Response.json({ renewalFee: '0', blobs: [{ blobId, encodingType: this.compact.has(blobId) ? 'Compact' : undefined }] });
     }
+    const metadata = this.metadata.get(/^\/v1\/blobs\/(.*)\/metadata$/.exec(url.pathname)?.[1] ?? '');
+    if (metadata) return new Response(metadata);
     const blob = this.blobs.get(url.pathname.replace('/v1/blobs/', ''));
     if (!blob) return new Response('no such blob', { status: 404 });
     const [, first, last] = /^bytes=(\d+)-(\d*)$/.exec(headers.get('Range') ?? '') ?? [];

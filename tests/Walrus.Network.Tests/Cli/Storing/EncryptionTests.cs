@@ -1,7 +1,11 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Microsoft.Win32.SafeHandles;
+using Walrus.Cli.Output;
 using Walrus.Cli.Tests.Support;
+using Walrus.Support.Vectors;
 
 namespace Walrus.Cli.Tests.Storing;
 
@@ -40,6 +44,63 @@ public sealed class EncryptionTests(LiveNetwork network) : IDisposable
             Assert.Equal(_content, await ReadAsync([id, KeyOption, _folder.Write("key", file)]));
     }
 
+    [Fact]
+    public async Task The_command_and_the_client_accept_the_usual_forms_of_a_key_file()
+    {
+        KeyFiles files = VectorFile.Load<Vectors>("encryption.json").KeyFiles;
+        byte[] key = Convert.FromHexString(files.Key);
+        string id = IdOf(await StoreAsync([1, 2, 3], KeyOption, _folder.Write("key", key)));
+
+        foreach (string text in files.Valid)
+        {
+            Assert.Equal([1, 2, 3], await ReadAsync([id, KeyOption, _folder.Write("key", Encoding.UTF8.GetBytes(text))]));
+            Assert.All(SavedText.InEveryEncoding(text), content => Assert.Equal(key, new EncryptionKey(content).Export()));
+        }
+
+        Assert.All(files.Invalid, static text => Assert.Throws<ArgumentException>(() => new EncryptionKey(Encoding.UTF8.GetBytes(text))));
+    }
+
+    [Fact]
+    public async Task Reading_without_the_key_returns_the_ciphertext_and_names_the_option()
+    {
+        string id = IdOf(await StoreAsync(_content, KeyOption, KeyFile));
+        byte[] stored = await (await network.GetAsync()).Walrus.ReadAllBytesAsync(id);
+
+        CliRun whole = await network.RunAsync("read", id), start = await network.RunAsync("read", id, "--length", "100");
+
+        Assert.Equal(stored, whole.Bytes);
+        Assert.Equal(stored[..100], start.Bytes);
+        Assert.All([whole, start], static run => Assert.Matches($"^Warning: this blob looks encrypted.*{KeyOption}", run.Error));
+    }
+
+    [Theory, LinuxOnly]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Content_from_a_pipe_never_reaches_the_disk_in_the_clear(bool usesCommand)
+    {
+        using WalrusClient walrus = (await network.GetAsync()).CreateClient(new() { Encryption = _key });
+        byte[] content = [.. _content, .. _content];
+        using WatchedPipe pipe = new(content);
+
+        string id = usesCommand ? await StoreFromPipeAsync(pipe) : $"{(await walrus.StoreAsync(pipe)).BlobId}";
+
+        Assert.Equal(content, await walrus.ReadAllBytesAsync(id));
+        Assert.NotEmpty(pipe.TemporaryFiles);
+        Assert.All(pipe.TemporaryFiles, file => Assert.Equal(-1, file.AsSpan().IndexOf(content.AsSpan(0, 32))));
+    }
+
+    [Fact, Scenario, LinuxOnly]
+    public async Task An_unusable_temporary_folder_is_named_with_its_variable()
+    {
+        Dictionary<string, string> environment = new() { ["TMPDIR"] = _folder.Of("missing") };
+
+        // The kernel reports no length for this file, so the command copies it first.
+        CommandRun run = await CommandRun.OfAsync(environment, "blob-id", "/proc/version", "--n-shards", "10");
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("Set TMPDIR to a writable folder", run.Error, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -58,7 +119,7 @@ public sealed class EncryptionTests(LiveNetwork network) : IDisposable
     public async Task A_wrong_key_a_changed_byte_and_a_truncated_blob_leave_no_file()
     {
         string id = IdOf(await StoreAsync(_content, KeyOption, KeyFile));
-        byte[] stored = await ReadAsync([id]);
+        byte[] stored = await (await network.GetAsync()).Walrus.ReadAllBytesAsync(id);
         string truncated = IdOf(await StoreAsync(stored[..EndOfSecondChunk]));
         stored[^100] ^= 1;
 
@@ -92,6 +153,16 @@ public sealed class EncryptionTests(LiveNetwork network) : IDisposable
         return run.Json()[0].GetProperty("blobStoreResult").GetProperty("newlyCreated").GetProperty("blobObject");
     }
 
+    private async Task<string> StoreFromPipeAsync(Stream pipe)
+    {
+        using HttpMessageHandler gateway = await network.CreateHandlerAsync();
+        using StringWriter output = new(), error = new();
+        using CommandConsole console =
+            new(output, error, errorIsTerminal: false, TimeProvider.System) { Network = gateway, OpenInput = () => pipe };
+        Assert.Equal(0, await Task.Run(() => CommandLine.Run(["store", "-", KeyOption, KeyFile, "--json"], console)));
+        return IdOf(JsonElement.Parse($"{output}")[0].GetProperty("blobStoreResult").GetProperty("newlyCreated").GetProperty("blobObject"));
+    }
+
     private async Task<byte[]> ReadAsync(string[] arguments)
     {
         CliRun run = await network.RunAsync(["read", .. arguments]);
@@ -103,5 +174,43 @@ public sealed class EncryptionTests(LiveNetwork network) : IDisposable
     {
         (await network.RunAsync(["read", .. arguments, "--out", _folder.Of("out")])).AssertFails(1, message);
         Assert.Empty(Directory.GetFiles(_folder.Path, "out*"));
+    }
+
+    private sealed record Vectors(KeyFiles KeyFiles);
+
+    private sealed record KeyFiles(string Key, string[] Valid, string[] Invalid);
+
+    /// <summary>A stream that cannot seek. When it ends, it records the start of each temporary file that this process has open.</summary>
+    private sealed class WatchedPipe(byte[] content) : MemoryStream(content)
+    {
+        public List<byte[]> TemporaryFiles { get; } = [];
+
+        public override bool CanSeek => false;
+
+        public override int Read(byte[] buffer, int offset, int count)
+        {
+            int read = base.Read(buffer, offset, count);
+            if (read == 0)
+                Array.ForEach(Directory.GetFiles("/proc/self/fd"), Record);
+            return read;
+        }
+
+        private void Record(string descriptor)
+        {
+            try
+            {
+                if (new FileInfo(descriptor).LinkTarget?.Contains("walrus-scratch-", StringComparison.Ordinal) is not true)
+                    return;
+
+                // Opening the file again would collide with its lock, so this borrows the descriptor.
+                using SafeFileHandle file = new(int.Parse(Path.GetFileName(descriptor), CultureInfo.InvariantCulture), ownsHandle: false);
+                byte[] start = new byte[4096];
+                TemporaryFiles.Add(start[..RandomAccess.Read(file, start, fileOffset: 0)]);
+            }
+            catch (Exception closed) when (closed is IOException or UnauthorizedAccessException or NotSupportedException)
+            {
+                // Another test has closed its file.
+            }
+        }
     }
 }

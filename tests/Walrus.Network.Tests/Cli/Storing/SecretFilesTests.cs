@@ -23,14 +23,16 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
             Write("from pkcs12.txt", $"Bag Attributes\n{tls.ExportECPrivateKeyPem()}"),
             Write("creds.sh", "export AWS_ENDPOINT_URL=http://s3.test\nexport AWS_SECRET_ACCESS_KEY='0123456789'\n"),
             _folder.Write("notes.txt", SavedText.InEveryEncoding($"{Key}\r\n").Last()),
+            Write("blobs.key", $"{RandomNumberGenerator.GetHexString(64)}\n"),
         ];
 
-        Assert.Equal(6, secrets.Length);
+        Assert.Equal(7, secrets.Length);
         foreach (string file in secrets)
             CliRun.Of("store", file, "--force").AssertFails(1, $"there are secret keys in '{file}'", "--allow-secrets");
         CliRun.Of("store-quilt", "--paths", _folder.Path).AssertFails(1, "there are secret keys in", "Nothing was stored");
         CliRun.OfInput(Key, "store", "-").AssertFails(1, "there are secret keys in '-'");
 
+        File.Delete(_folder.Of("blobs.key"));
         Write("buckets.key", Key);
         using FileStream locked = new(_folder.Of("lock"), FileMode.Create, FileAccess.Write, FileShare.None);
         CliRun.Of("store-quilt", "--paths", _folder.Path).AssertFails(1, "there are secret keys in", "buckets.key");

@@ -118,6 +118,7 @@ public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
         string[] paths =
         [
             $"/v1/blobs/{quilt.Id}", $"/v1/blobs/by-object-id/{id}",
+            $"/v1/blobs/{quilt.Id}/metadata",
             $"/v1/blobs/{quilt.Id}/byte-range?start=0&length=1", $"/v1alpha/blobs/{quilt.Id}/stream",
             $"/v1alpha/blobs/concat?ids={id}", $"/v1/blobs/by-quilt-patch-id/{quilt.Patches["a"]}",
             $"/v1/blobs/by-quilt-id/{quilt.Id}/a", $"/v1/quilts/{quilt.Id}/patches",

@@ -1,7 +1,9 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Reading;
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Metadata;
 using Walrus.Gateway.Development;
 using Walrus.Grains.Nodes;
 using Walrus.Testing;
@@ -29,6 +31,20 @@ public sealed class CompactBlobReadTests(GatewayFixture fixture)
         Assert.Equal(bytes.Concat(bytes), await GetAsync($"/v1alpha/blobs/concat?ids={blob},{full}"));
 
         Task<byte[]> GetAsync(string path) => fixture.Http.GetByteArrayAsync(new Uri(path, UriKind.Relative), Test);
+    }
+
+    [Fact]
+    public async Task The_metadata_of_either_encoding_hashes_to_the_blob_id()
+    {
+        byte[] bytes = GatewayFixture.Bytes(3504, 20_000);
+        (BlobId compact, _) = await GatewayCalls.StoreCompactAsync(fixture.Network, bytes);
+        BlobId full = (await fixture.Network.Client.StoreAsync(bytes, epochs: 5)).BlobId;
+
+        foreach (BlobId blob in (BlobId[])[compact, full])
+        {
+            byte[] body = await fixture.Http.GetByteArrayAsync(new Uri($"/v1/blobs/{blob}/metadata", UriKind.Relative), Test);
+            Assert.Equal(blob, BcsFormat.FromBytes<BlobMetadataWithId>(body).Metadata.ComputeBlobId());
+        }
     }
 
     [Theory]

@@ -46,6 +46,7 @@ public sealed partial class DocumentedResponsesTests(GatewayFixture fixture) : I
         string[] reads = Reads($"{blob.BlobId}", $"{blob.Object}", quilt.Id, quilt.Patches["a.txt"]);
 
         await ReadAsync(reads, _client.Of(small.Http));
+        await ReadMetadataAsync($"/v1/blobs/{blob.BlobId}/metadata", _client.Of(small.Http));
         string[] files = await ReadCollectionsAsync(_client.Of(small.Http));
         await ConcatAsync($"{blob.BlobId}", _client.Of(small.Http));
         await ProveForContractsAsync();
@@ -107,6 +108,15 @@ public sealed partial class DocumentedResponsesTests(GatewayFixture fixture) : I
             await _client.ReadAsync(404, path);
         foreach (string path in Reads("nonsense", "nonsense", "nonsense", "nonsense"))
             await _client.ReadAsync(400, path);
+    }
+
+    private async Task ReadMetadataAsync(string path, ContractClient small)
+    {
+        await small.ReadAsync(200, path);
+        await _client.ReadAsync(304, path, ("If-None-Match", "*"));
+        await _client.ReadAsync(412, path, ("If-Match", "another"));
+        await _client.ReadAsync(404, $"/v1/blobs/{UnknownId}/metadata");
+        await _client.ReadAsync(400, "/v1/blobs/nonsense/metadata");
     }
 
     /// <summary>Returns the paths of a file in a collection and in a site.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Microsoft.Playwright;
@@ -23,8 +22,6 @@ public sealed class BrowserEncryptionTests(Browser browser, Network network) : I
           window.errorOf = id => walrus.read(id, { trustGateway: true }).then(() => 'none', error => error.code);
         }
         """;
-
-    private static readonly string Package = Path.Combine(Repository.Root, "clients", "typescript");
 
     private readonly TemporaryFolder _folder = new();
     private readonly EncryptionKey _key = EncryptionKey.Generate();
@@ -87,20 +84,8 @@ public sealed class BrowserEncryptionTests(Browser browser, Network network) : I
 
     private async Task<Window> OpenApplicationAsync()
     {
-        string bundle = Path.Combine(_folder.Path, "client.js"), modules = Path.Combine(Package, "node_modules");
-        string[] arguments = [$"{Package}/src/index.ts", "--bundle", "--format=esm", "--log-level=error", $"--outfile={bundle}"];
-        using Process esbuild = Process.Start($"{modules}/.bin/esbuild", arguments);
-        await esbuild.WaitForExitAsync();
-        Assert.Equal(0, esbuild.ExitCode);
-
-        string encoder = $"{modules}/@mysten/walrus-wasm/web/walrus_wasm_bg.wasm";
-        Window window = await browser.OpenAsync(Gateway);
-        IPage page = window.Page;
-        await page.RouteAsync("**/app/", route => route.FulfillAsync(new() { ContentType = "text/html", Body = "<!doctype html>" }));
-        await page.RouteAsync("**/app/client.js", route => route.FulfillAsync(new() { ContentType = "text/javascript", Path = bundle }));
-        await page.RouteAsync("**/encoder.wasm", route => route.FulfillAsync(new() { ContentType = "application/wasm", Path = encoder }));
-        await page.GotoAsync("/app/");
-        await page.EvaluateAsync(Application, new[] { $"{Gateway}", Convert.ToBase64String(_key.Export()) });
+        Window window = await ClientPage.OpenAsync(browser, Gateway, _folder);
+        await window.Page.EvaluateAsync(Application, new[] { $"{Gateway}", Convert.ToBase64String(_key.Export()) });
         return window;
     }
 

@@ -1,0 +1,70 @@
+// The row hashes of a compact blob define its content, so checking it needs no erasure code (compact 1.3 and 1.4).
+
+import { batches, itemAt } from '../arrays.js';
+import { BcsReader } from '../encoding/bcs-reader.js';
+import { toHex } from '../encoding/bytes.js';
+import { ledgerHash } from '../encoding/hashes.js';
+import { toBlobId } from '../encoding/ids.js';
+import { demand } from '../errors.js';
+import { compactGeometry, maxBlobSize } from './geometry.js';
+
+const HASH_SIZE = 32;
+const COMPACT = 64;
+const LEAF = Uint8Array.of(0);
+const INNER = Uint8Array.of(1);
+const NO_SIBLING = new Uint8Array(HASH_SIZE);
+
+/** Metadata that matches its blob id. */
+export interface CompactMetadata {
+  readonly size: number;
+  readonly symbolSize: number;
+  /** The number of the blob's bytes in a row. */
+  readonly rowSize: number;
+  readonly rowHashes: readonly Uint8Array[];
+}
+
+/** No metadata of either encoding is longer on a network with this many shards. */
+export function maxMetadataSize(shards: number): number {
+  return HASH_SIZE * (2 + 2 * shards + compactGeometry(maxBlobSize(shards), shards).rows);
+}
+
+/** Parses a response, which begins with a blob id that proves nothing. Returns undefined if it names another encoding. */
+export function parseCompactMetadata(response: Uint8Array, blobId: string, shards: number): CompactMetadata | undefined {
+  if (response[HASH_SIZE + 1] !== COMPACT) return undefined;
+  return BcsReader.whole(response, (reader) => {
+    demand(reader.blobId() === blobId, 'it names another blob');
+    demand(reader.uleb() === 0, 'its version is unknown');
+    const [size, typeAndSize] = reader.withBytes(() => {
+      reader.u8();
+      return reader.u53();
+    });
+    const columnRoots = reader.vector(() => reader.fixed(HASH_SIZE));
+    const rowHashes = reader.vector(() => reader.fixed(HASH_SIZE));
+    const { rows, symbolSize, rowSize } = compactGeometry(size, shards);
+    demand(columnRoots.length === shards && rowHashes.length === rows, `it does not fit a network of ${shards} shards`);
+    // Appending the tree's padding keeps the root. A gateway that also overstated the shards could thus shift every row by one.
+    demand(toHex(itemAt(rowHashes, rows - 1)) !== toHex(NO_SIBLING), 'its last row has no hash');
+    demand(toBlobId(ledgerHash(typeAndSize, rootOf([...columnRoots, ...rowHashes]))) === blobId, 'it does not hash to the blob id');
+    return { size, symbolSize, rowSize, rowHashes };
+  });
+}
+
+/** The last row may be short, and is then padded with zeros. */
+export function matchesRow({ symbolSize, rowSize, rowHashes }: CompactMetadata, index: number, bytes: Uint8Array): boolean {
+  const row = new Uint8Array(rowSize);
+  row.set(bytes);
+  const leaves: Uint8Array[] = [];
+  for (let offset = 0; offset < rowSize; offset += symbolSize) leaves.push(ledgerHash(LEAF, row.subarray(offset, offset + symbolSize)));
+  return toHex(ledgerHash(LEAF, ...leaves)) === toHex(itemAt(rowHashes, index));
+}
+
+export function matchesContent(metadata: CompactMetadata, content: Uint8Array): boolean {
+  const { size, rowSize, rowHashes } = metadata;
+  const rowAt = (index: number) => content.subarray(index * rowSize, (index + 1) * rowSize);
+  return content.length === size && rowHashes.every((_, index) => matchesRow(metadata, index, rowAt(index)));
+}
+
+function rootOf(nodes: readonly Uint8Array[]): Uint8Array {
+  if (nodes.length === 1) return itemAt(nodes, 0);
+  return rootOf(batches(nodes, 2).map((pair) => ledgerHash(INNER, itemAt(pair, 0), pair[1] ?? NO_SIBLING)));
+}

@@ -1,0 +1,44 @@
+namespace Walrus.Cli.Network;
+
+/// <summary>Passes writes on to another stream, which it does not own, and notices if they begin like encrypted content.</summary>
+internal sealed class CiphertextWatch(Stream destination) : Stream
+{
+    private readonly List<byte> _start = [];
+
+    public Stream Destination => destination;
+
+    public bool HasSeenCiphertext => EncryptionKey.Magic.SequenceEqual([.. _start]);
+
+    public override bool CanRead => false;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => true;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+    public override void Write(byte[] buffer, int offset, int count)
+    {
+        Record(buffer.AsSpan(offset, count));
+        destination.Write(buffer, offset, count);
+    }
+
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        Record(buffer.Span);
+        return destination.WriteAsync(buffer, cancellationToken);
+    }
+
+    public override void Flush() => destination.Flush();
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    private void Record(ReadOnlySpan<byte> bytes) =>
+        _start.AddRange(bytes[..Math.Min(bytes.Length, EncryptionKey.Magic.Length - _start.Count)]);
+}

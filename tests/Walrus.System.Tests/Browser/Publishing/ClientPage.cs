@@ -1,0 +1,28 @@
+using System.Diagnostics;
+using Microsoft.Playwright;
+
+namespace Walrus.Browser.Tests;
+
+/// <summary>Opens a page that can load the TypeScript client as <c>client.js</c>, and its encoder as <c>encoder.wasm</c>.</summary>
+internal static class ClientPage
+{
+    private static readonly string Package = Path.Combine(Repository.Root, "clients", "typescript");
+
+    public static async Task<Window> OpenAsync(Browser browser, Uri gateway, TemporaryFolder folder)
+    {
+        string bundle = Path.Combine(folder.Path, "client.js"), modules = Path.Combine(Package, "node_modules");
+        string[] arguments = [$"{Package}/src/index.ts", "--bundle", "--format=esm", "--log-level=error", $"--outfile={bundle}"];
+        using Process esbuild = Process.Start($"{modules}/.bin/esbuild", arguments);
+        await esbuild.WaitForExitAsync();
+        Assert.Equal(0, esbuild.ExitCode);
+
+        string encoder = $"{modules}/@mysten/walrus-wasm/web/walrus_wasm_bg.wasm";
+        Window window = await browser.OpenAsync(gateway);
+        IPage page = window.Page;
+        await page.RouteAsync("**/app/", route => route.FulfillAsync(new() { ContentType = "text/html", Body = "<!doctype html>" }));
+        await page.RouteAsync("**/app/client.js", route => route.FulfillAsync(new() { ContentType = "text/javascript", Path = bundle }));
+        await page.RouteAsync("**/encoder.wasm", route => route.FulfillAsync(new() { ContentType = "application/wasm", Path = encoder }));
+        await page.GotoAsync("/app/");
+        return window;
+    }
+}
