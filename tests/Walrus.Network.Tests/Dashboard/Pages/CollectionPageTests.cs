@@ -31,6 +31,21 @@ public sealed class CollectionPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
+    public async Task The_publishing_command_offers_the_compact_encoding_and_a_collection_shows_its_own()
+    {
+        IRenderedComponent<CollectionsPage> list = await ShowAsync<CollectionsPage>();
+        Assert.DoesNotContain("--encoding", list.Find("pre").TextContent, StringComparison.Ordinal);
+        await list.Find("[aria-labelledby=publish] input").ChangeAsync(new ChangeEventArgs { Value = true });
+        Assert.EndsWith(" --encoding compact", list.Find("pre").TextContent, StringComparison.Ordinal);
+
+        PublishOptions options = new() { Encoding = EncodingType.Compact };
+        BlobId id = (await Live.Network.Walrus.Collections.PublishAsync([CollectionFile.FromBytes("a", [89])], options)).Id;
+        IRenderedComponent<CollectionPage> page =
+            await ShowAsync<CollectionPage>(parameters => parameters.Add(static page => page.Id, $"{id}"), until: "tbody a");
+        Assert.Contains("compact encoding", page.Find("dd").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_ordinary_blob_is_not_shown_as_a_collection()
     {
         IRenderedComponent<CollectionPage> page =
