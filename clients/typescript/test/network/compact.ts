@@ -35,6 +35,32 @@ export function compactTests(server: TestServer): void {
 
   test('a compact folder and its update get the same ids as from `walrus publish`', (t) => matchesCommand(server, t));
   updateTests(server);
+  failureTests(server);
+}
+
+function failureTests(server: TestServer): void {
+  test('publishing names a node that is down, and resumes when it is back', async () => {
+    const walrus = await server.owner({ maxAttempts: 1 });
+    const files = { a: random.bytes(5000) };
+    await server.switchNode(2, 'stop');
+    try {
+      await failure(walrus.collections.publish(files, { encoding: 'compact' }), 'Unavailable', /Absent: node-2 /);
+    } finally {
+      await server.switchNode(2, 'start');
+    }
+    assert.equal((await walrus.collections.publish(files, { encoding: 'compact' })).encoding, 'compact');
+    assert.equal(await server.countBlobs(walrus), 2);
+  });
+
+  test('a previous version whose root is lost does not stop an update', async () => {
+    const [warnings, journal] = [[] as string[], new Map<string, string>()];
+    const { collectionId: previous } = await server.client().collections.publish({ a: 'old' }, { encoding: 'compact', journal });
+    const lost = () => Response.json({ error: { message: 'Lost.', details: [{ reason: 'BLOB_UNAVAILABLE' }] } }, { status: 503 });
+    const send = async (url: URL, request: RequestInit) => (url.pathname.endsWith(previous) ? lost() : fetch(url, request));
+    const walrus = server.client({ fetch: send, onWarning: (message) => warnings.push(message) });
+    assert.equal((await walrus.collections.publish({ a: 'new' }, { previous, journal })).encoding, 'compact');
+    assert.match(warnings.join(), /previous version is not used.*Lost/);
+  });
 }
 
 function updateTests(server: TestServer): void {

@@ -71,6 +71,10 @@ export class TestServer {
     return this.#post('dev/v1/clock/advance', { epochs });
   }
 
+  switchNode(index: number, action: 'stop' | 'start'): Promise<void> {
+    return this.#post(`dev/v1/nodes/${index}/${action}`, {});
+  }
+
   async getText(path: string): Promise<string> {
     const response = await fetch(`${this.url}/${path}`);
     const text = await response.text();

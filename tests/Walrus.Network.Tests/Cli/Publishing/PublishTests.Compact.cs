@@ -93,7 +93,7 @@ public sealed partial class PublishTests
     private async Task LoseAsync(BlobId[] blobs, int nodes)
     {
         WalrusNetwork network = await live.GetAsync();
-        await Until("every node has the blobs", () => network.Nodes.All(node => blobs.All(blob => node.Store.ListSlivers(blob).Any())));
+        await Until("every node has the blobs", () => network.Nodes.All(node => blobs.All(blob => node.Store.ListSlivers(blob).Count > 0)));
         foreach (WalrusTestNode node in network.Nodes.Take(nodes))
         {
             foreach (BlobId blob in blobs)
