@@ -15,9 +15,12 @@ internal static class S3Extensions
     /// <summary>The header that chooses the encoding of a new bucket: <c>compact</c> or <c>full</c>.</summary>
     public const string EncodingHeader = "x-walrus-encoding";
 
-    /// <summary>The warning that accompanies a change of a bucket's encoding.</summary>
-    public const string EncodingWarning = "The bucket's objects will move to new blobs. Earlier backups will no longer cover them, and "
-        + "links to their blob ids will stop working. Take a new backup now.";
+    /// <summary>What a change of a bucket's encoding does.</summary>
+    public const string EncodingEffect = "The bucket's objects will move to new blobs. Earlier backups will no longer cover them, and "
+        + "links to their blob ids will stop working.";
+
+    /// <summary>The warning that follows a change of a bucket's encoding.</summary>
+    public const string EncodingWarning = $"{EncodingEffect} Take a new backup now.";
 }
 
 /// <summary>
@@ -65,6 +68,12 @@ internal sealed record S3StatusBody(
 /// <param name="HasUrl">False if buckets name this target, but the server's options do not.</param>
 internal sealed record S3WebhookBody(string Name, bool HasUrl, long Waiting)
 {
+    /// <summary>The host and port of the URL. Only the root key gets them, and nobody gets the rest, which may be secret.</summary>
+    public string? Host { get; init; }
+
+    /// <summary>The buckets whose rules name this target.</summary>
+    public string[]? Buckets { get; init; }
+
     /// <summary>The number of events that the target has rejected repeatedly.</summary>
     public long SetAside { get; init; }
 

@@ -55,8 +55,21 @@ internal sealed class StatusEndpoint(
             FreeingBytes = freeing,
             DiskBytes = spaceByBucket is null ? null : EstimateDiskBytes(own.Keys.SelectMany(bucket => spaceByBucket[bucket])),
             Room = EstimateRoom(Math.Clamp((double)unsold + spare + (freeing ?? 0), 0, budget.RoomOnDisks)),
-            Webhooks = space is null ? null : await webhooks.ReadAsync(db, includes: bucket => isRoot || own.ContainsKey(bucket)),
+            Webhooks = space is null ? null : await DescribeWebhooksAsync(db, own, isRoot),
         };
+    }
+
+    private async Task<S3WebhookBody[]> DescribeWebhooksAsync(SqlSession db, Dictionary<long, Bucket> own, bool isRoot)
+    {
+        ILookup<string, string> senders = own.Values
+            .SelectMany(static bucket => bucket.Settings.Notifications ?? [], static (bucket, rule) => (rule.Target, bucket.Name))
+            .ToLookup(static sender => sender.Target, static sender => sender.Name);
+        S3WebhookBody[] listed = await webhooks.ReadAsync(db, includes: bucket => isRoot || own.ContainsKey(bucket));
+        return Array.ConvertAll(listed, webhook => webhook with
+        {
+            Host = isRoot ? setup.Settings.Webhooks.FirstOrDefault(target => target.Name == webhook.Name)?.Url.Authority : null,
+            Buckets = [.. senders[webhook.Name].Distinct()],
+        });
     }
 
     private async Task<S3BucketBody> DescribeAsync(SqlSession db, Bucket bucket, BucketUsage used, List<SpaceRow>? space)
