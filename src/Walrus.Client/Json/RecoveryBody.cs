@@ -19,7 +19,12 @@ internal sealed record RecoveryBody(
     public const int SharesNeeded = 2;
 
     /// <param name="sliverMargin">The number of disks whose loss the blobs survive.</param>
-    public string Describe(int sliverMargin) => DescribeLoss(HasSlivers ? sliverMargin - 1 : sliverMargin);
+    public string Describe(int sliverMargin) => DescribeLoss(AfterLoss(sliverMargin));
+
+    /// <param name="sliverMargin">The number of disks whose loss the blobs survive.</param>
+    public bool NeedsNoBackup(int sliverMargin) => State == Cluster ? Copies > 0 : State == Ready && AfterLoss(sliverMargin) >= 0;
+
+    private int AfterLoss(int sliverMargin) => HasSlivers ? sliverMargin - 1 : sliverMargin;
 
     private string DescribeLoss(int sliverMargin) => State switch
     {

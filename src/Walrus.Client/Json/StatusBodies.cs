@@ -85,6 +85,10 @@ internal sealed record NetworkStatusBody(
             : $"The ledger can be rebuilt without its database. {HumanText.Count(hosts, "host has", "hosts have")} a current copy.";
     }
 
+    /// <summary>Whether <see cref="DescribeRecovery"/> says that the disks alone are enough.</summary>
+    public bool CanRebuildFromDisks() =>
+        Processes.Any(process => process.Recovery?.NeedsNoBackup((DiskTolerance ?? Tolerance).Reads) ?? false);
+
     /// <summary>Says when the last backup was taken. Returns null if no process reports it.</summary>
     public string? DescribeBackup() => Processes.Min(static process => process.Recovery?.BackupSecondsAgo) switch
     {
