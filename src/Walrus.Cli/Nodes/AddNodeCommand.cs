@@ -74,6 +74,8 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
         AccountSession treasury = owner.RequireTreasury();
         RegisteredNodeBody? known = FindRegistered(url, name);
         name ??= known?.Name ?? FindFreeName();
+        if (known is { IsAbsent: true, Stake.Value: > 0 } && market.Body.IsOpenNetwork != true)
+            return await ReadmitAsync(known);
         if (known is { IsAbsent: true, Stake.Value: > 0 })
             return await ReportAsync(known.Id, $"{name} has stake already, and returns once its server runs; nothing was changed.");
         if (known is not null && market.Forecast().GetValueOrDefault(known.Id) > 0)
@@ -104,6 +106,18 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
             affordable < stake ? "The other nodes' stakes were lowered to match." : null,
             isLimited ? "Its share is less than its capacity allows, so that the network survives its failure." : null,
         }.OfType<string>()));
+    }
+
+    /// <summary>Makes an expelled node a candidate again. It still has its stake.</summary>
+    private async Task<IReport> ReadmitAsync(RegisteredNodeBody node)
+    {
+        AccountSession account = owner.Require(node);
+        if ((await account.SubmitAsync([new TryJoinActiveSet(node.Id)], cancellationToken)).Event<ActiveSetUpdated>().Stake > 0)
+            return await ReportAsync(node.Id, $"{node.Name} was expelled, and is now a candidate again.", isSetUp: true);
+        string wait = HumanText.RoundDuration((long)(market.Body.SelectionInMs / 1000));
+        throw new CommandFailedException(
+            $"{node.Name} failed two storage challenges in a row, so it cannot be in the next committee.",
+            $"Nothing was changed. Run this again once that committee is chosen, in about {wait}.");
     }
 
     private string FindFreeName() =>
@@ -211,7 +225,7 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
         return (await account.SubmitAsync([order], cancellationToken)).Event<NodeRegistered>().Node;
     }
 
-    private async Task<IReport> ReportAsync(ObjectId id, string done)
+    private async Task<IReport> ReportAsync(ObjectId id, string done, bool isSetUp = false)
     {
         ShardMarket now = await owner.ReadMarketAsync(cancellationToken);
         RegisteredNodeBody node = now.Nodes.First(node => node.Id == id);
@@ -220,8 +234,8 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
         [
             $"It gets {shards} of {now.Body.Shards} shards {now.When}.",
             MoveEstimate.Describe(now),
-            owner.Folder is null
-                ? "`walrus status` shows its progress."
+            isSetUp ? "It must be running by then."
+                : owner.Folder is null ? "`walrus status` shows its progress."
                 : $"It must be running by then. {owner.DescribeStart(node.Name, node.Url)}",
         ];
         return NodeReports.Of(now, node, [done, .. next]);

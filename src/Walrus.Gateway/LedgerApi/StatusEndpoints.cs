@@ -51,7 +51,7 @@ internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, C
             [.. nodes.Select(node => new RegisteredNodeBody(
                 node.Id, node.Name, node.Url, node.Account, node.IsRetired, machine.CurrentCommittee.Find(node.Id)?.Weight ?? 0,
                 node.Votes.NodeCapacity, machine.ExpectedBalance(node.Id, effective), machine.ReleaseOf(node).ToString(),
-                machine.IsAbsent(node.Id)))],
+                CommitteeStanding.IsShutOut(machine, node.Id)))],
             machine.IsActive(Feature.OpenNetwork), [.. machine.LaggingMembers().Select(static node => node.Name)],
             [.. machine.MissingRules().Select(feature => DescribeMissing(machine, feature))], machine.HasCompactBlobs());
 

@@ -108,13 +108,11 @@ internal sealed partial class NodeProblems(
         if (node.Account != local.Account.Address)
             return "has different keys from the registered node of this name. Start it with that node's keys, or under another name.";
 
-        // A suspension alone is not a problem, because it lasts until the next selection even if the node has been rebuilt.
-        if (machine.IsAbsent(node.Id) && machine.IsKept(node.Id))
-            return "counts as absent. It keeps its shards, and is paid again once it works and holds their data.";
-        if (machine.IsAbsent(node.Id) && !node.IsRetired)
-            return "counts as absent, so it gets no shards in the next committee. It returns by itself once it has no other problem.";
-        bool hasShards = (machine.CurrentCommittee.Find(node.Id) ?? machine.ForecastCommittee().Find(node.Id)) is not null;
-        return hasShards || node.IsRetired ? null : "has too little stake for a shard. `walrus node add` stakes enough.";
+        // A member's suspension alone is not a problem, because it lasts until the next selection even if the node has been rebuilt.
+        if (machine.CurrentCommittee.Find(node.Id) is not null && !machine.IsAbsent(node.Id))
+            return null;
+        CommitteeStanding standing = CommitteeStanding.Of(machine, node);
+        return standing.Advise(hasDisks: local.Store is MultiDiskStore) is { } advice ? $"{standing.Describe()} {advice}" : null;
     }
 
     private void LogLosses(ChallengeSettled settled)
@@ -126,7 +124,7 @@ internal sealed partial class NodeProblems(
                 continue;
             string why = outcome.Unproven.Any(static shard => shard.Reason == UnprovenReason.Refuted)
                 ? $"the other nodes disputed its answers. They do so if they cannot reach it at {node.Url}, or if its data is damaged"
-                : "it sent no answers in time. It was down, cut off from the ledger or overloaded, or it lacked data";
+                : "it did not prove them. It lacked their data, or it was down, cut off from the ledger or overloaded";
             string lost = (outcome.Forfeited + outcome.Penalty).ToString("N0", CultureInfo.InvariantCulture);
             Log.Unpaid(logger, node.Name, outcome.Unproven.Length, settled.Epoch.Value, lost, why);
         }

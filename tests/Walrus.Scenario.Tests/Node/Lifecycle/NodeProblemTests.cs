@@ -99,7 +99,7 @@ public sealed class NodeProblemTests : IAsyncLifetime
         // The nodes' vote for short challenges takes two epochs, and a busy machine may miss a challenge.
         for (int epochs = 0; epochs < 12 && _log.IsEmpty; epochs++)
             await _network.Clock.AdvanceEpochsAsync(1, Cancel);
-        Assert.Matches("^Node node-3 was not paid for 3 of its shards in epoch .* it sent no answers in time", _log.FirstOrDefault() ?? "");
+        Assert.Matches("^Node node-3 was not paid for 3 of its shards in epoch .* it did not prove them", _log.FirstOrDefault() ?? "");
 
         // The problem is reported between the end of a round and the end of its epoch.
         for (int steps = 0; steps < 240 && !Has(registry, "node_unproven"); steps++)

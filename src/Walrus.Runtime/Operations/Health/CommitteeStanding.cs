@@ -1,0 +1,113 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Networks;
+
+namespace Walrus.Grains.Health;
+
+/// <summary>The reason why the selection of a committee passes over a node.</summary>
+internal enum Exclusion
+{
+    None,
+    Retired,
+    Absent,
+    Expelled,
+    LowStake,
+}
+
+/// <summary>Says whether a node keeps, loses or lacks shards, why, and what to do. The status and the dashboard both use it.</summary>
+/// <param name="Epoch">The current epoch.</param>
+internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
+{
+    public bool IsMember { get; init; }
+
+    /// <summary>Whether the node is in the next committee, as chosen or as forecast.</summary>
+    public bool IsInNext { get; init; }
+
+    /// <summary>Whether the node keeps its shards although it is excluded, because moving them would do harm.</summary>
+    public bool IsKept { get; init; }
+
+    /// <summary>Whether the node was excluded because of its own faults.</summary>
+    public bool IsAtFault => Exclusion is Exclusion.Absent or Exclusion.Expelled;
+
+    private bool IsSuspended { get; init; }
+
+    private bool IsOpenNetwork { get; init; }
+
+    private string Url { get; init; } = "";
+
+    public static CommitteeStanding Of(LedgerMachine machine, StorageNode node) =>
+        Of(machine, node, machine.ForecastCommittee(), machine.IsKept(node.Id));
+
+    /// <param name="planned">The committee that today's stakes would give.</param>
+    public static CommitteeStanding Of(LedgerMachine machine, StorageNode node, Committee planned, bool isKept)
+    {
+        bool isSelected = planned.Find(node.Id) is not null && !isKept;
+        return new CommitteeStanding(isSelected ? Exclusion.None : FindExclusion(machine, node), machine.Epoch.Value)
+        {
+            IsMember = machine.CurrentCommittee.Find(node.Id) is not null,
+            IsInNext = (machine.NextCommittee ?? planned).Find(node.Id) is not null,
+            IsKept = isKept,
+            IsSuspended = machine.Challenge.Suspended.Contains(node.Id),
+            IsOpenNetwork = machine.IsActive(Feature.OpenNetwork),
+            Url = node.Url,
+        };
+    }
+
+    /// <summary>Whether the selection ignores a node's stake, and will do so until the node is brought back.</summary>
+    public static bool IsShutOut(LedgerMachine machine, ObjectId node) =>
+        machine.IsActive(Feature.OpenNetwork) ? machine.IsAbsent(node) : IsExpelled(machine, node);
+
+    /// <summary>Returns a clause that can follow "because".</summary>
+    public static string Explain(Exclusion exclusion) => exclusion switch
+    {
+        Exclusion.Retired => "its operator retired it",
+        Exclusion.Absent => "it counts as absent",
+        Exclusion.Expelled => "it failed two storage challenges in a row",
+        Exclusion.LowStake => "its stake is too small for a shard",
+        _ => throw new ArgumentOutOfRangeException(nameof(exclusion)),
+    };
+
+    /// <summary>Returns a sentence without its subject, or null if the node stays in the committee or joins it.</summary>
+    public string? Describe() => this switch
+    {
+        { IsKept: true } => "keeps its shards, but is not paid until it works and holds their data.",
+        { Exclusion: Exclusion.None, IsMember: true, IsInNext: false } =>
+            $"has no shards in epoch {Epoch + 1}, but gets some again in epoch {Epoch + 2}.",
+        { Exclusion: Exclusion.None } => null,
+        { IsInNext: true } => $"loses its shards when epoch {Epoch + 2} begins, because {Explain(Exclusion)}.",
+        { IsMember: true } => $"loses its shards when epoch {Epoch + 1} begins, because {Explain(Exclusion)}.",
+        { Exclusion: Exclusion.LowStake } => "has too little stake for a shard.",
+        { Exclusion: Exclusion.Expelled } => $"was expelled, because {Explain(Exclusion)}.",
+        _ => $"has no shards, because {Explain(Exclusion)}.",
+    };
+
+    /// <summary>Says how the node gets paid shards again, or returns null if nothing has to be done.</summary>
+    /// <param name="hasDisks">Whether the node runs with <c>--disks</c>. Such a node asks to return by itself.</param>
+    public string? Advise(bool hasDisks) => this switch
+    {
+        { IsKept: true } => "Repair it, or add a node.",
+        { Exclusion: Exclusion.LowStake } => "`walrus node add` stakes enough.",
+        { IsAtFault: false } => null,
+        _ when IsOpenNetwork || hasDisks => "It returns by itself once it runs and has no other problem.",
+        { IsMember: true } => $"Start or repair it. If it passes this epoch's challenge, it gets shards again in epoch {Epoch + 2}.",
+        { IsSuspended: true } => $"Start or repair it. Once the committee of epoch {Epoch + 1} is chosen, run {FormatReturnCommand()}.",
+        _ => $"Start or repair it, and then run {FormatReturnCommand()}.",
+    };
+
+    private static bool IsExpelled(LedgerMachine machine, ObjectId node) =>
+        machine.Challenge.Suspended.Contains(node) || machine.CouldRejoin(node);
+
+    private static Exclusion FindExclusion(LedgerMachine machine, StorageNode node) =>
+        node.IsRetired ? Exclusion.Retired
+        : machine.IsAbsent(node.Id) ? Exclusion.Absent
+        : IsExpelled(machine, node.Id) ? Exclusion.Expelled
+        : Exclusion.LowStake;
+
+    // Anyone can register a URL, so one that a shell could interpret is not offered for pasting.
+    private string FormatReturnCommand()
+    {
+        bool isPlain = Url.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is ':' or '/' or '.' or '-' or '_');
+        return $"`walrus node add {(isPlain ? Url : "URL")} --keys DIR`";
+    }
+}
