@@ -39,6 +39,10 @@ internal sealed class S3SignIns(DashboardOptions options) : IDisposable
     public S3Client CreateClient(string accessKey, string secretKey) =>
         new(_network, options.S3.Endpoint!, accessKey, secretKey, TimeProvider.System);
 
+    /// <summary>Returns a client with the root key, or null if this process does not serve S3. Only the owner may use it.</summary>
+    public S3Client? CreateRootClient() =>
+        options.S3.FindRootKey?.Invoke() is var (accessKey, secretKey) ? CreateClient(accessKey, secretKey) : null;
+
     /// <summary>Returns whether S3 serves a URL without a signature.</summary>
     /// <exception cref="S3ClientException">S3 does not respond.</exception>
     public async Task<bool> IsPublicAsync(Uri url, CancellationToken cancellationToken)

@@ -32,6 +32,14 @@ public sealed class DevelopmentControls(IGrainFactory grains, ClockDriver clock)
     public Task<string?> AdvanceAsync(TimeSpan span, CancellationToken cancellation) =>
         TryAsync(() => clock.AdvanceAsync(span, cancellation));
 
+    /// <summary>Returns whether a node runs. A node whose process cannot be reached does not.</summary>
+    internal async Task<bool> IsRunningAsync(string node)
+    {
+        bool isRunning = false;
+        await TryAsync(async () => isRunning = await grains.GetGrain<INodeControlGrain>(node).IsRunningAsync());
+        return isRunning;
+    }
+
     private static async Task<string?> TryAsync(Func<Task> control)
     {
         try

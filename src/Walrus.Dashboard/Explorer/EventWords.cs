@@ -19,10 +19,10 @@ public static class EventWords
     private static Phrase? OfBlob(EventBody body) => body switch
     {
         BlobRegistered { EncodingType: (byte)EncodingType.Compact } e =>
-            $"Compact blob {e.BlobId} of {Words.Bytes(e.Size)} was registered through epoch {Last(e.EndEpoch)}.",
-        BlobRegistered e => $"Blob {e.BlobId} of {Words.Bytes(e.Size)} was registered through epoch {Last(e.EndEpoch)}.",
-        BlobCertified { IsExtension: true } e => $"Blob {e.BlobId} was extended through epoch {Last(e.EndEpoch)}.",
-        BlobCertified e => $"Blob {e.BlobId} was certified through epoch {Last(e.EndEpoch)}.",
+            $"Compact blob {e.BlobId} of {Words.Bytes(e.Size)} was registered until epoch {e.EndEpoch}.",
+        BlobRegistered e => $"Blob {e.BlobId} of {Words.Bytes(e.Size)} was registered until epoch {e.EndEpoch}.",
+        BlobCertified { IsExtension: true } e => $"Blob {e.BlobId} was extended until epoch {e.EndEpoch}.",
+        BlobCertified e => $"Blob {e.BlobId} was certified until epoch {e.EndEpoch}.",
         BlobDeleted e => $"Blob {e.BlobId} was deleted.",
         InvalidBlobID e => $"Blob {e.BlobId} is invalid and cannot be read.",
         BlobBurned e => $"Blob {e.BlobId} was burned by its owner.",
@@ -38,9 +38,9 @@ public static class EventWords
     private static Phrase? OfStorage(EventBody body) => body switch
     {
         StorageReserved e =>
-            $"{Words.Bytes(e.Size)} of storage was bought for epochs {e.StartEpoch} to {e.EndEpoch.Value - 1}, for {Words.Wal(e.Cost)}.",
+            $"{Words.Bytes(e.Size)} of storage was bought from epoch {e.StartEpoch} until epoch {e.EndEpoch}, for {Words.Wal(e.Cost)}.",
         StorageExtended e =>
-            $"{Words.Bytes(e.Size)} of storage was extended through epoch {e.EndEpoch.Value - 1}, for {Words.Wal(e.Cost)}.",
+            $"{Words.Bytes(e.Size)} of storage was extended until epoch {e.EndEpoch}, for {Words.Wal(e.Cost)}.",
         StorageSplit e => $"Storage {e.ObjectId} was split, creating {e.NewObjectId}.",
         StorageFused e => $"Storage {e.ConsumedObjectId} was merged into {e.ObjectId}.",
         StorageDestroyed e => $"Storage {e.ObjectId} was destroyed.",
@@ -55,8 +55,8 @@ public static class EventWords
     {
         StoragePoolCreated e =>
             $"Storage pool {e.StoragePoolId} of {Words.Bytes(e.ReservedEncodedCapacityBytes)} was created, "
-            + $"through epoch {Last(e.EndEpoch)}.",
-        StoragePoolExtended e => $"Storage pool {e.StoragePoolId} was extended through epoch {Last(e.NewEndEpoch)}.",
+            + $"until epoch {e.EndEpoch}.",
+        StoragePoolExtended e => $"Storage pool {e.StoragePoolId} was extended until epoch {e.NewEndEpoch}.",
         StoragePoolResized e => $"Storage pool {e.StoragePoolId} was resized to {Words.Bytes(e.CapacityBytes)}.",
         StoragePoolDestroyed e => $"Storage pool {e.StoragePoolId} was destroyed.",
         BlobBucketCreated e => $"Storage pool {e.StoragePoolId} is open as bucket {e.BucketId}.",
@@ -156,9 +156,6 @@ public static class EventWords
         ReadChannelClosed e => $"Read channel {e.ChannelId} was closed, and {Words.Wal(e.Amount)} was refunded.",
         _ => null,
     };
-
-    /// <summary>Returns the last epoch before an exclusive end epoch.</summary>
-    private static long Last(Epoch end) => end.Value - 1L;
 
     private static string Side(bool support) => support ? "for" : "against";
 }

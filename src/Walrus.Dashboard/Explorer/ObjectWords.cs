@@ -10,9 +10,10 @@ public static class ObjectWords
     /// <summary>Describes an object. An object without a specific description is shown by its type name.</summary>
     public static Phrase Describe(LedgerObject item) => item switch
     {
-        StorageReservation storage => $"{Words.Bytes(storage.Size)} of storage, epochs {storage.Start} to {storage.End.Value - 1}, unused",
+        StorageReservation storage =>
+            $"{Words.Bytes(storage.Size)} of unused storage, from epoch {storage.Start} until epoch {storage.End}",
         BlobObject { CertifiedEpoch: null } blob => $"Blob {blob.BlobId} of {Words.Bytes(blob.Size)}, not certified yet",
-        BlobObject blob => $"Blob {blob.BlobId} of {Words.Bytes(blob.Size)}, until the end of epoch {blob.End.Value - 1}",
+        BlobObject blob => $"Blob {blob.BlobId} of {Words.Bytes(blob.Size)}, until epoch {blob.End}",
         SharedBlob shared => $"Shared blob {shared.Blob.BlobId}, funded with {Words.Wal(shared.Funds)}",
         StakedWal { WithdrawEpoch: { } leaves } stake =>
             $"{Words.Wal(stake.Principal)} staked with {stake.Node}, withdrawing in epoch {leaves}",

@@ -47,7 +47,9 @@ public static class Figures
             return stored;
         return stored with
         {
-            Note = $"about {Words.Bytes(room.FullBytes)} more fits",
+            Note = room.CompactBytes is { } compact
+                ? $"about {Words.Bytes(room.FullBytes)} more fits, or {Words.Bytes(compact)} if compact"
+                : $"about {Words.Bytes(room.FullBytes)} more fits",
             Exact = $"{StoredHelp}. There is room for about {room.Describe(static bytes => Words.Bytes(bytes))}.",
         };
     }

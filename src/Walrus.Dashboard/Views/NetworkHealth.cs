@@ -49,6 +49,9 @@ public sealed record NetworkHealth(
     /// <summary>The number of shards whose nodes respond, but are missing some data.</summary>
     internal int Incomplete { get; init; }
 
+    /// <summary>Whether there are several nodes, and all of them store their data on the same disk.</summary>
+    internal bool SharesOneDisk { get; init; }
+
     /// <summary>Whether the numbers come from a current probe of the nodes.</summary>
     internal bool IsProbed { get; init; }
 
@@ -78,6 +81,8 @@ public sealed record NetworkHealth(
         health = health with
         {
             IsProbed = true,
+            SharesOneDisk = members.Count > 1 && moment.Layout.Devices.Length >= members.Count
+                && moment.Layout.Devices.DistinctBy(static device => device.Device).Count() == 1,
             Answering = answering,
             Incomplete = answering - margin.Held,
             Impaired = answering - margin.Writable,

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Watching;
+using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Events;
 
 namespace Walrus.Dashboard.Views;
@@ -26,12 +27,15 @@ public sealed record NodeProof(
         {
             List<string> reasons = [];
             if (!Silent.IsEmpty)
-                reasons.Add(Silent.Length == Shards ? "did not answer" : $"no answers for {Describe(Silent)}");
+                reasons.Add(DescribeSilence());
             if (!Refuted.IsEmpty)
                 reasons.Add(Refuted.Length == Shards ? "all answers refuted" : $"answers refuted for {Describe(Refuted)}");
             return reasons.Count == 0 ? null : string.Join("; ", reasons);
         }
     }
+
+    /// <summary>Whether so few shards are proven that the ledger counts a failure.</summary>
+    internal bool IsFailing => ChallengeStrength.IsFailing(Proven, Shards);
 
     /// <summary>Returns the results of all committee members, ordered by name.</summary>
     public static ImmutableArray<NodeProof> All(NetworkMoment moment, ChallengeStory story, bool isNow)
@@ -48,6 +52,14 @@ public sealed record NodeProof(
 
         int? RoundOf(ObjectId node) => rounds.TryGetValue(node, out int round) ? round : null;
     }
+
+    // A node that answers leaves out the shards in which it lacks data.
+    private string DescribeSilence() => (Round, Silent.Length == Shards) switch
+    {
+        (null, true) => "did not answer",
+        (_, true) => "answered, but lacked data in all its shards",
+        _ => $"lacked data in {Describe(Silent)}",
+    };
 
     private static NodeProof Settle(LedgerFacts ledger, ChallengeOutcome member, int? round) => new(
         member.Node, ledger.NameOf(member.Node), round, member.Proven,

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Watching;
+using Walrus.Grains.Health;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
 
@@ -67,10 +68,16 @@ public sealed record NodeView
     {
         (0, 0) => "no shards",
         (0, _) => $"joins with {Words.Count(NextShards, "shard")}",
-        (_, 0) => "leaves the committee",
+        (_, 0) => "leaves",
         _ when Shards == NextShards => "no change",
         _ => NextShards > Shards ? $"+{NextShards - Shards} shards" : $"−{Shards - NextShards} shards",
     };
+
+    /// <summary>Whether the node keeps, loses or lacks shards.</summary>
+    internal CommitteeStanding? Standing { get; init; }
+
+    /// <summary>Says how the node gets paid shards again. It is null if nothing has to be done.</summary>
+    internal string? Advice { get; init; }
 
     /// <summary>Returns all nodes ordered by name, with committee members first.</summary>
     public static IReadOnlyList<NodeView> All(NetworkMoment moment)
@@ -90,8 +97,9 @@ public sealed record NodeView
         ObjectId id = facts.Node.Id;
         CommitteeMember? member = ledger.Current.Find(id);
         NodeSign? sign = moment.SignOf(id);
+        CommitteeStanding? standing = ledger.Standings.GetValueOrDefault(id);
         (Level level, string state) = member is null
-            ? (Level.Unknown, facts.Node.IsRetired ? "retired" : "not in the committee")
+            ? DescribeOutsider(standing?.Exclusion)
             : sign switch
             {
                 null => (Level.Unknown, "checking"),
@@ -109,9 +117,22 @@ public sealed record NodeView
             NextShards = ledger.Next?.Find(id)?.Weight ?? 0,
             Sign = sign,
             Records = [.. moment.History.Epochs.Select(epoch => RecordOf(epoch, id)).OfType<NodeRecord>()],
-            Notices = member is null ? [] : [.. Views.Notices.OfMember(moment, member)],
+            Notices = member is not null ? [.. Views.Notices.OfMember(moment, member)]
+                : Views.Notices.OfStanding(ledger, id) is { } notice ? [notice]
+                : [],
+            Standing = standing,
+            Advice = standing?.Advise(moment.HasDisks(facts.Name)),
         };
     }
+
+    private static (Level Level, string State) DescribeOutsider(Exclusion? exclusion) => exclusion switch
+    {
+        Exclusion.Expelled => (Level.Warning, "expelled"),
+        Exclusion.Absent => (Level.Warning, "absent"),
+        Exclusion.Retired => (Level.Unknown, "retired"),
+        Exclusion.None => (Level.Notice, "joining"),
+        _ => (Level.Unknown, "no shards"),
+    };
 
     private static NodeRecord? RecordOf(PastEpoch epoch, ObjectId node)
     {

@@ -31,6 +31,7 @@ public static class Notices
                 .Concat(OfConsensus(moment))
                 .Concat(moment.Ledger.Current.Members.OrderBy(member => moment.Ledger.NameOf(member.Node), NaturalOrder.Comparer)
                     .SelectMany(member => OfMember(moment, member)))
+                .Concat(ListShutOut(moment.Ledger).Select(node => OfStanding(moment.Ledger, node.Node.Id)!))
                 .OrderByDescending(static notice => notice.Level),
         ];
     }
@@ -55,20 +56,27 @@ public static class Notices
         else if (sign is { IncompleteShards: > 0 })
             yield return new(Level.Notice, $"{name} lacks data in {Words.Count(sign.IncompleteShards, "shard")}.", link);
         if (sign?.Scrub is { Damaged: > 0 } scrub)
-            yield return Warn($"found {Entries(scrub.Damaged)} and is repairing them. Check its disk.");
-        long last = ledger.Status.Epoch.Value - 1L;
-        string threat = ledger.KeepsShards ? "its shards move if the others can take them safely" : "it is left out of the next committee";
-        if (ledger.Kept.Contains(member.Node))
-            yield return Warn("keeps its shards, but is not paid until it works and holds their data.");
+        {
+            string entries = Words.Count(scrub.Damaged, "damaged entry", "damaged entries");
+            string repair = sign is { Report.Backlog: 0, IncompleteShards: 0 } ? ", and has nothing left to repair" : "";
+            yield return Warn($"found {entries} in its last scrub{repair}. Check its disk.");
+        }
+
+        if (OfStanding(ledger, member.Node) is { } standing)
+            yield return standing;
         else if (ledger.Challenge.Failing.Contains(member.Node))
-            yield return Warn($"failed the storage challenge of epoch {last}. If it fails again, {threat}.");
+            yield return OfLastFailure(moment, member);
         if (LacksAnswers(ledger, member))
-            yield return Warn("has not answered this epoch's storage challenge. It loses its rewards unless it answers in the next round.");
+            yield return Warn($"has not answered this epoch's storage challenge. {DescribeLoss(moment)}");
 
         Notice Warn(string predicate) => new(Level.Warning, $"{name} {predicate}", link);
-
-        static string Entries(long count) => Words.Count(count, "damaged entry", "damaged entries");
     }
+
+    /// <summary>Returns the notice for a node that loses or lacks shards, or null if it does not.</summary>
+    internal static Notice? OfStanding(LedgerFacts ledger, ObjectId node) =>
+        ledger.Standings.GetValueOrDefault(node) is { } standing && standing.Describe() is { } text
+            ? new Notice(standing.IsAtFault ? Level.Warning : Level.Notice, $"{ledger.NameOf(node)} {text}", LinkOf(node))
+            : null;
 
     internal static Level LevelOf(DiskBody disk) => disk switch
     {
@@ -79,6 +87,30 @@ public static class Notices
     };
 
     private static string Describe(string problem) => ProblemWords.Find(problem) ?? $"The status reports the problem {problem}.";
+
+    /// <summary>Lists the nodes that have lost their shards by their own faults, and still have stake.</summary>
+    private static IEnumerable<NodeFacts> ListShutOut(LedgerFacts ledger) => ledger.Nodes.Values
+        .Where(node => node.Stake > 0 && ledger.Standings.GetValueOrDefault(node.Node.Id) is { IsAtFault: true, IsMember: false })
+        .OrderBy(static node => node.Name, NaturalOrder.Comparer);
+
+    private static Notice OfLastFailure(NetworkMoment moment, CommitteeMember member)
+    {
+        LedgerFacts ledger = moment.Ledger;
+        uint epoch = ledger.Status.Epoch.Value;
+        string failed = $"{ledger.NameOf(member.Node)} failed the storage challenge of epoch {epoch - 1}";
+        NodeProof? proof = ChallengeView.Of(moment, epoch)?.Nodes.FirstOrDefault(node => node.Node == member.Node);
+        if (proof is { IsFailing: false })
+            return new Notice(Level.Notice, $"{failed}, but has passed this epoch's so far.", LinkOf(member.Node));
+        string threat = ledger.KeepsShards
+            ? "its shards move if the others can take them safely"
+            : $"it loses its shards when epoch {epoch + 2} begins";
+        return new Notice(Level.Warning, $"{failed}. If it fails this epoch's too, {threat}.", LinkOf(member.Node));
+    }
+
+    private static string DescribeLoss(NetworkMoment moment) =>
+        moment.Ledger.Schedule is { } schedule && moment.Now < Words.At(schedule.PauseMs(schedule.Rounds - 1))
+            ? "It loses its rewards unless it answers in the next round."
+            : "No round is left.";
 
     private static bool LacksAnswers(LedgerFacts ledger, CommitteeMember member) =>
         ledger.Round is null && ledger.Challenge.Rounds.Any(static round => round.Opening is not null)
@@ -103,7 +135,8 @@ public static class Notices
             yield return Warn($"{threat} See the server log for the cause.", "status");
         foreach ((string condition, DiskBody disk) in moment.TroubledDisks)
             yield return new(LevelOf(disk), $"{condition}.", "status");
-        foreach (string problem in OutlookView.ListOtherProblems(moment).Where(problem => !IsShownByDisks(problem)))
+        IEnumerable<string> others = OutlookView.ListOtherProblems(moment);
+        foreach (string problem in others.Where(problem => !IsShownByDisks(problem) && !IsShownByNodes(problem)))
             yield return Warn($"{Describe(problem)} See the server log for the cause.", "status");
         if (ledger.SyncTimeoutMs is { } timeout && moment.Now > Words.At(timeout))
             yield return new(Level.Alarm, TransferTimedOut, "epochs");
@@ -121,6 +154,8 @@ public static class Notices
 
         bool IsShownByDisks(string problem) => moment.TroubledDisks.Any(static entry => entry.Disk.Rebuild is null)
             && (problem == NodeHandicaps.Disk || ProblemWords.FindDiskState(problem) is not null);
+
+        bool IsShownByNodes(string problem) => problem == "node_idle" && ListShutOut(ledger).Any();
 
         static Notice Warn(string text, string link = "epochs") => new(Level.Warning, text, link);
     }

@@ -77,9 +77,11 @@ internal static class OutlookView
         // Report any expiring content, because the server cannot know whether the viewer owns it.
         OutlookBody? expiring = outlook.FirstOrDefault(static entry => entry.IsContent() && entry.NeedsAction());
         bool isIncomplete = outlook.Any(static entry => entry.MayHideRisk());
-        bool survivesDiskFailure = moment.DiskTolerance is not { Reads: <= 0 };
+        string? weakness = moment.Status?.Ledger.Database == "memory" ? "a restart loses it"
+            : moment.DiskTolerance is { Reads: <= 0 } ? "a disk failure can lose it"
+            : null;
         bool hasProblems = ListOtherProblems(moment).Any();
-        bool isSafe = expiring is null && !isIncomplete && !hasProblems && survivesDiskFailure && !moment.Layout.IsIncomplete;
+        bool isSafe = expiring is null && !isIncomplete && !hasProblems && weakness is null && !moment.Layout.IsIncomplete;
         if (!canWrite)
             return (level, isSafe ? "Your data is safe, but writes are unavailable" : "Writes are unavailable");
         if (moment.Layout.HasDiskOut)
@@ -95,9 +97,9 @@ internal static class OutlookView
         if (isIncomplete)
             return (Level.Unknown, "The outlook is incomplete");
 
-        // Using a single disk is a configuration choice and not a fault, so the level stays Good.
+        // Using memory or a single disk is a configuration choice and not a fault, so the level stays Good.
         if (expiring is null)
-            return (Level.Good, isSafe ? "Your data is safe" : "Your data is intact, but a disk failure can lose it");
+            return (Level.Good, isSafe ? "Your data is safe" : $"Your data is intact, but {weakness}");
 
         string subject = expiring.Kind == "endowment" ? "An endowment" : $"A {expiring.Kind}";
         return (Level.Notice, $"{subject} {(expiring.SecondsLeft == 0 ? "has expired" : "expires soon")}");

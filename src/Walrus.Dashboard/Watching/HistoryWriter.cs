@@ -14,16 +14,18 @@ internal sealed class HistoryWriter
     private readonly ImmutableDictionary<(LedgerFigure, ObjectId), ulong>.Builder _changes =
         ImmutableDictionary.CreateBuilder<(LedgerFigure, ObjectId), ulong>();
 
+    private ImmutableDictionary<ObjectId, uint> _retirements = ImmutableDictionary<ObjectId, uint>.Empty;
+
+    // The block that ended the last epoch. It also has the events of the nodes that the ledger excluded then.
+    private ulong? _lastChange;
+
     /// <summary>Processes the next event.</summary>
     /// <param name="ended">The time of the event's block. It is needed only for events that end an epoch.</param>
     public void Take(LedgerEvent item, DateTimeOffset? ended)
     {
         foreach ((LedgerFigure, ObjectId) changed in FigureTrail.ChangedBy(item.Body))
             _changes[changed] = item.Height;
-        if (EndsEpoch(item))
-            _epochs.Add(new PastEpoch((EpochRewardsPaid)item.Body, Challenge: null, ended));
-        else if (item.Body is ChallengeSettled settled && _epochs.Count > 0 && _epochs[^1].Number == settled.Epoch.Value)
-            _epochs[^1] = _epochs[^1] with { Challenge = settled };
+        RecordEpochs(item, ended);
         if (ChallengeStory.EpochOf(item.Body) is { } epoch)
             Tell(epoch, item);
         _epochs.RemoveRange(0, Math.Max(0, _epochs.Count - EpochsKept));
@@ -41,8 +43,29 @@ internal sealed class HistoryWriter
     public EpochHistory ToHistory(bool isWhole) => new([.. Enumerable.Reverse(_epochs)])
     {
         Challenges = [.. Enumerable.Reverse(_challenges)],
+        Retirements = _retirements,
         Trail = new FigureTrail(isWhole, _changes.ToImmutable()),
     };
+
+    private void RecordEpochs(LedgerEvent item, DateTimeOffset? ended)
+    {
+        switch (item.Body)
+        {
+            case EpochRewardsPaid rewards when EndsEpoch(item):
+                _epochs.Add(new PastEpoch(rewards, Challenge: null, ended));
+                _lastChange = item.Height;
+                break;
+            case ChallengeSettled settled when _epochs is [.., var last] && last.Number == settled.Epoch.Value:
+                _epochs[^1] = last with { Challenge = settled };
+                break;
+            case ActiveSetUpdated { Stake: 0 } update when item.Height == _lastChange:
+                _epochs[^1] = _epochs[^1] with { Excluded = _epochs[^1].Excluded.Add(update.Node) };
+                break;
+            case NodeRetired retired:
+                _retirements = _retirements.SetItem(retired.Node, retired.Epoch.Value);
+                break;
+        }
+    }
 
     private void Tell(uint epoch, LedgerEvent item)
     {

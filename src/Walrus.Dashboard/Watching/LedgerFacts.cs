@@ -73,8 +73,9 @@ public sealed record LedgerFacts
     /// <summary>Whether a failing member keeps its shards while moving them would do harm.</summary>
     internal bool KeepsShards { get; init; }
 
-    /// <summary>The absent or failing members that keep their shards.</summary>
-    internal ObjectId[] Kept { get; init; } = [];
+    /// <summary>Whether each registered node keeps, loses or lacks shards.</summary>
+    internal IReadOnlyDictionary<ObjectId, CommitteeStanding> Standings { get; init; } =
+        ImmutableDictionary<ObjectId, CommitteeStanding>.Empty;
 
     /// <summary>The number of encoded bytes that may be sold for each epoch.</summary>
     public ulong Capacity { get; init; }
@@ -113,6 +114,7 @@ public sealed record LedgerFacts
     public static LedgerFacts Of(LedgerMachine machine)
     {
         ArgumentNullException.ThrowIfNull(machine);
+        Epoch horizon = ActiveSetRules.Horizon(machine.State);
         return new LedgerFacts
         {
             Genesis = machine.Genesis,
@@ -124,7 +126,7 @@ public sealed record LedgerFacts
             Next = FindNext(machine),
             IsNextChosen = machine.NextCommittee is not null,
             Nodes = machine.Nodes().ToImmutableSortedDictionary(
-                static node => node.Id, node => new NodeFacts(node, machine.StakeOf(node.Id), machine.FindPool(node.Id)!)),
+                static node => node.Id, node => new NodeFacts(node, machine.ExpectedBalance(node.Id, horizon), machine.FindPool(node.Id)!)),
             NodeAccounts =
                 machine.Nodes().DistinctBy(static node => node.Account).ToDictionary(static node => node.Account, static node => node.Id),
             Schedule = machine.ChallengeSchedule,
@@ -136,7 +138,7 @@ public sealed record LedgerFacts
             Blobs = machine.CertifiedCount,
             HasCompactBlobs = machine.HasCompactBlobs(),
             KeepsShards = KeepingRules.Apply(machine.State),
-            Kept = [.. machine.KeptNodes().Select(static kept => kept.Node)],
+            Standings = FindStandings(machine),
             Capacity = machine.TotalCapacity,
             Buckets = machine.FutureAccounting.Entries,
             Supply = machine.Supply,
@@ -152,6 +154,14 @@ public sealed record LedgerFacts
             Proposals = [.. machine.Proposals().Select(proposal => (proposal, machine.Tally(proposal.Id)!))],
             Scheduled = machine.ScheduledChanges,
         };
+    }
+
+    private static Dictionary<ObjectId, CommitteeStanding> FindStandings(LedgerMachine machine)
+    {
+        Committee planned = machine.ForecastCommittee();
+        HashSet<ObjectId> kept = [.. machine.KeptNodes().Select(static member => member.Node)];
+        return machine.Nodes()
+            .ToDictionary(static node => node.Id, node => CommitteeStanding.Of(machine, node, planned, kept.Contains(node.Id)));
     }
 
     private static Committee? FindNext(LedgerMachine machine)
@@ -170,7 +180,7 @@ public sealed record LedgerFacts
 
 /// <summary>The ledger's record of a storage node.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Stake">The stake in FROST that counts in the next committee selection.</param>
+/// <param name="Stake">The FROST that is staked with the node at the next selection, even if the node is excluded from it.</param>
 /// <param name="Pool">The node's staking pool, with its stake and rewards.</param>
 public sealed record NodeFacts(StorageNode Node, ulong Stake, PoolView Pool)
 {

@@ -61,11 +61,17 @@ public sealed record NetworkMoment
     /// <summary>The disks of the cluster's nodes.</summary>
     internal DiskLayout Layout { get; init; } = DiskLayout.Unknown;
 
-    /// <summary>The disks that have failed or are being rebuilt, without their folders.</summary>
-    internal (string Trouble, DiskBody Disk)[] TroubledDisks { get; init; } = [];
+    /// <summary>The status without its reasons and folders, or null until the cluster has been queried.</summary>
+    internal NetworkStatusBody? Status { get; init; }
 
-    /// <summary>The same disks with their folders, which only the server's owner may see.</summary>
-    internal (string Trouble, DiskBody Disk)[] TroubledDisksForOwner { get; init; } = [];
+    /// <summary>The whole status, which only the server's owner may see.</summary>
+    internal NetworkStatusBody? StatusForOwner { get; init; }
+
+    /// <summary>Whether the server has both S3 and <c>--disks</c>. Its overview then shows those instead of the epoch.</summary>
+    internal bool IsStorageServer { get; init; }
+
+    /// <summary>The disks that have failed or are being rebuilt, without their folders.</summary>
+    internal IEnumerable<(string Trouble, DiskBody Disk)> TroubledDisks => Status?.ListTroubledDisks() ?? [];
 
     /// <summary>Every sample of the last hour, oldest first.</summary>
     internal ImmutableArray<TrendPoint> Recent { get; init; } = [];
@@ -83,6 +89,9 @@ public sealed record NetworkMoment
 
     /// <summary>Whether this process serves user requests.</summary>
     internal bool HasTraffic => HasGateway || Trends.Any(static point => point.Counts.S3 > 0);
+
+    /// <summary>Whether a node runs with <c>--disks</c>.</summary>
+    internal bool HasDisks(string node) => Status?.ListDisks().Any(entry => entry.Disk.Nodes.Contains(node)) ?? false;
 
     /// <summary>Counts the requests that failed with a server error within the given recent period, which is at most an hour.</summary>
     internal long CountErrors(TimeSpan span) =>

@@ -60,6 +60,11 @@ public sealed partial class NetworkWatch(
 
     internal StatusFeed? Status { get; set; }
 
+    internal bool HasS3 { get; set; }
+
+    /// <summary>Whether a process with <c>--disks</c> has been seen. It stays set, so that an outage does not change the layout.</summary>
+    internal bool HasDisks { get; set; }
+
     /// <summary>The number of open pages.</summary>
     public int Viewers => _viewers.Count;
 
@@ -169,6 +174,7 @@ public sealed partial class NetworkWatch(
         SurveyResult? survey = Status is null ? null : await Status.ReadAsync();
         NetworkStatusBody? status = survey?.Status.WithoutReasons();
         ProcessStatusBody[] processes = status?.Processes ?? [];
+        HasDisks |= processes.Any(static process => process.Disks is [_, ..]);
         return new NetworkMoment
         {
             Now = clock.GetUtcNow(),
@@ -186,8 +192,9 @@ public sealed partial class NetworkWatch(
             Room = status?.Room,
             DiskTolerance = status?.DiskTolerance,
             Layout = survey?.Margin.Layout ?? DiskLayout.Unknown,
-            TroubledDisks = [.. status?.ListTroubledDisks() ?? []],
-            TroubledDisksForOwner = [.. survey?.Status.ListTroubledDisks() ?? []],
+            Status = status,
+            StatusForOwner = survey?.Status,
+            IsStorageServer = HasS3 && HasDisks,
             History = _history,
             Trouble = replica.Trouble,
             Outdated = Board?.FindReason("catching_up") ?? Board?.FindReason("ledger_unconfirmed"),

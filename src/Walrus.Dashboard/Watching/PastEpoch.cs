@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Core.Identifiers;
 using Walrus.Ledger.Events;
 
 namespace Walrus.Dashboard.Watching;
@@ -11,6 +12,12 @@ public sealed record PastEpoch(EpochRewardsPaid Rewards, ChallengeSettled? Chall
 {
     /// <summary>The epoch number.</summary>
     public uint Number => Rewards.Epoch.Value;
+
+    /// <summary>The nodes that the ledger excluded from the next selection when this epoch ended.</summary>
+    internal ImmutableArray<ObjectId> Excluded { get; init; } = [];
+
+    /// <summary>The members of the epoch's committee.</summary>
+    internal IEnumerable<ObjectId> Members => Rewards.Rewards.Select(static reward => reward.Node);
 }
 
 /// <summary>The network's history, derived from the ledger's events.</summary>
@@ -25,6 +32,9 @@ public sealed record EpochHistory(ImmutableArray<PastEpoch> Epochs)
 
     /// <summary>The blocks in which the figures last changed.</summary>
     public FigureTrail Trail { get; init; } = FigureTrail.Empty;
+
+    /// <summary>The epochs in which nodes were retired.</summary>
+    internal ImmutableDictionary<ObjectId, uint> Retirements { get; init; } = ImmutableDictionary<ObjectId, uint>.Empty;
 
     /// <summary>Returns the epoch with this number, or null if it is not known.</summary>
     public PastEpoch? Find(uint number) => Epochs.FirstOrDefault(epoch => epoch.Number == number);

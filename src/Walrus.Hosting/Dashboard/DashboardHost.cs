@@ -83,6 +83,12 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
         .Text("This host name belongs to a site. The dashboard needs another.", statusCode: StatusCodes.Status421MisdirectedRequest)
         .ExecuteAsync(http);
 
+    private (string AccessKey, string SecretKey) ReadRootKey()
+    {
+        S3Setup setup = services.GetRequiredService<S3Setup>();
+        return (setup.RootKey.AccessKey, setup.RootKey.SecretKey);
+    }
+
     private WebApplication Build(IPEndPoint endpoint)
     {
         WebApplicationBuilder builder = SocketListener.CreateBuilder();
@@ -98,6 +104,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
             S3 = parts.Options.S3 with
             {
                 FindLocal = services.GetService<S3Host>() is { } s3 ? () => s3.LocalUrl : null,
+                FindRootKey = services.GetService<S3Host>() is null ? null : ReadRootKey,
                 TrustLocal = _tls is null ? null : InternalTls.Pin(_tls.Internal.Fingerprint.Equals),
             },
             IsDevelopment = services.GetRequiredService<DevelopmentMode>().IsOn,

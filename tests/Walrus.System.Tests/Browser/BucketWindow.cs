@@ -45,21 +45,7 @@ public abstract class BucketWindow(Browser browser, Network network) : IAsyncDis
     }
 
     /// <summary>Runs the checks of <see cref="PageTests"/> without reloading the page.</summary>
-    protected async Task InspectAsync(string name)
-    {
-        foreach ((string theme, int width) in new[] { ("light", 390), ("dark", 390), ("dark", 1440), ("light", 1440) })
-        {
-            string place = $"{name}-{theme}{(width == 390 ? "-phone" : "")}";
-            await Page.SetViewportSizeAsync(width, 900);
-            await Page.EvaluateAsync("theme => document.documentElement.dataset.theme = theme", theme);
-            string[] found = [.. await Window.FindBarriersAsync(), .. await Window.FindCutsAsync()];
-            Findings.AddRange(found.Select(finding => $"{place}: {finding}"));
-            if (await Window.OverflowAsync() is > 0 and int hidden)
-                Findings.Add($"{place}: {hidden} pixels too wide");
-            if (Environment.GetEnvironmentVariable("WALRUS_SCREENSHOTS") is { } folder)
-                await Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"dashboard-{place}.png"), FullPage = true });
-        }
-    }
+    protected async Task InspectAsync(string name) => Findings.AddRange(await Window.InspectAsync(name));
 
     protected async Task SignInAsync(Dictionary<string, string> key)
     {

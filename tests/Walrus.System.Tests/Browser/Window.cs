@@ -60,6 +60,23 @@ public sealed class Window : IAsyncDisposable
         }
         """;
 
+    private const string BrokenWords = """
+        () => {
+          const found = new Set(), texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), range = document.createRange();
+          while (texts.nextNode()) {
+            const text = texts.currentNode;
+            if (text.parentElement.closest('.id, .sr, pre, code')) continue;
+            for (const word of text.data.matchAll(/(?<!\S)[a-z]{2,14}(?![^\s.,])/gi)) {
+              range.setStart(text, word.index);
+              range.setEnd(text, word.index + word[0].length);
+              const lines = [...range.getClientRects()].filter(box => box.width > 0).map(box => Math.round(box.top));
+              if (new Set(lines).size > 1) found.add(`broken: ${word[0]}`);
+            }
+          }
+          return [...found];
+        }
+        """;
+
     private const string Greens = """
         async picture => {
           const image = await createImageBitmap(await (await fetch(`data:image/png;base64,${picture}`)).blob());
@@ -126,6 +143,29 @@ public sealed class Window : IAsyncDisposable
     /// Finds text that overflows its card or is clipped by an ancestor, numbers that wrap across lines, and diagram labels that overlap.
     /// </summary>
     public Task<string[]> FindCutsAsync() => Page.EvaluateAsync<string[]>(Measure);
+
+    /// <summary>Finds ordinary words that wrap across lines, because their column is too narrow.</summary>
+    public Task<string[]> FindBrokenWordsAsync() => Page.EvaluateAsync<string[]>(BrokenWords);
+
+    /// <summary>Checks the open page in both themes, at desktop and phone widths. Saves screenshots if WALRUS_SCREENSHOTS is set.</summary>
+    public async Task<List<string>> InspectAsync(string name)
+    {
+        List<string> findings = [];
+        foreach ((string theme, int width) in new[] { ("light", 390), ("dark", 390), ("dark", 1440), ("light", 1440) })
+        {
+            string place = $"{name}-{theme}{(width == 390 ? "-phone" : "")}";
+            await Page.SetViewportSizeAsync(width, 900);
+            await Page.EvaluateAsync("theme => document.documentElement.dataset.theme = theme", theme);
+            string[] found = [.. await FindBarriersAsync(), .. await FindCutsAsync()];
+            findings.AddRange(found.Select(finding => $"{place}: {finding}"));
+            if (await OverflowAsync() is > 0 and int hidden)
+                findings.Add($"{place}: {hidden} pixels too wide");
+            if (Environment.GetEnvironmentVariable("WALRUS_SCREENSHOTS") is { } folder)
+                await Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"dashboard-{place}.png"), FullPage = true });
+        }
+
+        return findings;
+    }
 
     /// <summary>Returns the number of green pixels in the window.</summary>
     public async Task<int> CountGreenAsync()

@@ -1,7 +1,6 @@
 using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Client.S3;
 using Walrus.Dashboard.Buckets;
 using Walrus.Dashboard.Tests.Pages;
 using Walrus.Testing;
@@ -37,7 +36,7 @@ public sealed class BucketEncodingTests(LiveNetwork live) : PageContext(live)
             static view => view.Add(it => it.Name, "photos").Add(it => it.ShowsSettings, true), until: Card);
 
         await view.InvokeAsync(() => view.Find($"{Card} button").ClickAsync(new()));
-        Assert.Contains(S3Extensions.EncodingWarning, view.Find("dialog").TextContent, StringComparison.Ordinal);
+        Assert.Equal("Take a new backup after you have started the conversion.", view.Find("dialog b").TextContent);
         Assert.Equal("compact", (await session.Client.GetStatusAsync(CancellationToken.None)).Buckets[0].Encoding);
 
         // With two nodes stopped, the conversion cannot finish before the page shows it.

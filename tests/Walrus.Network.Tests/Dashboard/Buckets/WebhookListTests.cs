@@ -20,11 +20,36 @@ public sealed class WebhookListTests(LiveNetwork live, Networks networks) : Page
         TestBucket bucket = await (await TestBucket.CreateAsync(network)).NotifyAsync(Notifying.Rule());
         await bucket.PutAsync("key", [1]);
         await bucket.UntilWebhookAsync("the delivery has failed", static webhook => webhook.IsFailing);
+
+        IRenderedComponent<WebhookList> list = await ShowAsync(network);
+
+        Assert.Equal($"inbox {target.Url.Authority}", list.Find("tbody th").TextContent);
+        Assert.Matches($@"{bucket.Name}\s*Failing\s*1\s*0\s*0\s*It refused the connection\.", list.Find("tbody tr").TextContent);
+    }
+
+    [Fact, Scenario]
+    public async Task Retry_delivers_the_events_that_were_set_aside()
+    {
+        using WebhookTarget target = await WebhookTarget.StartAsync();
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, target);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).NotifyAsync(Notifying.Rule());
+        target.StatusOf = static received => (int?)received["size"] == 0 ? 422 : 200;
+        await bucket.PutAsync("key", []);
+        await bucket.PutAsync("key", [1]);
+        await bucket.UntilWebhookAsync("one event is set aside", static webhook => webhook is { SetAside: 1, Waiting: 0 });
+        IRenderedComponent<WebhookList> list = await ShowAsync(network);
+        target.StatusOf = static _ => 200;
+
+        await list.InvokeAsync(() => list.Find("button[aria-label='Retry inbox']").ClickAsync(new()));
+
+        Assert.Equal("Queued 1 event for inbox again.", list.Find("[role=status]").TextContent.Trim());
+        await Until("both events have arrived", () => target.Accepted.Describe().Length == 2);
+    }
+
+    private async Task<IRenderedComponent<WebhookList>> ShowAsync(WalrusNetwork network)
+    {
         Services.AddSingleton(new DashboardOptions(GatewayPort: null) { S3 = new((await network.ListenAsync()).S3) });
         await Services.GetRequiredService<S3Session>().SignInAsync(network.S3.AccessKey, network.S3.SecretKey, CancellationToken.None);
-
-        IRenderedComponent<WebhookList> list = await ShowAsync<WebhookList>(until: "tbody tr");
-
-        Assert.Matches(@"inbox\s*Failing\s*1\s*0\s*0\s*It refused the connection\.", list.Find("tbody tr").TextContent);
+        return await ShowAsync<WebhookList>(until: "tbody tr");
     }
 }

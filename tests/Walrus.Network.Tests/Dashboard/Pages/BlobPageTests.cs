@@ -46,8 +46,8 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
             await ShowAsync<BlobPage>(parameters => parameters.Add(static page => page.Id, Live.Blob.BlobId.ToString()));
         IElement[] story = [.. page.FindAll("[aria-labelledby=life] .events li")];
         Assert.Equal(2, story.Length);
-        Assert.Contains("was registered through epoch 20.", story[0].TextContent, StringComparison.Ordinal);
-        Assert.Contains("was certified through epoch 20.", story[1].TextContent, StringComparison.Ordinal);
+        Assert.Contains("was registered until epoch 21.", story[0].TextContent, StringComparison.Ordinal);
+        Assert.Contains("was certified until epoch 21.", story[1].TextContent, StringComparison.Ordinal);
         Assert.All(story, static item =>
             Assert.StartsWith("ledger/blocks/", item.QuerySelector(".source")!.GetAttribute("href"), StringComparison.Ordinal));
     }

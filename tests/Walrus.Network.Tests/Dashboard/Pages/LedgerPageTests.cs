@@ -38,7 +38,7 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
             parameters => parameters.Add(static page => page.Height, (long)block.Header.Height), until: ".events li");
         Assert.Contains("certifies blob object", page.Find(".transactions").TextContent, StringComparison.Ordinal);
         IElement link = page.Find($".events a[href='blobs/{Live.Blob.BlobId}']");
-        Assert.Contains("was certified through epoch", link.ParentElement!.TextContent, StringComparison.Ordinal);
+        Assert.Contains("was certified until epoch", link.ParentElement!.TextContent, StringComparison.Ordinal);
     }
 
     [Fact]

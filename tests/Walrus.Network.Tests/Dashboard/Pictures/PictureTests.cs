@@ -57,7 +57,7 @@ public sealed class PictureTests : BunitContext
         IElement line = Render<LifeLine>(parameters =>
             parameters.Add(static line => line.First, 2u).Add(static line => line.Now, 4.5).Add(static line => line.Last, 7u)).Find("svg");
         Assert.Equal("50%", line.QuerySelector("circle")!.GetAttribute("cx"));
-        Assert.Equal("Stored in epoch 2, ends with epoch 6; now is epoch 4.", line.GetAttribute("aria-label"));
+        Assert.Equal("Stored in epoch 2, ends when epoch 7 begins; now is epoch 4.", line.GetAttribute("aria-label"));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
+using Walrus.Ledger.Commands;
 using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests;
@@ -70,6 +71,21 @@ public sealed class ChallengeViewTests
         _bench.Ok(Node(1), _bench.Dispute(Node(1), Node(3)));
         Assert.Equal("all answers refuted", ProofOf(3).Reason);
         Assert.Equal(Level.Warning, See(1).Level);
+    }
+
+    [Theory]
+    [InlineData(0, "answered, but lacked data in all its shards")]
+    [InlineData(9, "lacked data in shard ")]
+    public void A_damaged_node_that_answered_is_not_called_silent(int proven, string reason)
+    {
+        _bench.PauseFor(0);
+        foreach (int node in Enumerable.Range(0, 4))
+            _bench.Ok(Node(node), _bench.Nonce(Node(node), 0));
+        _bench.Ok(Node(0), _bench.Opening(0));
+        CommitAnswers all = _bench.Answers(Node(3), 0);
+        _bench.Ok(Node(3), all with { Commitments = all.Commitments[..proven] });
+
+        Assert.StartsWith(reason, ProofOf(3).Reason, StringComparison.Ordinal);
     }
 
     [Fact]

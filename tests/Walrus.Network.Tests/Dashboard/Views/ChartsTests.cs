@@ -71,7 +71,7 @@ public sealed class ChartsTests : BunitContext
     {
         Figure stored = Figures.Of(After(samples: 1) with { Room = new(FullBytes: 2UL << 30, CompactBytes: 6UL << 30) })[0];
 
-        Assert.Matches(@"^about 2(\.0+)? GiB more fits$", stored.Note);
+        Assert.Matches(@"^about 2(\.0+)? GiB more fits, or 6(\.0+)? GiB if compact$", stored.Note);
         Assert.Matches(@"or 6(\.0+)? GiB in compact ones\.$", stored.Exact);
     }
 

@@ -49,6 +49,17 @@ public sealed class NoticesTests
     }
 
     [Fact]
+    public void A_node_that_has_repaired_its_damage_is_not_said_to_be_repairing()
+    {
+        NodeSign sign = new(Answers: true, new NodeReport("Active", new Epoch(1), [], 0, 0, []), new ScrubState(false, null, 10, 2));
+        NetworkMoment moment = _ledger.Take();
+
+        Notice notice = Assert.Single(Notices.Of(moment with { Nodes = moment.Nodes!.SetItem(_ledger.IdOf(0), sign) }));
+
+        Assert.Equal("node-0 found 2 damaged entries in its last scrub, and has nothing left to repair. Check its disk.", notice.Text);
+    }
+
+    [Fact]
     public void An_overdue_epoch_raises_a_notice()
     {
         NetworkMoment moment = _ledger.Take();

@@ -49,6 +49,16 @@ public sealed class OverviewTests : BunitContext
         Assert.Contains(held, status, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_network_in_memory_does_not_call_its_data_safe()
+    {
+        await using WalrusNetwork network = await StartAsync();
+
+        IRenderedComponent<Overview> page = await ShowAsync("Your data is intact, but a restart loses it");
+
+        Assert.Empty(page.FindAll("#disks"));
+    }
+
     private async Task<WalrusNetwork> StartAsync()
     {
         WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(1) });
