@@ -28,7 +28,8 @@ public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
         if (inProcess is not null)
         {
             _handler.ConnectCallback = async (context, cancellationToken) =>
-                inProcess(context.DnsEndPoint) ?? await ConnectAsync(context.DnsEndPoint, cancellationToken).ConfigureAwait(false);
+                inProcess(context.DnsEndPoint)
+                    ?? await TcpConnector.ConnectAsync(context.DnsEndPoint, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -82,26 +83,11 @@ public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
         limit.CancelAfter(_connectTimeout);
         try
         {
-            return await ConnectAsync(place, limit.Token).ConfigureAwait(false);
+            return await TcpConnector.ConnectAsync(place, limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new SocketException((int)SocketError.TimedOut);
-        }
-    }
-
-    private static async Task<Stream> ConnectAsync(DnsEndPoint place, CancellationToken cancellationToken)
-    {
-        Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(place, cancellationToken).ConfigureAwait(false);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
         }
     }
 }
