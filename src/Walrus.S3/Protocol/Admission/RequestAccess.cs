@@ -40,6 +40,20 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     // many.
     private const int MostQuestions = 5;
 
+    /// <summary>Builds the access check of a long request. It has all headers, because a later policy may test them.</summary>
+    public static AccessRequest AskForLater(S3Request request)
+    {
+        AccessRequest question = Ask(request);
+        return question with { Context = question.Context with { Values = ReadValues(request) } };
+    }
+
+    /// <summary>Runs a further check during a long request, and returns the reason if access is denied.</summary>
+    public async ValueTask<string?> FindRefusalAsync(S3Request request, AccessRequest question)
+    {
+        await PayAsync(request, question);
+        return AccessRules.FindRefusal(question);
+    }
+
     public async Task DecideAsync(S3Request request, S3Action action, RequestKind kind)
     {
         AccessRequest question = Ask(request).For(action);
