@@ -47,7 +47,7 @@ internal static class StatusReports
         }
 
         foreach (S3WebhookBody webhook in status.Webhooks ?? [])
-            text.Add($"webhook {webhook.Name}", webhook.DescribeBacklog() + DescribeError(webhook));
+            text.Add($"webhook {webhook.Name}", webhook.DescribeBacklog() + DescribeGaps(webhook) + DescribeError(webhook));
         return new Report(text.WriteText, json => JsonSerializer.Serialize(json, status, S3Json.Default.S3StatusBody));
     }
 
@@ -79,6 +79,10 @@ internal static class StatusReports
 
         long? Sum(Func<S3BucketBody, long?> value) => status.Buckets.Sum(value);
     }
+
+    private static string DescribeGaps(S3WebhookBody webhook) =>
+        (webhook.WasRestored ? "; events from before a restore may be missing" : "")
+        + (webhook.NeverSent is [_, ..] types ? $"; never sent: {string.Join(", ", types)}" : "");
 
     private static string DescribeError(S3WebhookBody webhook) => webhook switch
     {

@@ -68,7 +68,7 @@ internal sealed record S3WebhookBody(string Name, bool HasUrl, long Waiting)
     /// <summary>The number of events that the target has rejected repeatedly.</summary>
     public long SetAside { get; init; }
 
-    /// <summary>The number of events that did not fit into a backlog.</summary>
+    /// <summary>The number of events that did not fit into a backlog, or that a restore has discarded.</summary>
     public long Lost { get; init; }
 
     /// <summary>The largest number of undelivered events of any bucket.</summary>
@@ -79,6 +79,12 @@ internal sealed record S3WebhookBody(string Name, bool HasUrl, long Waiting)
     public string? LastError { get; init; }
 
     public DateTimeOffset? LastErrorAt { get; init; }
+
+    /// <summary>Whether a restore may have lost events without counting them. Clearing the webhook resets it.</summary>
+    public bool WasRestored { get; init; }
+
+    /// <summary>The event types that buckets have selected for this webhook, but that the server never sends.</summary>
+    public string[]? NeverSent { get; init; }
 
     public string DescribeBacklog() => $"{Waiting} waiting, {SetAside} set aside, {Lost} lost";
 }

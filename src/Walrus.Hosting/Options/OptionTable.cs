@@ -265,6 +265,8 @@ internal static class OptionTable
         "s3-webhooks", WebhookOptions.Urls, "none", "targets to which buckets may send their events, as NAME=URL");
     public static readonly TypedOption<IReadOnlyDictionary<string, string>?> S3WebhookTokens = Optional(
         "s3-webhook-tokens", WebhookOptions.Tokens, "none", "their bearer tokens, as NAME=TOKEN; set Walrus__S3WebhookTokens");
+    public static readonly TypedOption<IReadOnlyList<string>?> S3MinioWebhooks = Optional(
+        "s3-minio-webhooks", CommaList, "none", "names of the webhooks that get MinIO's event names");
     public static readonly TypedOption<TimeSpan> S3Day = Add(
         "s3-day", Duration(TimeSpan.FromSeconds(1)), S3Defaults.Day, "length of a day in lifecycle rules, to try them out; needs --dev");
     public static readonly TypedOption<int?> S3Refill = Optional(

@@ -11,12 +11,12 @@ internal static class WebhookOptions
         static urls => urls.All(static target => Webhook.IsValidName(target.Key) && target.Value.UserInfo.Length == 0));
 
     public static ValueFormat<IReadOnlyDictionary<string, string>?> Tokens { get; } =
-        new("a comma-separated list of NAME=TOKEN, with each name once, and tokens of ASCII without spaces", TryParseTokens)
+        new("a comma-separated list of NAME=TOKEN or NAME=SCHEME TOKEN, with each name once, in ASCII", TryParseTokens)
         {
             IsSecret = true,
         };
 
-    /// <exception cref="OptionException">A value is invalid, or a token or a declared bucket names an unknown webhook.</exception>
+    /// <exception cref="OptionException">A value is invalid, or another option names an unknown webhook.</exception>
     public static Webhook[] Read(IConfiguration configuration)
     {
         IReadOnlyDictionary<string, Uri> urls = OptionTable.S3Webhooks.From(configuration) ?? new Dictionary<string, Uri>();
@@ -29,8 +29,19 @@ internal static class WebhookOptions
         IEnumerable<string> declared = OptionTable.S3Buckets.From(configuration)?.SelectMany(static bucket => bucket.Webhooks) ?? [];
         if (declared.Except(urls.Keys).FirstOrDefault() is { } unknown)
             throw new OptionException($"--s3-buckets: notify={unknown} needs a URL. Add --s3-webhooks {unknown}=URL.");
-        return [.. urls.Select(target => new Webhook(target.Key, target.Value, tokens.GetValueOrDefault(target.Key)))];
+
+        IReadOnlyList<string> forMinio = OptionTable.S3MinioWebhooks.From(configuration) ?? [];
+        if (!forMinio.All(urls.ContainsKey))
+            throw new OptionException("--s3-minio-webhooks: expected names that --s3-webhooks has.");
+
+        return [.. urls.Select(target => new Webhook(target.Key, target.Value, tokens.GetValueOrDefault(target.Key))
+        {
+            Format = forMinio.Contains(target.Key) ? WebhookFormat.Minio : WebhookFormat.Amazon,
+        })];
     }
+
+    private static bool IsValidToken(string token) => token.All(static letter => letter is >= ' ' and <= '~')
+        && (!token.Contains(' ', StringComparison.Ordinal) || Webhook.ParseWithScheme(token) is not null);
 
     private static Dictionary<string, string>? TryParseTokens(string text)
     {
@@ -38,7 +49,7 @@ internal static class WebhookOptions
         foreach (string item in text.Split(','))
         {
             bool isValid = item.Split('=', 2, StringSplitOptions.TrimEntries) is [string name, { Length: > 0 } token]
-                && token.All(static letter => letter is > ' ' and <= '~') && tokens.TryAdd(name, token);
+                && IsValidToken(token) && tokens.TryAdd(name, token);
             if (!isValid)
                 return null;
         }

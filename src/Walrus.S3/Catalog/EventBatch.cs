@@ -7,7 +7,7 @@ namespace Walrus.S3.Catalog;
 /// Collects the changes of one commit, and writes events for those that a rule or a listener wants. The events commit together with the
 /// objects, so no acknowledged change lacks its event, and no write that was rolled back has one.
 /// </summary>
-internal sealed class EventBatch(DateTimeOffset now, long maxBacklog)
+internal sealed class EventBatch(DateTimeOffset now, S3Settings settings)
 {
     private const int MaxUserAgentLength = 256;
 
@@ -16,21 +16,31 @@ internal sealed class EventBatch(DateTimeOffset now, long maxBacklog)
     private readonly Dictionary<(string Target, long Bucket), long> _queued = [];
     private long? _lastSequence;
 
-    private readonly record struct Change(Bucket Bucket, string Name, ObjectSummary Version, bool IsNoncurrent, EventOrigin Origin);
+    private readonly record struct Change(Bucket Bucket, string Name, ObjectSummary Version, bool IsNoncurrent, EventOrigin Origin)
+    {
+        /// <summary>The headers of a new object, or null for a deletion.</summary>
+        public Dictionary<string, string>? Headers { get; init; }
+
+        public StoredObject? Revealed { get; init; }
+    }
 
     public int Count => _changes.Count;
 
     /// <summary>The webhooks for which <see cref="WriteAsync"/> has queued events.</summary>
     public IEnumerable<string> Targets => _queued.Keys.Select(static queue => queue.Target);
 
-    public void AddCreation(Bucket bucket, string name, ObjectSummary created, EventOrigin origin) =>
-        _changes.Add(new Change(bucket, name, created, IsNoncurrent: false, origin));
+    private long MaxBacklog => settings.Notifications.MaxBacklog;
+
+    public void AddCreation(Bucket bucket, string name, ObjectSummary created, Dictionary<string, string> headers, EventOrigin origin) =>
+        _changes.Add(new Change(bucket, name, created, IsNoncurrent: false, origin) { Headers = headers });
 
     /// <summary>Adds the permanent deletion of a version or of a delete marker.</summary>
-    public void AddDeletion(Bucket bucket, ObjectSummary deleted, EventOrigin origin)
+    /// <param name="revealed">The older version that has become current, if any.</param>
+    public void AddDeletion(Bucket bucket, ObjectSummary deleted, EventOrigin origin, StoredObject? revealed = null)
     {
         string name = origin == EventOrigin.Lifecycle ? EventNames.Expire : EventNames.Delete;
-        _changes.Add(new Change(bucket, name, deleted, IsNoncurrent: deleted.IsMarker || deleted.Superseded is not null, origin));
+        bool isNoncurrent = deleted.IsMarker || deleted.Superseded is not null;
+        _changes.Add(new Change(bucket, name, deleted, isNoncurrent, origin) { Revealed = revealed });
     }
 
     /// <summary>Adds the creation of a delete marker. <paramref name="before"/> is the key's state without that marker.</summary>
@@ -61,9 +71,17 @@ internal sealed class EventBatch(DateTimeOffset now, long maxBacklog)
         foreach (Change change in _changes)
             next += Write(db, change, next) ? 1 : 0;
         foreach (((string target, long bucket), long count) in _queued)
-            db.CountQueued(target, bucket, count, maxBacklog);
+            db.CountQueued(target, bucket, count, MaxBacklog);
         if (next > first)
             db.SaveLastSequence(next - 1);
+    }
+
+    private static Dictionary<string, string> SelectMetadata(Dictionary<string, string> headers)
+    {
+        Dictionary<string, string> metadata = new(headers);
+        metadata.Remove("x-amz-website-redirect-location");
+        metadata.TryAdd("content-type", "binary/octet-stream");
+        return metadata;
     }
 
     private void ReadState(DbDataReader row)
@@ -79,35 +97,61 @@ internal sealed class EventBatch(DateTimeOffset now, long maxBacklog)
         long bucket = change.Bucket.Id;
         bool hasListeners = _scopes.Exists(scope => scope.Covers(change.Bucket));
         if (hasListeners)
-            db.AppendToFeed(new StoredEvent(sequence, bucket, Describe(change)));
+            db.AppendToFeed(new StoredEvent(sequence, bucket, DescribeForListeners(change)));
         if (change.Bucket.Settings.Notifications is not { } rules)
             return hasListeners;
 
-        IEnumerable<NotificationRule> matches = rules.Where(rule => rule.Filter.Matches(change.Name, change.Version.Key));
-        NotificationRule[] chosen = [.. matches.DistinctBy(static rule => rule.Target)];
+        NotificationRule[] chosen = [.. rules.Where(rule => Matches(rule, change)).DistinctBy(static rule => rule.Target)];
         foreach (NotificationRule rule in chosen)
         {
-            db.QueueEvent(rule.Target, new StoredEvent(sequence, bucket, Describe(change) with { Rule = rule.Id }), maxBacklog);
+            db.QueueEvent(rule.Target, new StoredEvent(sequence, bucket, Describe(change) with { Rule = rule.Id }), MaxBacklog);
             _queued[(rule.Target, bucket)] = _queued.GetValueOrDefault((rule.Target, bucket)) + 1;
         }
 
         return hasListeners || chosen.Length > 0;
     }
 
+    private bool Matches(NotificationRule rule, Change change)
+    {
+        bool matchesType = rule.Filter.MatchesType(change.Name)
+            || (rule.Filter.MatchesType(EventNames.InMinio(change.Name)) && HasMinioFormat(rule.Target));
+        return matchesType && rule.Filter.MatchesKeyInRule(change.Version.Key);
+    }
+
+    private bool HasMinioFormat(string target) =>
+        settings.Webhooks.Any(webhook => webhook.Name == target && webhook.Format == WebhookFormat.Minio);
+
+    private ObjectEvent DescribeForListeners(Change change)
+    {
+        ObjectAttributes attributes = change.Version.Attributes;
+        return Describe(change) with
+        {
+            Access = change.Headers is null ? null : new() { Owner = attributes.Owner, Acl = attributes.Acl, Tags = attributes.Tags },
+            Revealed = change.Revealed is { } older ? DescribeForListeners(AsCopy(older)) : null,
+        };
+
+        Change AsCopy(StoredObject older) =>
+            new(change.Bucket, EventNames.Copy, older.Summary, IsNoncurrent: false, change.Origin) { Headers = older.Headers };
+    }
+
     private ObjectEvent Describe(Change change)
     {
         (Bucket bucket, string name, ObjectSummary version, bool isNoncurrent, EventOrigin origin) = change;
-        bool isCreation = name is EventNames.Put or EventNames.Post or EventNames.Copy or EventNames.CompleteUpload;
-        return new ObjectEvent(name, now, bucket.Name, bucket.Owner, version.Key)
+        bool isCreation = change.Headers is not null;
+        ObjectEvent described = new(name, now, bucket.Name, bucket.Owner, version.Key)
         {
             Size = isCreation ? version.Size : null,
             ETag = isCreation ? version.ETag.Trim('"') : null,
             Version = bucket.Settings.Versioning == Versioning.Off ? null : version.VersionName,
             IsNoncurrent = isNoncurrent,
+            Metadata = change.Headers is { } headers ? SelectMetadata(headers) : null,
             User = origin.User,
             Address = (origin.Address is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : origin.Address)?.ToString(),
             UserAgent = origin.UserAgent is { Length: > MaxUserAgentLength } agent ? agent[..MaxUserAgentLength] : origin.UserAgent,
             RequestId = origin.RequestId,
         };
+
+        // Reading the metadata of such an object takes the customer's key.
+        return version.Attributes.CustomerKeyCheck is null ? described : described.WithoutMetadata();
     }
 }

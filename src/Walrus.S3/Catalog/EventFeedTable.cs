@@ -21,7 +21,11 @@ internal readonly record struct FeedScope(long Bucket, string Owner)
     public const long AnyBucket = 0;
     public const string AnyOwner = "";
 
-    public bool Covers(Bucket bucket) => (Bucket == AnyBucket || Bucket == bucket.Id) && (Owner == AnyOwner || Owner == bucket.Owner);
+    public bool Covers(Bucket bucket) => Covers(bucket.Id, bucket.Owner);
+
+    public bool Covers(StoredEvent stored) => Covers(stored.Bucket, stored.Event.Owner);
+
+    private bool Covers(long bucket, string owner) => (Bucket == AnyBucket || Bucket == bucket) && (Owner == AnyOwner || Owner == owner);
 }
 
 /// <summary>
@@ -51,12 +55,18 @@ internal static class EventFeedTable
     public static void AppendToFeed(this SqlSession db, StoredEvent change) =>
         db.Execute("INSERT INTO event_feed VALUES ($1, $2, $3)", change.Sequence, change.Bucket, change.Encode());
 
-    public static Task<List<StoredEvent>> ReadFeedAsync(this SqlSession db, long bucket, long after, int limit) => db.QueryAsync(
-        $"""
-        SELECT {StoredEvent.Columns} FROM event_feed WHERE sequence > $2 AND $1 IN (bucket, {FeedScope.AnyBucket})
-        ORDER BY sequence LIMIT $3
-        """,
-        StoredEvent.Read, bucket, after, limit);
+    /// <summary>Reads the next events, together with the last sequence number that any event has at that moment.</summary>
+    public static async Task<(List<StoredEvent> Events, long Head)> ReadFeedAsync(this SqlSession db, long after, int limit)
+    {
+        List<(StoredEvent? Stored, long Head)> rows = await db.QueryAsync(
+            $"""
+            SELECT {StoredEvent.Columns}, last_event FROM state
+            LEFT JOIN (SELECT {StoredEvent.Columns} FROM event_feed WHERE sequence > $1 ORDER BY sequence LIMIT $2) page ON 1 = 1
+            ORDER BY sequence
+            """,
+            static row => (row.IsDBNull(0) ? null : StoredEvent.Read(row), row.GetInt64(3)), after, limit);
+        return ([.. rows.Select(static row => row.Stored).OfType<StoredEvent>()], rows[0].Head);
+    }
 
     /// <summary>Returns whether <see cref="TrimFeed"/> has anything to delete.</summary>
     public static async Task<bool> CanTrimFeedAsync(this SqlSession db, long last, DateTimeOffset now) => await db.NumberAsync(

@@ -51,19 +51,14 @@ internal static class SnapshotFormat
         foreach ((string table, _) in CatalogSchema.SavedTables)
             await db.TruncateAsync(table);
 
-        // Undelivered events describe the objects that are being replaced.
-        if (await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion)
-        {
-            foreach (string table in WebhookTable.Tables)
-                await db.TruncateAsync(table);
-        }
-
         // TRUNCATE would block requests that read this table, instead of letting them be rejected.
         db.Execute("DELETE FROM change");
         bool lacksLocks = await LoadChainAsync(db, source, new RowCounter(progress));
         await db.RunScriptAsync(resume);
         if (lacksLocks)
             await db.RunScriptAsync(LockTable.AddMissingRows);
+        if (await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion)
+            await db.RecordRestoreAsync();
     }
 
     /// <summary>Reads the schema version of a single snapshot.</summary>

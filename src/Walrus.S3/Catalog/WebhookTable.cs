@@ -1,6 +1,8 @@
+using Walrus.S3.Model;
+
 namespace Walrus.S3.Catalog;
 
-/// <summary>The events of one bucket for one webhook. <c>Lost</c> counts those that did not fit into the backlog.</summary>
+/// <summary>The events of one bucket for one webhook. <c>Lost</c> counts those that were dropped without being sent.</summary>
 internal sealed record Backlog(string Target, long Bucket, long Waiting, long SetAside, long Lost);
 
 /// <summary>A webhook's last error. <c>IsCurrent</c> means that an event that failed is still waiting.</summary>
@@ -22,7 +24,8 @@ internal static class WebhookTable
         CREATE TABLE webhook_error (target text PRIMARY KEY, cause text NOT NULL, failed bigint NOT NULL, is_current bigint NOT NULL)
         """;
 
-    public static readonly string[] Tables = ["webhook_event", "webhook_backlog", "webhook_error"];
+    // A row of webhook_error with this prefix before the target's name records a restore. Release 1.3 ignores it, as an unknown target.
+    private const string RestoreMark = "restored:";
 
     /// <summary>Queues an event unless its backlog is full. Call <see cref="CountQueued"/> after the last event of the commit.</summary>
     public static void QueueEvent(this SqlSession db, string target, StoredEvent change, long maxBacklog) => db.Execute(
@@ -68,8 +71,28 @@ internal static class WebhookTable
         "SELECT target, bucket, waiting, set_aside, lost FROM webhook_backlog",
         static row => new Backlog(row.GetString(0), row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), row.GetInt64(4)));
 
-    public static void ResetLostCount(this SqlSession db, string target)
+    /// <summary>
+    /// Discards the undelivered events after a restore, because they describe objects that have been replaced. They are counted as lost.
+    /// A lost database leaves nothing to count, so every webhook that a bucket uses is marked as well.
+    /// </summary>
+    public static async Task RecordRestoreAsync(this SqlSession db)
     {
+        await db.TruncateAsync("webhook_event");
+        db.Execute("UPDATE webhook_backlog SET lost = lost + waiting + set_aside, waiting = 0, set_aside = 0");
+        db.Execute("UPDATE webhook_error SET is_current = 0");
+        List<Bucket> buckets = await db.ListBucketsAsync();
+        IEnumerable<NotificationRule> rules = buckets.SelectMany(static bucket => bucket.Settings.Notifications ?? []);
+        foreach (string target in rules.Select(static rule => rule.Target).Distinct())
+            db.Execute("INSERT INTO webhook_error VALUES ($1, '', $2, 0) ON CONFLICT (target) DO NOTHING", RestoreMark + target, db.Now);
+    }
+
+    /// <summary>Returns whether the rows of <see cref="ListWebhookErrorsAsync"/> record a restore for a webhook.</summary>
+    public static bool RecordsRestore(List<WebhookError> errors, string target) =>
+        errors.Exists(error => error.Target == RestoreMark + target);
+
+    public static void ForgetLosses(this SqlSession db, string target)
+    {
+        db.Execute("DELETE FROM webhook_error WHERE target = $1", RestoreMark + target);
         db.Execute("UPDATE webhook_backlog SET lost = 0 WHERE target = $1", target);
         db.Execute("DELETE FROM webhook_backlog WHERE target = $1 AND waiting = 0 AND set_aside = 0", target);
     }

@@ -16,6 +16,9 @@ internal sealed record EventOrigin(string? User, IPAddress? Address, string? Use
 /// <param name="Owner">The bucket's owner.</param>
 internal sealed record ObjectEvent(string Name, DateTimeOffset Time, string Bucket, string Owner, string Key)
 {
+    // Two instances of `mc mirror --active-active` recognize each other's copies by this header.
+    private const string MirrorMarker = "x-amz-meta-mm-source-mtime";
+
     /// <summary>The size of a new object, or null for a deletion.</summary>
     public long? Size { get; init; }
 
@@ -25,6 +28,15 @@ internal sealed record ObjectEvent(string Name, DateTimeOffset Time, string Buck
 
     /// <summary>Whether only noncurrent versions or delete markers changed, so that the key may not appear in a plain listing.</summary>
     public bool IsNoncurrent { get; init; }
+
+    /// <summary>A new object's content type and metadata, by their lowercase header names. Release 1.3 did not record them.</summary>
+    public Dictionary<string, string>? Metadata { get; init; }
+
+    /// <summary>The owner, ACL and tags of a new object, which decide whether a listener may see its metadata.</summary>
+    public ObjectAttributes? Access { get; init; }
+
+    /// <summary>For listeners, the older version that a deletion has made current again.</summary>
+    public ObjectEvent? Revealed { get; init; }
 
     /// <summary>The id of the notification rule that selected the event, or null for a listener.</summary>
     public string? Rule { get; init; }
@@ -36,6 +48,10 @@ internal sealed record ObjectEvent(string Name, DateTimeOffset Time, string Buck
     public string? UserAgent { get; init; }
 
     public string? RequestId { get; init; }
+
+    /// <summary>Removes the metadata, except for the marker without which two mirrors would copy the object back and forth.</summary>
+    public ObjectEvent WithoutMetadata() =>
+        this with { Metadata = Metadata?.GetValueOrDefault(MirrorMarker) is { } marker ? new() { [MirrorMarker] = marker } : null };
 }
 
 /// <summary>The event types, with Amazon's names.</summary>
@@ -45,6 +61,7 @@ internal static class EventNames
     public const string CompleteUpload = "s3:ObjectCreated:CompleteMultipartUpload";
     public const string Delete = "s3:ObjectRemoved:Delete", MarkDeleted = "s3:ObjectRemoved:DeleteMarkerCreated";
     public const string Expire = "s3:LifecycleExpiration:Delete", MarkExpired = "s3:LifecycleExpiration:DeleteMarkerCreated";
+    public const string BucketCreated = "s3:BucketCreated:*";
 
     public static readonly string[] Families = ["s3:ObjectCreated:*", "s3:ObjectRemoved:*", "s3:LifecycleExpiration:*"];
 
@@ -53,9 +70,14 @@ internal static class EventNames
     // MinIO's clients ask for these by default, so they are accepted although they are never sent.
     private static readonly string[] Ignored =
     [
-        "s3:ObjectAccessed:*", "s3:ObjectAccessed:Get", "s3:ObjectAccessed:Head", "s3:BucketCreated:*", "s3:BucketRemoved:*",
+        "s3:ObjectAccessed:*", "s3:ObjectAccessed:Get", "s3:ObjectAccessed:Head", BucketCreated, "s3:BucketRemoved:*",
         "s3:ReducedRedundancyLostObject",
     ];
+
+    public static bool IsNeverSent(string type) => Ignored.Contains(type);
+
+    /// <summary>Returns MinIO's name for an event. MinIO reports an expiry as a removal.</summary>
+    public static string InMinio(string name) => name switch { Expire => Delete, MarkExpired => MarkDeleted, _ => name };
 
     public static string RequireKnown(string name) => Families.Contains(name) || Sent.Contains(name) || Ignored.Contains(name)
         ? name

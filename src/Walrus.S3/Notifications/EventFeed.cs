@@ -1,18 +1,15 @@
+using Walrus.Client.S3;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Notifications;
 
-/// <summary>
-/// Admits the listeners of this process, and deletes old events from the catalog's feed. Each listener reads the feed at its own position,
-/// so a slow one holds no memory and delays nobody.
-/// </summary>
+/// <summary>Admits the listeners of this process, and deletes old events from the catalog's feed.</summary>
 internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : IJob
 {
-    public const int MaxListeners = 200, MaxListenersPerUser = 100;
-
-    public static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
+    // A busy process still admits a few listeners of each user. Only the operator can add users.
+    public const int MaxListenersPerUser = 100, MinListenersPerUser = 10, BusyListeners = 200;
 
     /// <summary>The minimum time for which an event stays in the feed.</summary>
     public static readonly TimeSpan Retention = TimeSpan.FromMinutes(2);
@@ -20,8 +17,7 @@ internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : I
     private const int EventsPerTrim = 5000;
 
     private readonly Lock _lock = new();
-    private readonly List<string> _users = [];
-    private (Task<long> Sequence, long ReadAt)? _head;
+    private readonly List<string?> _users = [];
 
     // The events up to this sequence number are deleted once it is old enough. This does not depend on the clocks of other processes.
     private (long Sequence, long ReadAt)? _mark;
@@ -29,6 +25,8 @@ internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : I
     public JobOptions Options { get; } = new("s3_event_feed") { MaxBackoffPeriods = 1, IsReportedElsewhere = true };
 
     public TimeSpan Period => TimeSpan.FromMinutes(1);
+
+    public FeedReader Reader { get; } = new(catalog, clock.Underlying);
 
     private TimeProvider Time => clock.Underlying;
 
@@ -38,7 +36,7 @@ internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : I
     public async Task<EventListener> ListenAsync(Subscription subscription, CancellationToken cancellationToken)
     {
         await catalog.RequireUpgradeAsync("Listening for events", cancellationToken);
-        Admit(subscription.Key.User);
+        Admit(subscription.Key);
         EventListener listener = new(this, catalog, Time, subscription);
         try
         {
@@ -52,21 +50,14 @@ internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : I
         }
     }
 
-    /// <summary>Returns a recent value of the last sequence number. All listeners share one query for each period.</summary>
-    public Task<long> ReadHeadAsync()
+    public void Release(S3KeyBody key)
     {
         lock (_lock)
         {
-            if (_head is not { } head || (head.Sequence.IsCompleted && Time.GetElapsedTime(head.ReadAt) >= PollPeriod / 2))
-                _head = head = (Task.Run(() => catalog.QueryAsync(EventFeedTable.ReadLastSequenceAsync)), Time.GetTimestamp());
-            return head.Sequence;
+            _users.Remove(UserOf(key));
+            if (_users is [])
+                Reader.ForgetPages();
         }
-    }
-
-    public void Release(string user)
-    {
-        lock (_lock)
-            _users.Remove(user);
     }
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
@@ -81,17 +72,25 @@ internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : I
             return StepResult.More;
         }
 
-        _mark = (await ReadHeadAsync(), Time.GetTimestamp());
+        _mark = (await catalog.QueryAsync(EventFeedTable.ReadLastSequenceAsync), Time.GetTimestamp());
         return StepResult.Done;
     }
 
-    private void Admit(string user)
+    // Other keys can belong to the root key's user, so the root key is counted on its own.
+    private static string? UserOf(S3KeyBody key) => key.IsRoot ? null : key.User;
+
+    private void Admit(S3KeyBody key)
     {
         lock (_lock)
         {
-            if (_users.Count >= MaxListeners || _users.Count(other => other == user) >= MaxListenersPerUser)
-                throw S3Exception.SlowDown($"A server allows {MaxListeners} listeners, and {MaxListenersPerUser} for each user.");
-            _users.Add(user);
+            int limit = key.IsRoot || _users.Count < BusyListeners ? MaxListenersPerUser : MinListenersPerUser;
+            if (_users.Count(user => user == UserOf(key)) >= limit)
+            {
+                throw S3Exception.SlowDown(
+                    $"A user may have {MaxListenersPerUser} listeners, or {MinListenersPerUser} once the server has {BusyListeners}.");
+            }
+
+            _users.Add(UserOf(key));
         }
     }
 }

@@ -8,45 +8,62 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Notifications;
 
-/// <summary>Writes events in the JSON format of Amazon S3, or in the dialect of MinIO's listening call.</summary>
+/// <summary>Writes events in the JSON format of Amazon S3, with the fields that MinIO adds to it.</summary>
 internal static class EventJson
 {
-    private const string NamePrefix = "s3:", UnknownAddress = "0.0.0.0";
+    private const string NamePrefix = "s3:", MetadataPrefix = "x-amz-meta-", UnknownAddress = "0.0.0.0";
+    private const string AmazonSource = "aws:s3", MinioSource = "minio:s3";
 
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>The line that keeps a listener's connection alive. <c>mc</c> would treat a blank line as an error.</summary>
-    public static ReadOnlySpan<byte> KeepAlive => "{\"Records\":[]}\n"u8;
+    public static ReadOnlySpan<byte> Ping => "{\"Records\":[]}\n"u8;
 
-    /// <summary>Returns the body of a webhook request, in which the key is encoded like a form field.</summary>
-    public static ReadOnlyMemory<byte> ForWebhook(StoredEvent stored, string region)
+    /// <summary>Returns the body of a webhook request, in which the record's key is encoded like a form field.</summary>
+    public static ReadOnlyMemory<byte> ForWebhook(StoredEvent stored, string region, WebhookFormat format)
     {
+        ObjectEvent change = stored.Event;
+        bool isMinio = format == WebhookFormat.Minio;
+        string name = isMinio ? EventNames.InMinio(change.Name) : change.Name;
+        string key = Uri.EscapeDataString(change.Key).Replace("%20", "+", StringComparison.Ordinal);
+        ObjectEvent shown = isMinio
+            ? change with { Name = name, Key = key }
+            : change with { Name = name[NamePrefix.Length..], Key = key.Replace("%2F", "/", StringComparison.Ordinal) };
+
         ArrayBufferWriter<byte> body = new(1024);
-        string key = Uri.EscapeDataString(stored.Event.Key)
-            .Replace("%2F", "/", StringComparison.Ordinal).Replace("%20", "+", StringComparison.Ordinal);
-        Write(body, stored.Sequence, stored.Event with { Name = stored.Event.Name[NamePrefix.Length..], Key = key }, region, false);
+        using Utf8JsonWriter json = new(body, Options);
+        json.WriteStartObject();
+        WriteRecords(json, stored.Sequence, shown, region, isMinio ? MinioSource : AmazonSource);
+        json.WriteString("EventName", name);
+        json.WriteString("Key", $"{change.Bucket}/{change.Key}");
+        json.WriteEndObject();
+        json.Flush();
         return body.WrittenMemory;
     }
 
     /// <summary>Writes one line for a listener. The event's name keeps its prefix, and the key is not encoded.</summary>
     public static void WriteLine(IBufferWriter<byte> output, StoredEvent stored, string region)
     {
-        Write(output, stored.Sequence, stored.Event, region, withSource: true);
+        using (Utf8JsonWriter json = new(output, Options))
+        {
+            json.WriteStartObject();
+            WriteRecords(json, stored.Sequence, stored.Event, region, AmazonSource);
+            json.WriteEndObject();
+        }
+
         output.Write("\n"u8);
     }
 
     public static string SequencerOf(long sequence) => sequence.ToString("X16", CultureInfo.InvariantCulture);
 
-    private static void Write(IBufferWriter<byte> output, long sequence, ObjectEvent change, string region, bool withSource)
+    private static void WriteRecords(Utf8JsonWriter json, long sequence, ObjectEvent change, string region, string source)
     {
         bool isLifecycle = change.RequestId is null;
         string address = change.Address ?? (isLifecycle ? EventOrigin.Service : UnknownAddress);
-        using Utf8JsonWriter json = new(output, Options);
-        json.WriteStartObject();
         json.WriteStartArray("Records");
         json.WriteStartObject();
         json.WriteString("eventVersion", isLifecycle ? "2.3" : "2.1");
-        json.WriteString("eventSource", "aws:s3");
+        json.WriteString("eventSource", source);
         json.WriteString("awsRegion", region);
         json.WriteString("eventTime", change.Time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture));
         json.WriteString("eventName", change.Name);
@@ -54,11 +71,9 @@ internal static class EventJson
         WriteStrings(json, "requestParameters", ("sourceIPAddress", address));
         WriteStrings(json, "responseElements", ("x-amz-request-id", change.RequestId ?? SequencerOf(sequence)), ("x-amz-id-2", "walrus"));
         WriteSubject(json, sequence, change);
-        if (withSource)
-            WriteStrings(json, "source", ("host", change.Address ?? ""), ("port", ""), ("userAgent", change.UserAgent ?? ""));
+        WriteStrings(json, "source", ("host", change.Address ?? ""), ("port", ""), ("userAgent", change.UserAgent ?? ""));
         json.WriteEndObject();
         json.WriteEndArray();
-        json.WriteEndObject();
     }
 
     private static void WriteSubject(Utf8JsonWriter json, long sequence, ObjectEvent change)
@@ -82,9 +97,23 @@ internal static class EventJson
         if (change.Version is not null)
             json.WriteString("versionId", change.Version);
         json.WriteString("sequencer", SequencerOf(sequence));
+        if (change.Metadata is not null)
+            WriteMetadata(json, change.Metadata);
         json.WriteEndObject();
         json.WriteEndObject();
     }
+
+    private static void WriteMetadata(Utf8JsonWriter json, Dictionary<string, string> metadata)
+    {
+        if (metadata.TryGetValue("content-type", out string? type))
+            json.WriteString("contentType", type);
+        WriteStrings(json, "userMetadata", [.. metadata.Select(static header => (SpellAsInMinio(header.Key), header.Value))]);
+    }
+
+    /// <summary>MinIO writes standard headers in lower case, and the user's own like <c>X-Amz-Meta-Owner</c>.</summary>
+    private static string SpellAsInMinio(string header) => header.StartsWith(MetadataPrefix, StringComparison.Ordinal)
+        ? string.Concat(header.Select((letter, index) => index == 0 || header[index - 1] == '-' ? char.ToUpperInvariant(letter) : letter))
+        : header;
 
     private static void WriteStrings(Utf8JsonWriter json, string name, params ReadOnlySpan<(string Name, string Value)> properties)
     {

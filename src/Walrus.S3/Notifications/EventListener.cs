@@ -1,50 +1,38 @@
-using Walrus.Client.S3;
-using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Notifications;
 
-/// <summary>A request to listen to one bucket, or to all buckets of the key's user if <c>Bucket</c> is null.</summary>
-internal sealed record Subscription(S3KeyBody Key, Bucket? Bucket, EventFilter Filter)
-{
-    public RequestSource Source { get; init; }
-
-    public FeedScope Scope { get; } =
-        new(Bucket?.Id ?? FeedScope.AnyBucket, Bucket is null && !Key.IsRoot ? Key.User : FeedScope.AnyOwner);
-
-    /// <summary>Charges for the steps that it takes to evaluate a bucket's policy.</summary>
-    public Func<long, ValueTask> PayAsync { get; init; } = static _ => ValueTask.CompletedTask;
-}
-
-/// <summary>
-/// Reads the feed for one client, which sees exactly the keys that a listing with its prefix would show. Its access key and the bucket's
-/// rules are read together with each page of events, so a revoked permission applies to the very next event.
-/// </summary>
+/// <summary>Follows the feed for one client, and selects the events that the client wants and may see.</summary>
 internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, TimeProvider time, Subscription subscription) : IDisposable
 {
-    private const int PageSize = 500;
+    private const int TicksPerRenewal = 4;
+
+    // Access is checked once in each tick, even without events. All listeners have the same ticks, so they share their queries.
+    private static readonly TimeSpan TickTime = TimeSpan.FromSeconds(5);
 
     // The subscription is much longer than its renewal period, because other processes compare its end with their own clocks.
-    private static readonly TimeSpan SubscriptionTime = TimeSpan.FromMinutes(3), RenewalPeriod = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan SubscriptionTime = TimeSpan.FromMinutes(3);
 
-    private readonly Caller _caller = new(subscription.Key);
-    private Bucket? _bucket = subscription.Bucket;
-    private long _position, _renewedAt, _caughtUpAt;
+    private readonly ListenerAccess _access = new(subscription, time);
+
+    // The last events of a deleted bucket are checked against its last known rules. An owner's access depends only on the policy.
+    private readonly Dictionary<long, Bucket> _lastKnown = [];
+    private long _position, _caughtUpAt, _tick;
+    private long? _finalPosition;
     private int _isDisposed;
-
-    private enum Visibility { Nothing, CurrentObjects, AllVersions }
-
-    /// <summary>Events, with the last sequence number and their buckets at the same moment. A deleted bucket is missing.</summary>
-    private sealed record Page(List<StoredEvent> Events, long Head, Dictionary<long, Bucket> Buckets);
 
     /// <exception cref="S3Exception">The key may not list the bucket with this prefix.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        if (_bucket is not null && AccessRules.FindRefusal(await AskAsync(_bucket, S3Action.ListBucket)) is { } refusal)
+        if (await _access.FindRefusalAsync(subscription.Bucket) is { } refusal)
             throw S3Exception.AccessDenied(refusal);
+
+        List<Bucket> buckets = subscription.Bucket is { } only ? [only] : await catalog.QueryAsync(BucketTable.ListBucketsAsync);
+        buckets.FindAll(subscription.Scope.Covers).ForEach(Remember);
         _position = await SubscribeAsync(cancellationToken);
         _caughtUpAt = time.GetTimestamp();
+        _tick = TickOf(_caughtUpAt);
     }
 
     /// <summary>
@@ -54,18 +42,20 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
     public async Task<List<StoredEvent>?> ReadAsync(TimeSpan maxWait, CancellationToken cancellationToken)
     {
         long started = time.GetTimestamp();
-        while (time.GetElapsedTime(_caughtUpAt) < EventFeed.Retention / 2)
+        while (time.GetElapsedTime(_caughtUpAt) < EventFeed.Retention / 2 && _position < (_finalPosition ?? long.MaxValue))
         {
-            if (time.GetElapsedTime(_renewedAt) >= RenewalPeriod)
-                await SubscribeAsync(cancellationToken);
+            FeedPage page = await feed.Reader.ReadAsync(_position).WaitAsync(cancellationToken);
+            List<StoredEvent> inScope = page.Events.FindAll(stored => stored.Sequence > _position && subscription.Scope.Covers(stored));
+            _position = Math.Max(_position, page.Last);
+            _caughtUpAt = page.IsNewest ? Math.Max(_caughtUpAt, page.ReadAt) : _caughtUpAt;
 
-            long head = await feed.ReadHeadAsync();
-            bool isTimeUp = time.GetElapsedTime(started) >= maxWait;
-            List<StoredEvent>? events = head > _position || isTimeUp ? await ReadPageAsync() : [];
-            if (events is not [] || isTimeUp)
+            bool isNewTick = await TryStartTickAsync(page, cancellationToken);
+            if ((isNewTick || inScope is not []) && !await MayContinueAsync(page))
+                return null;
+
+            List<StoredEvent> events = await SelectAsync(inScope, page);
+            if (events is not [] || time.GetElapsedTime(started) >= maxWait)
                 return events;
-            if (_position >= head)
-                await Task.Delay(EventFeed.PollPeriod, time, cancellationToken);
         }
 
         return null;
@@ -74,88 +64,82 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
-            feed.Release(subscription.Key.User);
+            feed.Release(subscription.Key);
     }
 
-    private Task<long> SubscribeAsync(CancellationToken cancellationToken)
+    private long TickOf(long timestamp) => time.GetElapsedTime(0, timestamp).Ticks / TickTime.Ticks;
+
+    /// <summary>Returns whether the page is the first one of a tick. Renews the subscription if that is due.</summary>
+    private async ValueTask<bool> TryStartTickAsync(FeedPage page, CancellationToken cancellationToken)
     {
-        _renewedAt = time.GetTimestamp();
-        return catalog.WriteAsync(
-            db =>
-            {
-                db.Subscribe(subscription.Scope, time.GetUtcNow() + SubscriptionTime);
-                return db.ReadLastSequenceAsync();
-            },
-            cancellationToken);
+        long tick = TickOf(page.ReadAt);
+        if (tick <= _tick)
+            return false;
+        if (tick / TicksPerRenewal > _tick / TicksPerRenewal)
+            await SubscribeAsync(cancellationToken);
+        _tick = tick;
+        return true;
     }
 
-    private async Task<List<StoredEvent>?> ReadPageAsync()
-    {
-        if (await catalog.ReadAsync(QueryPageAsync) is not { } page)
-            return null;
-
-        bool isLastPage = page.Events.Count < PageSize;
-        _position = isLastPage ? Math.Max(_position, page.Head) : page.Events[^1].Sequence;
-        _caughtUpAt = isLastPage ? time.GetTimestamp() : _caughtUpAt;
-        if (_bucket is not null && !page.Buckets.ContainsKey(_bucket.Id) && page.Events is [])
-            return null;
-
-        // The last events of a deleted bucket are checked against its last known rules.
-        if (_bucket is not null)
-            _bucket = page.Buckets[_bucket.Id] = page.Buckets.GetValueOrDefault(_bucket.Id, _bucket);
-        Dictionary<long, Visibility> visibility = [];
-        foreach ((long id, Bucket bucket) in page.Buckets)
-            visibility[id] = await FindVisibilityAsync(bucket);
-        if (_bucket is not null && visibility[_bucket.Id] == Visibility.Nothing)
-            return null;
-
-        Visibility ofDeletedBuckets = subscription.Key.IsRoot ? Visibility.AllVersions : Visibility.Nothing;
-        return
-        [
-            .. from stored in page.Events
-               where subscription.Filter.Matches(stored.Event.Name, stored.Event.Key)
-               let needed = stored.Event.IsNoncurrent ? Visibility.AllVersions : Visibility.CurrentObjects
-               where visibility.GetValueOrDefault(stored.Bucket, ofDeletedBuckets) >= needed
-               select HideWriter(stored),
-        ];
-    }
-
-    /// <summary>Returns null if the access key has been deleted.</summary>
-    private async Task<Page?> QueryPageAsync(SqlSession db)
-    {
-        if (!subscription.Key.IsRoot && (await db.LookUpAsync(subscription.Key.AccessKey, bucket: "", key: "")).Key is null)
-            return null;
-
-        List<StoredEvent> events = await db.ReadFeedAsync(subscription.Scope.Bucket, _position, PageSize);
-        Dictionary<long, Bucket> buckets = [];
-        foreach (long id in _bucket is null ? events.Select(static stored => stored.Bucket).Distinct() : [_bucket.Id])
+    private Task<long> SubscribeAsync(CancellationToken cancellationToken) => catalog.WriteAsync(
+        db =>
         {
-            if (await db.FindBucketAsync(id) is { } bucket)
-                buckets[id] = bucket;
+            db.Subscribe(subscription.Scope, time.GetUtcNow() + SubscriptionTime);
+            return db.ReadLastSequenceAsync();
+        },
+        cancellationToken);
+
+    private async Task<bool> MayContinueAsync(FeedPage page)
+    {
+        if (await _access.IsKeyDeletedAsync(page))
+            return false;
+        if (subscription.Bucket is not { Id: var id })
+            return await _access.FindRefusalAsync(bucket: null) is null;
+
+        // The last events of a deleted bucket may be newer than this page.
+        if (await page.FindBucketAsync(id) is { } bucket)
+            Remember(bucket);
+        else
+            _finalPosition ??= await catalog.QueryAsync(EventFeedTable.ReadLastSequenceAsync);
+        return await _access.FindRefusalAsync(_lastKnown[id]) is null;
+    }
+
+    private async ValueTask<List<StoredEvent>> SelectAsync(List<StoredEvent> events, FeedPage page)
+    {
+        List<StoredEvent> selected = [];
+        Dictionary<long, Visibility> visibility = [];
+        foreach (StoredEvent stored in events)
+        {
+            if (subscription.Select(stored.Event) is not { } change)
+                continue;
+
+            Bucket bucket = await FindBucketAsync(stored, page);
+            if (!visibility.TryGetValue(bucket.Id, out Visibility visible))
+                visibility[bucket.Id] = visible = await _access.FindVisibilityAsync(bucket);
+            if (visible >= (change.IsNoncurrent ? Visibility.AllVersions : Visibility.CurrentObjects))
+                selected.Add(stored with { Event = await _access.RedactAsync(change, bucket) });
         }
 
-        return new Page(events, await db.ReadLastSequenceAsync(), buckets);
+        return selected;
     }
 
-    private async Task<Visibility> FindVisibilityAsync(Bucket bucket)
+    private async Task<Bucket> FindBucketAsync(StoredEvent stored, FeedPage page)
     {
-        // Like ListBuckets, a listener on the whole server does not cover the buckets of other users, even if they are public.
-        if ((_bucket is null && !_caller.Reaches(bucket)) || !AccessRules.Allows(await AskAsync(bucket, S3Action.ListBucket)))
-            return Visibility.Nothing;
-        return AccessRules.Allows(await AskAsync(bucket, S3Action.ListBucketVersions)) ? Visibility.AllVersions : Visibility.CurrentObjects;
+        if (await page.FindBucketAsync(stored.Bucket) is not { } bucket)
+        {
+            return _lastKnown.GetValueOrDefault(stored.Bucket)
+                ?? new Bucket(stored.Bucket, stored.Event.Bucket, stored.Event.Owner, IsPublic: false, Created: default);
+        }
+
+        Remember(bucket);
+        return bucket;
     }
 
-    /// <summary>Builds the access check for a listing without a delimiter or a limit, because a listener gets neither.</summary>
-    private async ValueTask<AccessRequest> AskAsync(Bucket bucket, S3Action action)
+    private void Remember(Bucket bucket)
     {
-        AccessContext context = new() { Now = time.GetUtcNow(), Source = subscription.Source };
-        AccessRequest question = new(_caller, action, bucket) { Context = context.With("s3:prefix", subscription.Filter.Prefix) };
-        await subscription.PayAsync(BucketPolicy.Of(bucket)?.StepsFor(question) ?? 0);
-        return question;
+        if (subscription.Bucket is not null || bucket.Settings.Policy is not null)
+            _lastKnown[bucket.Id] = bucket;
+        else
+            _lastKnown.Remove(bucket.Id);
     }
-
-    /// <summary>Removes the writer's name and address, unless the listener belongs to the bucket's owner.</summary>
-    private StoredEvent HideWriter(StoredEvent stored) => subscription.Key.IsRoot || subscription.Key.User == stored.Event.Owner
-        ? stored
-        : stored with { Event = stored.Event with { User = "", Address = null } };
 }

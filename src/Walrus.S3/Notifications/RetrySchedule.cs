@@ -1,8 +1,5 @@
 namespace Walrus.S3.Notifications;
 
-/// <summary>The sequence numbers of the events that leave a webhook's queue after a round of requests.</summary>
-internal sealed record RoundOutcome(long[] Delivered, long[] SetAside);
-
 /// <summary>
 /// Decides when to retry the events of one webhook, and when to set one aside. An event that fails gets a pause of its own, so other keys
 /// continue. If nothing gets through, the whole target gets a pause. The schedule may be lost at any time, which only repeats attempts.
@@ -17,22 +14,30 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
     private readonly long _created = time.GetTimestamp();
     private readonly Dictionary<long, Failure> _failures = [];
     private long _accepted;
-    private int _failedRounds;
-    private TimeSpan _resumesAt;
+    private Backoff _ofTarget, _ofRetries;
 
     /// <summary>The failures of one event. <c>Accepted</c> is the number of events that the target had accepted at the last one.</summary>
-    private sealed record Failure(int Attempts, int Rejections, long Accepted, TimeSpan RetriesAt);
+    private sealed record Failure(int Attempts, int Rejections, long Accepted, TimeSpan RetriesAt, bool IsTimeout);
+
+    private readonly record struct Backoff(int Doublings, TimeSpan EndsAt);
 
     public bool HasFailures => _failures.Count > 0;
 
     /// <summary>The time until the target may be called again.</summary>
-    public TimeSpan Pause => _resumesAt - Now is { Ticks: > 0 } left ? left : TimeSpan.Zero;
+    public TimeSpan Pause => TimeLeft(_ofTarget);
+
+    /// <summary>The time until any event that has failed may be sent again.</summary>
+    public TimeSpan RetryPause => TimeLeft(_ofRetries);
 
     private TimeSpan Now => time.GetElapsedTime(_created);
 
-    public bool IsDue(long sequence) => !_failures.TryGetValue(sequence, out Failure? failure) || failure.RetriesAt <= Now;
+    public bool IsDue(long sequence) => Pause == TimeSpan.Zero
+        && (!_failures.TryGetValue(sequence, out Failure? failure) || (failure.RetriesAt <= Now && RetryPause == TimeSpan.Zero));
 
     public int CountAttempts(long sequence) => _failures.GetValueOrDefault(sequence)?.Attempts ?? 0;
+
+    /// <summary>Returns whether the last attempt to send an event timed out.</summary>
+    public bool HasTimedOut(long sequence) => _failures.GetValueOrDefault(sequence)?.IsTimeout == true;
 
     /// <summary>Forgets the events that are no longer waiting, such as those that the operator has discarded.</summary>
     public void KeepOnly(IEnumerable<long> waiting)
@@ -41,35 +46,47 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
             _failures.Remove(gone);
     }
 
-    public RoundOutcome Record(IReadOnlyDictionary<long, Attempt> round)
+    public void RecordSuccess(long sequence)
     {
-        long[] delivered = [.. round.Where(static sent => sent.Value.IsAccepted).Select(static sent => sent.Key)];
-        _accepted += delivered.Length;
-        List<long> setAside = [];
-        foreach ((long sequence, Attempt attempt) in round.Where(static sent => !sent.Value.IsAccepted))
-        {
-            if (RecordFailure(sequence, attempt).Rejections >= MaxRejections)
-                setAside.Add(sequence);
-        }
-
-        foreach (long finished in delivered.Concat(setAside))
-            _failures.Remove(finished);
-        if (delivered.Length > 0)
-            _failedRounds = 0;
-        else if (round.Values.Any(static attempt => !attempt.RejectsEvent))
-            _resumesAt = Now + PauseAfter(_failedRounds++, MaxTargetDoublings);
-        return new RoundOutcome(delivered, [.. setAside]);
+        _accepted++;
+        _failures.Remove(sequence);
+        _ofTarget = _ofRetries = default;
     }
 
-    private Failure RecordFailure(long sequence, Attempt attempt)
+    /// <summary>Records a failed attempt, and returns whether the event must be set aside.</summary>
+    /// <param name="isTargetWorking">Whether the target has shown meanwhile that it handles other events.</param>
+    public bool RecordFailure(long sequence, Attempt attempt, bool isTargetWorking)
     {
-        Failure last = _failures.GetValueOrDefault(sequence) ?? new(Attempts: 0, Rejections: 0, _accepted, RetriesAt: default);
+        Failure last = _failures.GetValueOrDefault(sequence) ?? new(Attempts: 0, Rejections: 0, _accepted, RetriesAt: default, false);
+        if (!isTargetWorking && !attempt.RejectsEvent)
+        {
+            // An event that fails again says nothing new about the target, so it does not delay new events.
+            _ofRetries = Extend(_ofRetries, attempt);
+            _ofTarget = last.Attempts == 0 ? Extend(_ofTarget, attempt) : _ofTarget;
+        }
 
         // A 403 or 404 counts against the event only while the target accepts others. Otherwise it is an outage.
         bool isRejected = attempt.RejectsEvent || (attempt.IsAmbiguous && _accepted > last.Accepted);
+        int rejections = last.Rejections + (isRejected ? 1 : 0);
+        if (rejections == MaxRejections)
+        {
+            _failures.Remove(sequence);
+            return true;
+        }
+
         TimeSpan retriesAt = Now + PauseAfter(last.Attempts, MaxEventDoublings);
-        return _failures[sequence] = new Failure(last.Attempts + 1, last.Rejections + (isRejected ? 1 : 0), _accepted, retriesAt);
+        _failures[sequence] = new Failure(last.Attempts + 1, rejections, _accepted, retriesAt, attempt.IsTimeout);
+        return false;
     }
+
+    /// <summary>
+    /// Starts the next pause. Requests that fail together count once. Timeouts each count, because the target may still be working on them.
+    /// </summary>
+    private Backoff Extend(Backoff last, Attempt attempt) => last.EndsAt > Now && !attempt.IsTimeout
+        ? last
+        : new Backoff(last.Doublings + 1, Now + PauseAfter(last.Doublings, MaxTargetDoublings));
+
+    private TimeSpan TimeLeft(Backoff backoff) => backoff.EndsAt - Now is { Ticks: > 0 } left ? left : TimeSpan.Zero;
 
     private TimeSpan PauseAfter(int earlierFailures, int maxDoublings) => firstPause * (1 << Math.Min(earlierFailures, maxDoublings));
 }

@@ -12,6 +12,8 @@ namespace Walrus.S3.Notifications;
 /// <param name="Cause">A description of the failure, which contains no part of the URL. It is null if the event was accepted.</param>
 internal sealed record Attempt(string Result, string? Cause)
 {
+    public const string Timeout = "timeout";
+
     public int Status { get; private init; }
 
     public bool IsAccepted => Cause is null;
@@ -22,8 +24,7 @@ internal sealed record Attempt(string Result, string? Cause)
     /// <summary>Whether the status may concern this event, but may also be due to a wrong token or a missing route.</summary>
     public bool IsAmbiguous => Status is 401 or 403 or 404 or 405 or 407;
 
-    /// <summary>Whether the target seems to be down or overloaded, so that more requests would not help now.</summary>
-    public bool IsOutage => Status is 0 or 429 or 502 or 503 or 504;
+    public bool IsTimeout => Result == Timeout;
 
     public static Attempt Of(int status)
     {
@@ -66,7 +67,7 @@ internal sealed class WebhookClient(S3Setup setup, NetworkClock clock) : IDispos
         using HttpRequestMessage request = new(HttpMethod.Post, target.Url);
         request.Headers.Authorization = target.Authorization;
         request.Headers.UserAgent.Add(new ProductInfoHeaderValue("Walrus.Cloud", productVersion: null));
-        request.Content = new ReadOnlyMemoryContent(EventJson.ForWebhook(stored, setup.Settings.Region));
+        request.Content = new ReadOnlyMemoryContent(EventJson.ForWebhook(stored, setup.Settings.Region, target.Format));
         request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
 
         using CancellationTokenSource timeout = new(setup.Settings.Notifications.RequestTimeout, clock.Underlying);
@@ -76,6 +77,11 @@ internal sealed class WebhookClient(S3Setup setup, NetworkClock clock) : IDispos
             // The invoker returns after the headers, so a large or endless body costs nothing.
             using HttpResponseMessage response = await _http.Value.SendAsync(request, either.Token);
             return Attempt.Of((int)response.StatusCode);
+        }
+        catch (ProxiedRequestException page) when (page.StatusCode is { } status && target.Url.Scheme == Uri.UriSchemeHttp)
+        {
+            // The handler takes an HTML error for the proxy's, but web frameworks send such pages too.
+            return Attempt.Of((int)status);
         }
         catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))
         {
@@ -92,7 +98,7 @@ internal sealed class WebhookClient(S3Setup setup, NetworkClock clock) : IDispos
     private Attempt Describe(Exception failure) => failure switch
     {
         OperationCanceledException =>
-            new("timeout", $"It did not respond within {setup.Settings.Notifications.RequestTimeout.TotalSeconds} s."),
+            new(Attempt.Timeout, $"It did not respond within {setup.Settings.Notifications.RequestTimeout.TotalSeconds} s."),
         _ when ConnectionFailure.IsRefused(failure) => new("refused", "It refused the connection."),
         HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError } => new("dns", "Its host name is unknown."),
         HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>

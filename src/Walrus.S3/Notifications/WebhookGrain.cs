@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Hosting;
 using Orleans.Placement;
 using Walrus.Grains.Ledger;
@@ -29,22 +28,37 @@ internal sealed class WebhookGrain(
     NetworkClock clock, IHostApplicationLifetime lifetime) : Grain, IWebhookGrain
 {
     // Only the oldest events are in memory, however long the backlog is.
-    private const int WindowSize = 1000, ParallelRequests = 8;
+    private const int WindowSize = 1000;
 
-    // No request starts after this time, so that newer events are read and a crash repeats little.
+    // A call ends after about this time, so that newer events are read and a crash repeats little. Its requests stay open.
     private static readonly TimeSpan CallTime = TimeSpan.FromSeconds(2);
 
-    private readonly RetrySchedule _retries = new(setup.Settings.Notifications.FirstRetry, clock.Underlying);
+    private readonly WebhookSender _sender = new(setup.Settings.Notifications, clock.Underlying);
+
+    /// <summary>The time after which new events are looked for while older ones are slow or failing.</summary>
+    private TimeSpan PollPeriod => setup.Settings.Notifications.FirstRetry;
 
     public async Task<TimeSpan?> DeliverAsync()
     {
-        this.MoveIfCutOff(replica);
-        if (_retries.Pause > TimeSpan.Zero)
-            return _retries.Pause;
+        if (!_sender.IsBusy && _sender.Retries.Pause is { Ticks: > 0 } pause)
+            return pause;
 
         string target = this.GetPrimaryKeyString();
-        return await Task.Run(() => DeliverOldestAsync(target, lifetime.ApplicationStopping));
+        try
+        {
+            return await Task.Run(() => DeliverOldestAsync(target, lifetime.ApplicationStopping));
+        }
+        catch
+        {
+            // Moving forgets the pauses, so the grain stays as long as it can work without the ledger.
+            this.MoveIfCutOff(replica);
+            throw;
+        }
     }
+
+    // The next activation must not send a key's event while a request for that key is still open.
+    public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
+        _sender.WaitForAllAsync(cancellationToken);
 
     private async Task<TimeSpan?> DeliverOldestAsync(string target, CancellationToken cancellationToken)
     {
@@ -52,62 +66,56 @@ internal sealed class WebhookGrain(
         await snapshots.RequireCurrentAsync(cancellationToken);
         List<StoredEvent> waiting = await catalog.QueryAsync(db => db.ListWaitingAsync(target, WindowSize));
         bool hasMore = waiting.Count == WindowSize;
-        _retries.KeepOnly(waiting.Select(static stored => stored.Sequence));
+        _sender.Retries.KeepOnly(waiting.Select(static stored => stored.Sequence));
 
         long started = clock.Underlying.GetTimestamp();
-        while (waiting.Count > 0 && _retries.Pause == TimeSpan.Zero && HasTime(started))
+        while (HasTime(started) && await SendAsync(target, waiting, started, cancellationToken) is { IsEmpty: false } results)
         {
-            StoredEvent[] due = ChooseDue(waiting);
-            if (due is [])
-                return setup.Settings.Notifications.FirstRetry;
-
-            IReadOnlyDictionary<long, Attempt> round = await PostAsync(target, due, started, cancellationToken);
-            RoundOutcome outcome = _retries.Record(round);
-            string? error = round.Values.FirstOrDefault(static attempt => !attempt.IsAccepted)?.Cause;
-            await catalog.WriteAsync(db => SaveAsync(db, target, outcome, error), cancellationToken);
-
-            HashSet<long> finished = [.. outcome.Delivered, .. outcome.SetAside];
+            await catalog.WriteAsync(db => SaveAsync(db, target, results), cancellationToken);
+            HashSet<long> finished = [.. results.Delivered, .. results.SetAside];
             waiting.RemoveAll(stored => finished.Contains(stored.Sequence));
         }
 
-        return waiting.Count > 0 || hasMore ? _retries.Pause : null;
+        if (_sender.IsBusy || !HasTime(started))
+            return TimeSpan.Zero;
+        if (waiting is [])
+            return hasMore ? TimeSpan.Zero : null;
+
+        // The window is read less often during an outage.
+        return _sender.Retries.RetryPause > 4 * PollPeriod ? 4 * PollPeriod : PollPeriod;
     }
 
-    /// <summary>Returns each key's oldest event, if it is due. Those that keep failing come last, so they block no others.</summary>
-    private StoredEvent[] ChooseDue(List<StoredEvent> waiting) =>
-    [
-        .. from stored in waiting.DistinctBy(static stored => (stored.Event.Bucket, stored.Event.Key))
-           where _retries.IsDue(stored.Sequence)
-           orderby _retries.CountAttempts(stored.Sequence)
-           select stored,
-    ];
-
-    /// <summary>Posts events until the time is up or the target seems to be down. Returns the results of those that were sent.</summary>
-    private async Task<IReadOnlyDictionary<long, Attempt>> PostAsync(
-        string target, StoredEvent[] events, long started, CancellationToken cancellationToken)
+    /// <summary>Sends the events that are due, and returns the results that have come in. It does not wait for slow requests.</summary>
+    private async Task<DeliveryResults> SendAsync(
+        string target, List<StoredEvent> waiting, long started, CancellationToken cancellationToken)
     {
-        ConcurrentDictionary<long, Attempt> round = [];
-        bool seemsDown = false;
-        ParallelOptions options = new() { MaxDegreeOfParallelism = ParallelRequests, CancellationToken = cancellationToken };
-        await Parallel.ForEachAsync(events.TakeWhile(_ => !Volatile.Read(ref seemsDown) && HasTime(started)), options, PostOneAsync);
-        return round;
-
-        async ValueTask PostOneAsync(StoredEvent stored, CancellationToken stopping)
+        DeliveryResults results = new();
+        Queue<StoredEvent> due = _sender.ChooseDue(waiting);
+        do
         {
-            Attempt attempt = round[stored.Sequence] = await client.PostAsync(target, stored, stopping);
+            _sender.Start(due, PostAsync);
+            if (!await _sender.WaitAsync(_sender.HasRoom ? PollPeriod : CallTime))
+                break;
+            await _sender.CollectAsync(results);
+        }
+        while (due.Count > 0 && HasTime(started));
+        return results;
+
+        async Task<Attempt> PostAsync(StoredEvent stored)
+        {
+            Attempt attempt = await client.PostAsync(target, stored, cancellationToken);
             metrics.CountWebhookRequest(target, attempt.Result);
-            if (attempt.IsOutage)
-                Volatile.Write(ref seemsDown, true);
+            return attempt;
         }
     }
 
-    private async Task SaveAsync(SqlSession db, string target, RoundOutcome outcome, string? error)
+    private async Task SaveAsync(SqlSession db, string target, DeliveryResults results)
     {
-        await db.DeleteEventsAsync(target, outcome.Delivered, areSetAside: false);
-        await db.MoveEventsAsync(target, outcome.SetAside, areSetAside: false);
-        if (error is not null)
-            db.SaveWebhookError(target, error, clock.Underlying.GetUtcNow());
-        if (!_retries.HasFailures)
+        await db.DeleteEventsAsync(target, [.. results.Delivered], areSetAside: false);
+        await db.MoveEventsAsync(target, [.. results.SetAside], areSetAside: false);
+        if (results.Error is not null)
+            db.SaveWebhookError(target, results.Error, clock.Underlying.GetUtcNow());
+        if (!_sender.Retries.HasFailures)
             db.EndWebhookError(target);
     }
 

@@ -5,6 +5,7 @@ using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Outlook;
 using Walrus.S3.Catalog;
+using Walrus.S3.Model;
 
 namespace Walrus.S3.Notifications;
 
@@ -47,7 +48,7 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
         if (!_catalog.IsUpgraded)
             return StepResult.Done;
 
-        S3WebhookBody[] webhooks = _webhooks = await _catalog.ReadAsync(db => ReadAsync(db, includes: static _ => true));
+        S3WebhookBody[] webhooks = _webhooks = await _catalog.ReadAsync(db => ReadQueuesAsync(db, includes: static _ => true));
         foreach (S3WebhookBody webhook in webhooks.Where(static webhook => webhook.Waiting > 0))
             _driver.Wake(webhook.Name);
         _health.Report(Failing, webhooks.Select(DescribeFailure).FirstOrDefault(static reason => reason is not null));
@@ -55,11 +56,19 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
         return StepResult.Done;
     }
 
-    /// <summary>Describes every webhook that has a URL or events, and counts only the events of the included buckets.</summary>
+    /// <summary>Describes every webhook that has a URL or events. It covers only the events and rules of the included buckets.</summary>
     public async Task<S3WebhookBody[]> ReadAsync(SqlSession db, Func<long, bool> includes)
     {
-        List<Backlog> backlogs = await db.ListBacklogsAsync();
-        return Describe(backlogs.FindAll(backlog => includes(backlog.Bucket)), await db.ListWebhookErrorsAsync());
+        IEnumerable<(string Target, string Type)> selected =
+            from bucket in await db.ListBucketsAsync()
+            where includes(bucket.Id)
+            from rule in bucket.Settings.Notifications ?? []
+            from type in rule.Filter.Types
+            where EventNames.IsNeverSent(type)
+            select (rule.Target, type);
+        ILookup<string, string> neverSent = selected.Distinct().ToLookup(static pair => pair.Target, static pair => pair.Type);
+        S3WebhookBody[] webhooks = await ReadQueuesAsync(db, includes);
+        return Array.ConvertAll(webhooks, webhook => webhook with { NeverSent = [.. neverSent[webhook.Name]] });
     }
 
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) =>
@@ -75,8 +84,8 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
 
     private static string? DescribeLosses(S3WebhookBody webhook) => webhook switch
     {
-        { Lost: > 0 } => $"{webhook.Lost} events for the webhook '{webhook.Name}' were lost, because its backlog was full. Compare the "
-            + $"application with the bucket, and then run 'walrus s3 webhook clear {webhook.Name}'.",
+        { Lost: > 0 } => $"{webhook.Lost} events for the webhook '{webhook.Name}' were lost to a full backlog or a restore. Compare "
+            + $"the application with the bucket, and then run 'walrus s3 webhook clear {webhook.Name}'.",
         { SetAside: > 0 } => $"The webhook '{webhook.Name}' has rejected {webhook.SetAside} events, which were set aside. "
             + $"'walrus s3 webhook retry {webhook.Name}' sends them again, and 'walrus s3 webhook clear {webhook.Name}' discards them.",
         _ => null,
@@ -84,6 +93,12 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
 
     private static (string State, long Events)[] CountByState(S3WebhookBody webhook) =>
         [("waiting", webhook.Waiting), ("set_aside", webhook.SetAside), ("lost", webhook.Lost)];
+
+    private async Task<S3WebhookBody[]> ReadQueuesAsync(SqlSession db, Func<long, bool> includes)
+    {
+        List<Backlog> backlogs = await db.ListBacklogsAsync();
+        return Describe(backlogs.FindAll(backlog => includes(backlog.Bucket)), await db.ListWebhookErrorsAsync());
+    }
 
     private S3WebhookBody[] Describe(List<Backlog> backlogs, List<WebhookError> errors)
     {
@@ -103,6 +118,7 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
                 IsFailing = waiting > 0 && error is { IsCurrent: true },
                 LastError = error?.Cause,
                 LastErrorAt = error?.Time,
+                WasRestored = WebhookTable.RecordsRestore(errors, name),
             };
         }
     }

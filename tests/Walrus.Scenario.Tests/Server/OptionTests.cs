@@ -15,7 +15,9 @@ public sealed class OptionTests
     [InlineData("--scrub-rate", "slowly", "--scrub-rate slowly")]
     [InlineData("--s3-webhooks", "https://app.example/hook?key=secret", "--s3-webhooks: expected")]
     [InlineData("--s3-webhooks", "inbox=https://user:secret@app.example", "--s3-webhooks: expected")]
-    [InlineData("--s3-webhook-tokens", "inbox=a secret", "--s3-webhook-tokens: expected")]
+    [InlineData("--s3-webhook-tokens", "inbox=a long secret", "--s3-webhook-tokens: expected")]
+    [InlineData("--s3-webhook-tokens", "inbox=Basic: secret", "--s3-webhook-tokens: expected")]
+    [InlineData("--s3-minio-webhooks", "inbox", "--s3-minio-webhooks: expected names")]
     [InlineData("--s3-webhook-tokens", "inbox=secret", "--s3-webhook-tokens: a token is for a name")]
     [InlineData("--s3-buckets", "photos+notify=inbox", "--s3-buckets: notify=inbox needs a URL")]
     public async Task An_invalid_value_is_rejected_with_a_one_line_error(string option, string value, string said)

@@ -158,7 +158,8 @@ internal sealed class WebhookTarget : IDisposable
             _accepted.Enqueue(received);
         Interlocked.Increment(ref _requests);
 
-        string response = $"HTTP/1.1 {status} Status\r\nLocation: {Location ?? Url}\r\nContent-Length: 0\r\n\r\n";
+        string response =
+            $"HTTP/1.1 {status} Status\r\nLocation: {Location ?? Url}\r\nContent-Type: text/html\r\nContent-Length: 0\r\n\r\n";
         if (mode == TargetMode.Responding)
             await connection.SendAsync(Encoding.ASCII.GetBytes(response));
         else if (mode != TargetMode.Silent)

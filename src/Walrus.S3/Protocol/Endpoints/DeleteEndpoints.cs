@@ -83,7 +83,9 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog, IEmergencySpace? 
             return null;
 
         await db.DeleteVersionAsync(state.Bucket, target, request.Now, entry.Permit.BypassesGovernance);
-        db.Events.AddDeletion(state.Bucket, target.Summary, request.EventOrigin);
+        bool mayReveal = target.Summary.Superseded is null && state.Bucket.Settings.Versioning != Versioning.Off;
+        StoredObject? revealed = mayReveal ? (await db.FindKeyAsync(state.Bucket, entry.Key)).Current : null;
+        db.Events.AddDeletion(state.Bucket, target.Summary, request.EventOrigin, revealed);
         return target.Summary.IsMarker ? target.Summary : null;
     }
 }

@@ -151,7 +151,7 @@ internal sealed class MultipartEndpoints(
         Conditions.RequireForWrite(request, current?.Summary);
         await db.DeleteUploadAsync(upload.Id, kept: assembled.Parts);
         ObjectSummary created = await db.PutObjectAsync(state, assembled);
-        db.Events.AddCreation(state.Bucket, EventNames.CompleteUpload, created, request.EventOrigin);
+        db.Events.AddCreation(state.Bucket, EventNames.CompleteUpload, created, assembled.Headers, request.EventOrigin);
         return created;
     }
 

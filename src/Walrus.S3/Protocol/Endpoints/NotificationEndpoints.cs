@@ -15,9 +15,9 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>Sets a bucket's notification rules, streams events to listeners, and lets the operator manage undelivered events.</summary>
 internal sealed class NotificationEndpoints(
     S3Setup setup, CatalogDatabase catalog, BucketSettingEndpoints settings, WebhookClient webhooks, WebhookDriver driver, EventFeed feed,
-    RequestBudget budget, NetworkClock clock, IHostApplicationLifetime lifetime)
+    RequestAccess access, NetworkClock clock, IHostApplicationLifetime lifetime)
 {
-    // A listener's access is checked at least this often, even if there are no events.
+    // A listener's connection is silent for at most this time.
     private const int MaxPingSeconds = 10;
 
     // Other writes wait for each page.
@@ -72,7 +72,7 @@ internal sealed class NotificationEndpoints(
         await request.Response.WriteAsJsonAsync(new S3EventCountBody(queued), S3Json.Default.S3EventCountBody);
     }
 
-    /// <summary>Discards the events that were set aside, and on request those that are waiting. It also resets the lost count.</summary>
+    /// <summary>Discards the events that were set aside, and on request those that are waiting. It also forgets earlier losses.</summary>
     public async Task ClearAsync(S3Request request, string target)
     {
         if (!bool.TryParse(request.Parameter("waiting") ?? "false", out bool includesWaiting))
@@ -81,7 +81,7 @@ internal sealed class NotificationEndpoints(
         await RequireWebhookAsync(request, target);
         long discarded = includesWaiting ? await ChangeEventsAsync(request, target, areSetAside: false, WebhookTable.DeleteEventsAsync) : 0;
         discarded += await ChangeEventsAsync(request, target, areSetAside: true, WebhookTable.DeleteEventsAsync);
-        await catalog.WriteAsync(db => db.ResetLostCount(target), request.Aborted);
+        await catalog.WriteAsync(db => db.ForgetLosses(target), request.Aborted);
         await request.Response.WriteAsJsonAsync(new S3EventCountBody(discarded), S3Json.Default.S3EventCountBody);
     }
 
@@ -96,16 +96,21 @@ internal sealed class NotificationEndpoints(
         string suffix = S3Request.RequireKeyLength(request.Parameter("suffix") ?? "");
         return new Subscription(key, request.BucketName is "" ? null : request.Bucket, new EventFilter(types, prefix, suffix))
         {
-            Source = request.From,
-            PayAsync = steps => budget.PayAsync(request, steps),
+            Question = RequestAccess.AskForLater(request),
+            FindRefusalAsync = question => access.FindRefusalAsync(request, question),
+
+            // `mc mirror` has no name of its own, but unlike `mc watch`, it always asks for new buckets.
+            IsMirror = types.Contains(EventNames.BucketCreated)
+                && request.Header("User-Agent")?.Contains("minio-go/", StringComparison.Ordinal) == true,
         };
     }
 
     /// <summary>Sends events, or a keep-alive if there are none. Returns false if the client has stopped reading.</summary>
     private async Task<bool> TrySendAsync(S3Request request, List<StoredEvent> events, CancellationToken cancellationToken)
     {
+        // A client that has not asked for pings would take one for an event. As in MinIO, it gets a space.
         if (events is [])
-            request.Response.BodyWriter.Write(EventJson.KeepAlive);
+            request.Response.BodyWriter.Write(request.Number("ping") is null ? " "u8 : EventJson.Ping);
         foreach (StoredEvent stored in events)
             EventJson.WriteLine(request.Response.BodyWriter, stored, setup.Settings.Region);
 

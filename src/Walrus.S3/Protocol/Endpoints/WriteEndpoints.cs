@@ -133,7 +133,7 @@ internal sealed class WriteEndpoints(
             { Http.Request.Method: "POST" } => EventNames.Post,
             _ => EventNames.Put,
         };
-        db.Events.AddCreation(state.Bucket, eventName, created, request.EventOrigin);
+        db.Events.AddCreation(state.Bucket, eventName, created, stored.Headers, request.EventOrigin);
         return created;
     }
 }

@@ -59,6 +59,15 @@ internal static class Notifying
     public static Task<S3WebhookBody> UntilDeliveredAsync(this TestBucket bucket, string name = "inbox") =>
         bucket.UntilWebhookAsync("no event is waiting", static webhook => webhook.Waiting == 0, name);
 
+    /// <summary>Deletes a key as a lifecycle rule does.</summary>
+    public static Task ExpireAsync(this TestBucket bucket, string key) => bucket.Service<CatalogDatabase>().WriteAsync(
+        async db =>
+        {
+            KeyState state = await db.FindKeyAsync(await db.GetBucketAsync(bucket.Name), key);
+            await db.DeleteKeyAsync(state, db.Now, EventOrigin.Lifecycle);
+        },
+        CancellationToken.None);
+
     /// <summary>Returns the distinct events. A request that is slow on a busy machine may be repeated.</summary>
     public static string[] Describe(this IEnumerable<ReceivedEvent> events) =>
         [.. events.DistinctBy(static one => one.Sequencer).Select(static one => $"{one}")];

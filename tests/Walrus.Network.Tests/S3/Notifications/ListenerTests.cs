@@ -108,6 +108,183 @@ public sealed class ListenerTests(Networks networks)
         Assert.Null(await listener.NextAsync());
     }
 
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task A_mirror_hears_only_what_happens_to_the_current_object(Database database)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync(database);
+        await bucket.SetAsync("?versioning", "VersioningConfiguration", "<Status>Enabled</Status>");
+        List<string> versions = [];
+        for (int size = 1; size <= 3; size++)
+            versions.Add((await bucket.PutAsync("key", new byte[size])).Headers["x-amz-version-id"]);
+        using EventStream mirror = await ListenAsync(bucket, Changes, "MinIO (linux; amd64) minio-go/v7.0.90 mc/RELEASE");
+        using EventStream other = await ListenAsync(bucket, Changes);
+
+        await bucket.DeleteAsync($"key?versionId={versions[0]}");
+        await bucket.DeleteAsync($"key?versionId={versions[2]}");
+        string marker = (await bucket.SendAsync("DELETE key")).Headers["x-amz-version-id"];
+        await bucket.DeleteAsync($"key?versionId={marker}");
+        await bucket.DeleteAsync($"key?versionId={versions[1]}");
+
+        Assert.Equal(["Copy 2", "DeleteMarkerCreated ", "Copy 2", "Delete "], await DescribeAsync(mirror, 4));
+        Assert.Equal(["Delete ", "Delete ", "DeleteMarkerCreated ", "Delete ", "Delete "], await DescribeAsync(other, 5));
+
+        static async Task<List<string>> DescribeAsync(EventStream listener, int count)
+        {
+            List<string> events = [];
+            while (events.Count < count && await listener.NextAsync() is { } received)
+                events.Add($"{received.Name.Split(':')[^1]} {received["size"]}");
+            return events;
+        }
+    }
+
+    [Theory]
+    [InlineData("s3:ObjectRemoved:*", "s3:ObjectRemoved:Delete")]
+    [InlineData("s3:ObjectRemoved:*&events=s3:LifecycleExpiration:*", "s3:LifecycleExpiration:Delete")]
+    public async Task An_expiry_is_a_removal_unless_the_listener_asks_for_lifecycle_events(string types, string name)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await bucket.PutAsync("old", [1]);
+        await bucket.PutAsync("later", [1]);
+        using EventStream listener = await ListenAsync(bucket, $"events={types}&ping=1");
+
+        await bucket.ExpireAsync("old");
+        await bucket.DeleteAsync("later");
+
+        Assert.Equal($"{name} old", $"{await listener.NextAsync()}");
+    }
+
+    [Fact]
+    public async Task Only_a_listener_that_may_read_an_object_gets_more_metadata_than_the_marker_of_mc()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync(), alice = await bucket.WithNewKeyAsync("user=alice");
+        await bucket.SetPolicyAsync(AllowListing("""{"StringLike": {"s3:prefix": "*"}}"""), """
+            {"Effect": "Allow", "Principal": {"AWS": "alice"}, "Action": "s3:GetObject", "Resource": "ARN/*",
+                "Condition": {"StringEquals": {"s3:ExistingObjectTag/shared": "yes"}}}
+            """);
+        using EventStream listener = await ListenAsync(alice, Changes);
+
+        foreach (string shared in (string[])["yes", "no"])
+            await bucket.PutAsync("key", [1], $"x-amz-tagging: shared={shared}|x-amz-meta-owner: ann|x-amz-meta-mm-source-mtime: noon");
+
+        ReceivedEvent readable = (await listener.NextAsync())!, hidden = (await listener.NextAsync())!;
+        Assert.Equal("ann", (string?)readable["userMetadata"]?["X-Amz-Meta-Owner"]);
+        Assert.Equal("""{"X-Amz-Meta-Mm-Source-Mtime":"noon"}""", hidden["userMetadata"]!.ToJsonString());
+        Assert.Null(hidden["contentType"]);
+    }
+
+    [Fact]
+    public async Task A_wildcard_in_the_prefix_does_not_evade_a_policy()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync(), alice = await bucket.WithNewKeyAsync("user=alice");
+        await bucket.SetPolicyAsync(AllowListing("""{"StringLike": {"s3:prefix": "?/*"}}"""));
+
+        using HttpMessageInvoker http = new(bucket.Network.S3.CreateHandler());
+        using HttpResponseMessage refusal = await http.SendAsync(Sign(alice, $"/{bucket.Name}", $"{Changes}&prefix=*/"), default);
+
+        Assert.Equal(HttpStatusCode.Forbidden, refusal.StatusCode);
+    }
+
+    [Fact]
+    public async Task A_new_denial_that_tests_a_header_ends_a_running_listener()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        using EventStream listener = await ListenAsync(bucket, Changes, userAgent: "crawler");
+
+        await bucket.SetPolicyAsync("""
+            {"Effect": "Deny", "Principal": "*", "Action": "s3:ListBucket", "Resource": "ARN",
+                "Condition": {"StringEquals": {"aws:UserAgent": "crawler"}}}
+            """);
+        await bucket.PutAsync("key", [1]);
+
+        Assert.Null(await listener.NextAsync());
+    }
+
+    [Fact]
+    public async Task A_listener_without_pings_gets_spaces_instead_of_empty_records()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        using HttpMessageInvoker http = new(bucket.Network.S3.CreateHandler());
+        using HttpResponseMessage response = await http.SendAsync(Sign(bucket, $"/{bucket.Name}", "events=s3:ObjectCreated:*"), default);
+        using StreamReader lines = new(await response.Content.ReadAsStreamAsync());
+
+        await bucket.PutAsync("key", [1]);
+
+        string line = (await lines.ReadLineAsync())!;
+        Assert.Equal((' ', "key"), (line[0], new ReceivedEvent(line).Key));
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_listener_on_the_whole_server_gets_the_last_events_of_a_deleted_bucket_unless_it_was_denied(bool isDenied)
+    {
+        TestBucket root = await networks.CreateBucketAsync();
+        TestBucket own = await root.WithNewKeyAsync($"user={root.Name}") with { Name = networks.NewName() };
+        await own.PutAsync("", []);
+        await own.PutAsync("last", [1]);
+        if (isDenied)
+            await own.SetPolicyAsync("""{"Effect": "Deny", "Principal": "*", "Action": "s3:ListBucket", "Resource": "ARN"}""");
+        S3KeyBody key = root.Service<AccessKeys>().Root with { User = root.Name, IsRoot = false };
+        using EventListener listener = await root.Service<EventFeed>().ListenAsync(new(key, Bucket: null, EventFilter.All), default);
+
+        await own.DeleteAsync("last");
+        await own.DeleteAsync("");
+        await own.PutAsync("", []);
+        await own.PutAsync("next", [1]);
+
+        Assert.Equal(isDenied ? "next" : "last", (await listener.ReadAsync(TimeSpan.FromMinutes(1), default))![0].Event.Key);
+    }
+
+    [Theory, Scenario, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task Listeners_share_one_read_of_the_feed_and_one_that_lags_misses_nothing(Database database)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.SetAsync("?versioning", "VersioningConfiguration", "<Status>Enabled</Status>");
+        Subscription subscription = new(bucket.Service<AccessKeys>().Root, Bucket: null, EventFilter.All);
+        using EventListener first = await bucket.Service<EventFeed>().ListenAsync(subscription, default);
+        using EventListener second = await bucket.Service<EventFeed>().ListenAsync(subscription, default);
+
+        await bucket.PutAsync("shared", [1]);
+        Assert.Same((await ReadAsync(first, 1))[0].Event, (await ReadAsync(second, 1))[0].Event);
+
+        // Each change is a page of its own for the first listener, so the second one falls behind the shared pages.
+        List<StoredEvent> events = [];
+        for (int key = 0; key < 12; key++)
+        {
+            await bucket.DeleteAsync($"{key}");
+            events.AddRange(await ReadAsync(first, 1));
+        }
+
+        string keys = string.Concat(Enumerable.Range(0, 600).Select(static key => $"<Object><Key>{key}</Key></Object>"));
+        (await bucket.SendAsync("POST ?delete", $"<Delete><Quiet>true</Quiet>{keys}</Delete>".ToUtf8())).Is("200");
+        events.AddRange(await ReadAsync(first, 600));
+        Assert.Equal(events, await ReadAsync(second, 612));
+
+        static async Task<List<StoredEvent>> ReadAsync(EventListener listener, int count)
+        {
+            List<StoredEvent> read = [];
+            while (read.Count < count && await listener.ReadAsync(TimeSpan.FromMinutes(1), default) is [_, ..] page)
+                read.AddRange(page);
+            return read;
+        }
+    }
+
+    [Fact, Scenario]
+    public async Task Two_users_cannot_take_the_places_of_other_users_or_of_the_root_key()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        S3KeyBody root = bucket.Service<AccessKeys>().Root, user = root with { IsRoot = false };
+
+        await Task.WhenAll(ListenAsync(user, 100), ListenAsync(user with { User = "bob" }, 100));
+        await ListenAsync(user with { User = "carol" }, 10);
+        await ListenAsync(root, 100);
+
+        await Assert.ThrowsAsync<S3Exception>(() => ListenAsync(user with { User = "carol" }, 1));
+
+        Task ListenAsync(S3KeyBody key, int count) => Task.WhenAll(
+            Enumerable.Range(0, count).Select(_ => bucket.Service<EventFeed>().ListenAsync(new(key, null, EventFilter.All), default)));
+    }
+
     [Fact, Scenario]
     public async Task A_watcher_returns_each_change_and_ends_with_its_bucket()
     {
@@ -176,8 +353,12 @@ public sealed class ListenerTests(Networks networks)
         {"Effect": "Allow", "Principal": {"AWS": "alice"}, "Action": "s3:ListBucket", "Resource": "ARN", "Condition": {{condition}}}
         """;
 
-    private static Task<EventStream> ListenAsync(TestBucket bucket, string query) =>
-        EventStream.OpenAsync(bucket, Sign(bucket, $"/{bucket.Name}", query));
+    private static Task<EventStream> ListenAsync(TestBucket bucket, string query, string userAgent = "test")
+    {
+        HttpRequestMessage request = Sign(bucket, $"/{bucket.Name}", query);
+        request.Headers.TryAddWithoutValidation("User-Agent", userAgent);
+        return EventStream.OpenAsync(bucket, request);
+    }
 
     private static async Task<Socket> ListenWithoutReadingAsync(TestBucket bucket)
     {

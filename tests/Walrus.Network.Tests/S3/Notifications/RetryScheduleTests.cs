@@ -15,7 +15,10 @@ public sealed class RetryScheduleTests
     public void An_outage_never_sets_an_event_aside_and_its_pauses_are_bounded(int status)
     {
         for (int round = 0; round < 100; round++)
-            Assert.Empty(Record((1, status)).SetAside);
+        {
+            _time.Advance(_schedule.Pause);
+            Assert.Empty(Record((1, status), (2 + round, status)));
+        }
 
         Assert.Equal(TimeSpan.FromSeconds(8), _schedule.Pause);
         Assert.False(_schedule.IsDue(1));
@@ -25,19 +28,30 @@ public sealed class RetryScheduleTests
     }
 
     [Fact]
+    public void An_event_that_fails_again_delays_other_retries_but_no_new_event()
+    {
+        Record((1, 500), (2, 500));
+        _time.Advance(TimeSpan.FromSeconds(1));
+
+        Record((1, 500));
+
+        Assert.Equal((false, true), (_schedule.IsDue(2), _schedule.IsDue(3)));
+    }
+
+    [Fact]
     public void An_event_is_set_aside_at_its_eighth_rejection_without_pausing_the_target()
     {
         for (int round = 1; round < 8; round++)
-            Assert.Empty(Record((1, 400)).SetAside);
+            Assert.Empty(Record((1, 400)));
 
-        Assert.Equal([1], Record((1, 400)).SetAside);
+        Assert.Equal([1], Record((1, 400)));
         Assert.Equal((TimeSpan.Zero, false), (_schedule.Pause, _schedule.HasFailures));
     }
 
     [Theory, InlineData(404, true), InlineData(429, false), InlineData(500, false)]
     public void Only_a_client_error_sets_an_event_aside_while_others_are_accepted(int status, bool isSetAside)
     {
-        long[] setAside = [.. Enumerable.Range(2, 9).SelectMany(other => Record((1, status), (other, 200)).SetAside)];
+        long[] setAside = [.. Enumerable.Range(2, 9).SelectMany(other => Record((1, status), (other, 200)))];
 
         Assert.Equal(isSetAside ? [1] : [], setAside);
         Assert.Equal(TimeSpan.Zero, _schedule.Pause);
@@ -53,6 +67,18 @@ public sealed class RetryScheduleTests
         Assert.False(_schedule.HasFailures);
     }
 
-    private RoundOutcome Record(params (long Sequence, int Status)[] round) =>
-        _schedule.Record(round.ToDictionary(static sent => sent.Sequence, static sent => Attempt.Of(sent.Status)));
+    /// <summary>Records responses in order, and returns the events that were set aside.</summary>
+    private List<long> Record(params (long Sequence, int Status)[] responses)
+    {
+        List<long> setAside = [];
+        foreach ((long sequence, int status) in responses)
+        {
+            if (status == 200)
+                _schedule.RecordSuccess(sequence);
+            else if (_schedule.RecordFailure(sequence, Attempt.Of(status), isTargetWorking: false))
+                setAside.Add(sequence);
+        }
+
+        return setAside;
+    }
 }

@@ -1,5 +1,7 @@
+using System.Text;
 using Walrus.Cli.Tests.S3;
 using Walrus.Client.S3;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
 using Walrus.S3.Notifications;
 using Walrus.Support.Servers;
@@ -95,6 +97,74 @@ public sealed class WebhookDeliveryTests(Networks networks)
 
         await bucket.UntilWebhookAsync("the other key is delivered", static webhook => webhook.Waiting == 101);
         Assert.Equal(["ObjectCreated:Put other"], target.Accepted.Describe());
+    }
+
+    [Fact]
+    public async Task An_open_request_delays_only_its_own_key()
+    {
+        using WebhookTarget target = await WebhookTarget.StartAsync(TargetMode.Silent);
+        await using WalrusNetwork network = await networks.StartAsync(
+            Database.Sqlite, target, static limits => limits with { RequestTimeout = TimeSpan.FromHours(1) });
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).NotifyAsync(Rule());
+        await bucket.PutAsync("slow", [1]);
+        await Until("the first request hangs", () => target.Requests == 1);
+        await target.SetModeAsync(TargetMode.Responding);
+
+        await bucket.PutAsync("slow", [2]);
+        await bucket.PutAsync("other", [1]);
+        await bucket.DeleteAsync("other");
+
+        await bucket.UntilWebhookAsync("the other key is delivered", static webhook => webhook.Waiting == 2);
+        Assert.Equal(["ObjectCreated:Put other", "ObjectRemoved:Delete other"], target.Accepted.Describe());
+    }
+
+    [Fact]
+    public async Task A_stalled_ledger_does_not_end_the_pause_of_a_failing_target()
+    {
+        using WebhookTarget target = await WebhookTarget.StartAsync(TargetMode.Resetting);
+        await using WalrusNetwork network = await networks.StartAsync(
+            Database.Sqlite, target, static limits => limits with { FirstRetry = TimeSpan.FromHours(1) });
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).NotifyAsync(Rule());
+        await bucket.PutAsync("key", [1]);
+        await bucket.UntilWebhookAsync("the target has failed", static webhook => webhook.IsFailing);
+        int requests = target.Requests;
+
+        for (int call = 0; call < 5; call++)
+        {
+            bucket.Service<LedgerReplica>().Following.Fail(new IOException("The journal is away."));
+            await bucket.Service<IGrainFactory>().GetGrain<IWebhookGrain>("inbox").DeliverAsync();
+        }
+
+        Assert.Equal(requests, target.Requests);
+    }
+
+    [Fact]
+    public async Task Behind_a_proxy_a_webhook_gets_its_own_scheme_and_format_and_its_error_page_counts_as_its_response()
+    {
+        using WebhookTarget proxy = await WebhookTarget.StartAsync();
+        proxy.StatusOf = static received => received.Key == "bad" ? 400 : 200;
+        using TemporaryFolder data = new();
+        IEnumerable<string> arguments = ServerProcessHandle.Arguments(
+            ServerPorts.Find(), data.Path, "--roles", "node,gateway,s3", "--s3-port", $"{FreePorts.Take()}", "--nodes", "4",
+            "--shards", "10", "--s3-webhooks", "inbox=http://receiver.invalid/", "--s3-minio-webhooks", "inbox");
+        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(arguments, new Dictionary<string, string>
+        {
+            ["http_proxy"] = $"http://{proxy.Url.Authority}",
+            ["no_proxy"] = "",
+            ["Walrus__S3WebhookTokens"] = "inbox=Basic YW5uOnNlY3JldA==",
+        });
+        S3Probe s3 = new(data.Path);
+        await s3.SendAsync(HttpMethod.Put, "/photos");
+        byte[] rules = Encoding.UTF8.GetBytes($"<NotificationConfiguration>{Rule()}</NotificationConfiguration>");
+        await s3.SendAsync(HttpMethod.Put, "/photos", rules, query: new() { ["notification"] = "" });
+
+        await s3.SendAsync(HttpMethod.Put, "/photos/bad", [1]);
+        await s3.SendAsync(HttpMethod.Put, "/photos/good", [1]);
+
+        ReceivedEvent good = (await proxy.WaitForAsync(1))[0];
+        Assert.Equal(("Basic YW5uOnNlY3JldA==", "s3:ObjectCreated:Put"), (good.Headers["Authorization"], good.Name));
+        await Until("the status has the target's response", async () =>
+            (await s3.SendAsync(HttpMethod.Get, "/_walrus/status")).Contains("It responded with 400.", StringComparison.Ordinal));
     }
 
     [Fact]

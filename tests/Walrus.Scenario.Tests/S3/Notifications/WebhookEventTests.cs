@@ -1,7 +1,10 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Amazon.S3.Util;
+using Walrus.Cli.Tests.S3;
+using Walrus.Client.S3;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
@@ -69,6 +72,87 @@ public sealed class WebhookEventTests(Networks networks)
         Assert.Equal(("aws:s3", "us-east-1", "thumbnails"), (record.EventSource, record.AwsRegion, record.S3.ConfigurationId));
         Assert.Equal(($"arn:aws:s3:::{bucket.Name}", "admin"), (record.S3.Bucket.Arn, record.UserIdentity.PrincipalId));
         Assert.Equal(stored.Headers["x-amz-request-id"], record.ResponseElements.XAmzRequestId);
+    }
+
+    [Fact]
+    public async Task An_event_has_the_fields_that_handlers_for_MinIO_read()
+    {
+        using WebhookTarget target = await WebhookTarget.StartAsync();
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await bucket.NotifyAsync(Rule(bucket.AddWebhook(target)));
+
+        await bucket.PutAsync("in/a b", [1], "Content-Type: image/png|x-amz-meta-taken-by: \"Ann\"");
+
+        ReceivedEvent created = (await target.WaitForAsync(1))[0];
+        JsonNode body = JsonNode.Parse(created.Json)!;
+        Assert.Equal(("s3:ObjectCreated:Put", $"{bucket.Name}/in/a b"), ((string?)body["EventName"], (string?)body["Key"]));
+        Assert.Equal(("ObjectCreated:Put in/a+b", "image/png"), ($"{created}", (string?)created["contentType"]));
+        Assert.Equal(
+            ["X-Amz-Meta-Taken-By=\"Ann\"", "content-type=image/png"],
+            created["userMetadata"]!.AsObject().Select(static header => $"{header.Key}={header.Value}").Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_metadata_of_an_object_with_a_customers_key_is_not_sent()
+    {
+        using WebhookTarget target = await WebhookTarget.StartAsync();
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await bucket.NotifyAsync(Rule(bucket.AddWebhook(target)));
+        const string Customer = "x-amz-server-side-encryption-customer";
+
+        await bucket.PutAsync(
+            "key", [1], $"x-amz-meta-owner: ann|{Customer}-algorithm: AES256|{Customer}-key: {Convert.ToBase64String(new byte[32])}"
+                + $"|{Customer}-key-md5: cLyPS3KoaSFGi/joRB3OUQ==");
+
+        Assert.Null((await target.WaitForAsync(1))[0]["userMetadata"]);
+    }
+
+    [Fact]
+    public async Task Only_a_webhook_in_the_format_of_MinIO_gets_its_names_and_hears_of_an_expiry_as_a_removal()
+    {
+        using WebhookTarget minio = await WebhookTarget.StartAsync(), amazon = await WebhookTarget.StartAsync();
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new()
+        {
+            Nodes = 4,
+            Shards = 10,
+            S3 = new() { Webhooks = [new("minio", minio.Url) { Format = WebhookFormat.Minio }, new("inbox", amazon.Url)] },
+        });
+        const string Changes = $"{Created}<Event>s3:ObjectRemoved:*</Event>";
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).NotifyAsync(Rule("minio", Changes), Rule("inbox", Changes));
+
+        await bucket.PutAsync("in/a b", [1]);
+        await bucket.ExpireAsync("in/a b");
+
+        await Task.WhenAll(bucket.UntilDeliveredAsync("minio"), bucket.UntilDeliveredAsync());
+        Assert.Equal(["s3:ObjectCreated:Put in%2Fa+b", "s3:ObjectRemoved:Delete in%2Fa+b"], minio.Accepted.Describe());
+        Assert.Equal("minio:s3", (string?)minio.Accepted[0].Record["eventSource"]);
+        Assert.Equal(["ObjectCreated:Put in/a+b"], amazon.Accepted.Describe());
+    }
+
+    [Fact]
+    public async Task Filters_that_were_written_for_Amazon_or_MinIO_match()
+    {
+        using WebhookTarget target = await WebhookTarget.StartAsync();
+        TestBucket bucket = await networks.CreateBucketAsync();
+        string name = bucket.AddWebhook(target);
+        await bucket.NotifyAsync(Rule(name, Created + Filter(("prefix", "my+photos/year%3D2026/"), ("suffix", "*.jpg"))));
+
+        await bucket.PutAsync("my photos/year=2026/a.jpg", [1]);
+        await bucket.PutAsync("my photos/year=2026/a.png", [1]);
+
+        await bucket.UntilDeliveredAsync(name);
+        Assert.Equal(["ObjectCreated:Put my+photos/year%3D2026/a.jpg"], target.Accepted.Describe());
+    }
+
+    [Fact]
+    public async Task The_status_names_the_selected_types_that_are_never_sent()
+    {
+        using WebhookTarget target = new();
+        TestBucket bucket = await networks.CreateBucketAsync();
+
+        await bucket.NotifyAsync(Rule(bucket.AddWebhook(target), $"{Created}<Event>s3:ObjectAccessed:*</Event>"));
+
+        Assert.Matches($@"{bucket.Name} .*; never sent: s3:ObjectAccessed:\*", await bucket.Network.RunS3Async("status"));
     }
 
     [Fact]
@@ -157,12 +241,13 @@ public sealed class WebhookEventTests(Networks networks)
         await bucket.PutAsync("key", [1, 2, 3]);
 
         await bucket.UntilDeliveredAsync();
+        Assert.Contains("events from before a restore may be missing", await network.RunS3Async("status"), StringComparison.Ordinal);
         IEnumerable<ReceivedEvent> events = target.Accepted.OrderBy(static one => one.Sequencer, StringComparer.Ordinal);
         Assert.Equal([1, 2, 3], events.DistinctBy(static one => one.Sequencer).Select(static one => (int)one["size"]!));
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Restoring_over_an_existing_database_discards_its_backlog(Database database)
+    public async Task Restoring_over_an_existing_database_counts_its_backlog_as_lost(Database database)
     {
         using WebhookTarget target = new();
         await using WalrusNetwork network = await networks.StartAsync(database, target);
@@ -172,7 +257,11 @@ public sealed class WebhookEventTests(Networks networks)
 
         await RestoreOverExistingDatabaseAsync(bucket);
 
-        Assert.Equal((0, 0), ((await bucket.GetWebhookAsync()).Waiting, await bucket.CountRowsAsync("webhook_event")));
+        S3WebhookBody restored = await bucket.GetWebhookAsync();
+        Assert.Equal((0, 1, 0), (restored.Waiting, restored.Lost, await bucket.CountRowsAsync("webhook_event")));
+        Assert.True(restored.WasRestored);
+        (await bucket.SendAsync("POST /_walrus/webhooks/inbox/clear")).Is("200");
+        Assert.True(await bucket.GetWebhookAsync() is { Lost: 0, WasRestored: false });
     }
 
     [Fact]

@@ -83,6 +83,30 @@ public abstract class NotificationClients(Place place) : IAsyncLifetime
         node "$here/notifications.cjs" listen
         """);
 
+    [Fact]
+    public Task A_mirror_follows_the_current_version() => _shell.RunAsync($$"""
+        {{Prelude}}
+        mkdir copy
+        mc version enable s3/$BUCKET
+        set -m
+        trap 'for job in $(jobs -p); do kill -- -$job; done' EXIT
+        mc mirror --watch --overwrite --remove s3/$BUCKET copy >mirrored &
+        set +m
+        eventually 'mc cp file s3/$BUCKET/ready >/dev/null; [ -e copy/ready ]'
+        versions() { mc ls --versions --json "s3/$BUCKET/$1" | grep -o '"versionId":"[^"]*' | cut -d'"' -f4; }
+
+        for text in one two three; do
+          echo $text >next; mc cp next s3/$BUCKET/key
+          eventually 'cmp -s next copy/key'
+        done
+        mc rm --version-id "$(versions key | tail -1)" s3/$BUCKET/key
+        mc cp file s3/$BUCKET/later
+        eventually '[ -e copy/later ]'
+        grep three copy/key
+        mc rm --version-id "$(versions key | head -1)" s3/$BUCKET/key
+        eventually 'grep -q two copy/key'
+        """);
+
     public async ValueTask DisposeAsync()
     {
         _shell.Dispose();

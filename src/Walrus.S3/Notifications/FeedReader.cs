@@ -1,0 +1,88 @@
+using System.Collections.Concurrent;
+using Walrus.S3.Catalog;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Notifications;
+
+/// <summary>
+/// Consecutive events of the feed, which the listeners of a process share. They also share the buckets and access keys that they look up
+/// here. Those are read after the events, so a revoked permission applies to the very next event.
+/// </summary>
+internal sealed class FeedPage(CatalogDatabase catalog)
+{
+    private readonly ConcurrentDictionary<long, Lazy<Task<Bucket?>>> _buckets = [];
+    private readonly ConcurrentDictionary<string, Lazy<Task<Lookup>>> _keys = [];
+
+    public required List<StoredEvent> Events { get; init; }
+
+    /// <summary>The sequence number up to which the page has all events.</summary>
+    public required long Last { get; init; }
+
+    /// <summary>Whether the feed had no further events when the page was read.</summary>
+    public required bool IsNewest { get; init; }
+
+    /// <summary>The timestamp at which the page was read.</summary>
+    public required long ReadAt { get; init; }
+
+    public Task<Bucket?> FindBucketAsync(long id) =>
+        _buckets.GetOrAdd(id, _ => new(() => catalog.QueryAsync(db => db.FindBucketAsync(id)))).Value;
+
+    public async Task<StoredKey?> FindKeyAsync(string id) =>
+        (await _keys.GetOrAdd(id, _ => new(() => catalog.QueryAsync(db => db.LookUpAsync(id, bucket: "", key: "")))).Value).Key;
+}
+
+/// <summary>
+/// Reads the feed once for all listeners of a process, and keeps the last few pages. A listener that falls further behind gets pages of its
+/// own, so it holds little memory and delays nobody.
+/// </summary>
+internal sealed class FeedReader(CatalogDatabase catalog, TimeProvider time)
+{
+    private const int PageSize = 500, MaxPages = 8;
+
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
+
+    private readonly Lock _lock = new();
+    private readonly List<Read> _reads = [];
+    private long _head = long.MaxValue;
+
+    private sealed record Read(long After, Task<FeedPage> Page)
+    {
+        public bool IsUseless => Page.IsCompleted && (!Page.IsCompletedSuccessfully || Page.Result.Events is []);
+
+        public bool Continues(long position) =>
+            After <= position && (!Page.IsCompleted || (Page.IsCompletedSuccessfully && position < Page.Result.Last));
+    }
+
+    /// <summary>Returns a page that leaves out no event after a position. It may also have earlier events, or none at all.</summary>
+    public Task<FeedPage> ReadAsync(long position)
+    {
+        lock (_lock)
+        {
+            _reads.RemoveAll(static read => read.IsUseless);
+            if (_reads.Where(read => read.Continues(position)).MaxBy(static read => read.After) is { } shared)
+                return shared.Page;
+            if (_reads.Count == MaxPages)
+                _reads.RemoveAt(0);
+            _reads.Add(new Read(position, Task.Run(() => QueryAsync(position))));
+            return _reads[^1].Page;
+        }
+    }
+
+    public void ForgetPages()
+    {
+        lock (_lock)
+            _reads.Clear();
+    }
+
+    private async Task<FeedPage> QueryAsync(long after)
+    {
+        if (after >= Volatile.Read(ref _head))
+            await Task.Delay(PollPeriod, time);
+
+        (List<StoredEvent> events, long head) = await catalog.QueryAsync(db => db.ReadFeedAsync(after, PageSize));
+        Volatile.Write(ref _head, head);
+        bool isNewest = events.Count < PageSize;
+        long last = isNewest ? head : events[^1].Sequence;
+        return new FeedPage(catalog) { Events = events, Last = last, IsNewest = isNewest, ReadAt = time.GetTimestamp() };
+    }
+}

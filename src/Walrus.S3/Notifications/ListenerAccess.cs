@@ -1,0 +1,59 @@
+using Walrus.S3.Access;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Notifications;
+
+internal enum Visibility { Nothing, CurrentObjects, AllVersions }
+
+/// <summary>
+/// Asks the access check what a listener may see. It sees the keys that a listing with its prefix would show, and the metadata of the
+/// objects that it may read.
+/// </summary>
+internal sealed class ListenerAccess(Subscription subscription, TimeProvider time)
+{
+    private Caller Caller => subscription.Question.Caller;
+
+    // A listener gets neither a delimiter nor a limit, so a permission that needs one does not apply.
+    private AccessContext Context =>
+        subscription.Question.Context.With("s3:prefix", null).With("s3:delimiter", null).With("s3:max-keys", null) with
+        {
+            Now = time.GetUtcNow(),
+        };
+
+    private AccessContext ListingContext => Context.With("s3:prefix", subscription.Filter.FindCommonPrefix());
+
+    /// <summary>Returns the reason why the key may not listen to a bucket, or to the whole server if the bucket is null.</summary>
+    public ValueTask<string?> FindRefusalAsync(Bucket? bucket)
+    {
+        S3Action action = bucket is null ? S3Action.ListAllMyBuckets : S3Action.ListBucket;
+        return subscription.FindRefusalAsync(subscription.Question with { Action = action, Bucket = bucket, Context = ListingContext });
+    }
+
+    /// <summary>Returns whether the access key has been deleted. A key from the server's configuration has no time of creation.</summary>
+    public async Task<bool> IsKeyDeletedAsync(FeedPage page) =>
+        subscription.Key.Created is { } created && (await page.FindKeyAsync(subscription.Key.AccessKey))?.Created != created;
+
+    public async Task<Visibility> FindVisibilityAsync(Bucket bucket)
+    {
+        // Like ListBuckets, a listener on the whole server does not cover the buckets of other users, even if they are public.
+        if ((subscription.Bucket is null && !Caller.Reaches(bucket)) || await FindRefusalAsync(bucket) is not null)
+            return Visibility.Nothing;
+
+        AccessRequest versions = new(Caller, S3Action.ListBucketVersions, bucket) { Context = ListingContext };
+        return await subscription.FindRefusalAsync(versions) is null ? Visibility.AllVersions : Visibility.CurrentObjects;
+    }
+
+    /// <summary>Removes the metadata unless the key may read the object, and the writer unless the key belongs to the owner.</summary>
+    public async ValueTask<ObjectEvent> RedactAsync(ObjectEvent change, Bucket bucket)
+    {
+        if (change.Metadata is not null && !await MayReadAsync(change, bucket))
+            change = change.WithoutMetadata();
+        return subscription.Key.IsRoot || subscription.Key.User == change.Owner ? change : change with { User = "", Address = null };
+    }
+
+    private async ValueTask<bool> MayReadAsync(ObjectEvent change, Bucket bucket)
+    {
+        AccessRequest read = new(Caller, S3Action.GetObject, bucket) { Context = Context };
+        return await subscription.FindRefusalAsync(read.About(change.Key, versionId: null, change.Access)) is null;
+    }
+}

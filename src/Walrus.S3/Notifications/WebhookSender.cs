@@ -1,0 +1,147 @@
+using Walrus.S3.Catalog;
+
+namespace Walrus.S3.Notifications;
+
+/// <summary>The results of requests that have yet to be saved in the catalog.</summary>
+internal sealed class DeliveryResults
+{
+    public List<long> Delivered { get; } = [];
+
+    public List<long> SetAside { get; } = [];
+
+    /// <summary>The cause of the last failure.</summary>
+    public string? Error { get; set; }
+
+    public bool IsEmpty => Delivered is [] && Error is null;
+}
+
+/// <summary>
+/// Keeps the open requests of one webhook, and decides which event goes next. Each request ends on its own, so a slow one delays only its
+/// key. The class is not thread-safe.
+/// </summary>
+internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time)
+{
+    // Events that hang again and again must leave room for the others.
+    private const int MaxRepeats = RequestLimit.Max / 2;
+
+    private readonly long _created = time.GetTimestamp();
+    private readonly List<Request> _open = [];
+
+    // Requests that repeat a timeout have their own limit, so that an event which always hangs does not slow down new events.
+    private readonly RequestLimit _limit = new(limits.RequestTimeout), _repeatLimit = new(limits.RequestTimeout);
+
+    /// <param name="Load">The number of requests that were open at its start, including itself.</param>
+    /// <param name="IsRepeat">Whether it repeats a request that timed out.</param>
+    private sealed record Request(StoredEvent Stored, Task<Attempt> Response, TimeSpan Started, int Load, bool IsRepeat)
+    {
+        public int LaterSuccesses { get; set; }
+
+        /// <summary>Whether later requests have shown that this one is slow because of its event, and not because of a queue.</summary>
+        public bool IsOvertaken { get; set; }
+
+        /// <summary>Whether the request counts against the limit.</summary>
+        public bool IsLoad => IsRepeat || !IsOvertaken;
+    }
+
+    public RetrySchedule Retries { get; } = new(limits.FirstRetry, time);
+
+    public bool IsBusy => _open.Count > 0;
+
+    /// <summary>Whether a new event could be sent now. It need not wait for repeats, because they are likely to hang again.</summary>
+    public bool HasRoom => _open.Count < RequestLimit.Max && Load - Repeats < _limit.Value;
+
+    private bool HasRoomForRepeat =>
+        _open.Count < RequestLimit.Max && Load < _limit.Value && Repeats < Math.Min(_repeatLimit.Value, MaxRepeats);
+
+    private int Load => _open.Count(static request => request.IsLoad);
+
+    private int Repeats => _open.Count(static request => request.IsRepeat);
+
+    private TimeSpan Now => time.GetElapsedTime(_created);
+
+    /// <summary>Returns each key's oldest event, if it is due. Those that keep failing come last, so they block no others.</summary>
+    public Queue<StoredEvent> ChooseDue(List<StoredEvent> waiting) => new(
+        from stored in waiting.ExceptBy(_open.Select(static request => KeyOf(request.Stored)), KeyOf)
+        where Retries.IsDue(stored.Sequence)
+        orderby Retries.HasTimedOut(stored.Sequence), Retries.CountAttempts(stored.Sequence)
+        select stored);
+
+    /// <summary>Takes events from the queue and starts their requests, as long as there is room and no pause has begun.</summary>
+    public void Start(Queue<StoredEvent> due, Func<StoredEvent, Task<Attempt>> postAsync)
+    {
+        while (due.TryPeek(out StoredEvent? next) && Retries.IsDue(next.Sequence))
+        {
+            bool isRepeat = Retries.HasTimedOut(next.Sequence);
+            if (!(isRepeat ? HasRoomForRepeat : HasRoom))
+                return;
+            _open.Add(new Request(next, postAsync(due.Dequeue()), Now, Load + 1, isRepeat));
+        }
+    }
+
+    /// <summary>Waits until a request has ended. Returns false if none is open, or if none ends in time.</summary>
+    public async Task<bool> WaitAsync(TimeSpan maxWait)
+    {
+        if (!IsBusy)
+            return false;
+
+        Task ended = Task.WhenAny(_open.Select(static request => request.Response));
+        await ended.WaitAsync(maxWait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return ended.IsCompleted;
+    }
+
+    public async Task WaitForAllAsync(CancellationToken cancellationToken)
+    {
+        Task all = Task.WhenAll(_open.Select(static request => request.Response));
+        await all.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Adds the requests that have ended to the results. Save those before the next call of <see cref="ChooseDue"/>.</summary>
+    public async Task CollectAsync(DeliveryResults results)
+    {
+        List<(Request Request, Attempt Attempt)> ended = [];
+        foreach (Request request in _open.FindAll(static request => request.Response.IsCompleted))
+        {
+            _open.Remove(request);
+            ended.Add((request, await request.Response));
+        }
+
+        // Successes come last, so that they end a pause which the failures have begun.
+        foreach ((Request request, Attempt attempt) in ended.OrderBy(static one => one.Attempt.IsAccepted))
+        {
+            if (attempt.IsAccepted)
+                RecordSuccess(request, results);
+            else
+                RecordFailure(request, attempt, results);
+        }
+    }
+
+    private static (string Bucket, string Key) KeyOf(StoredEvent stored) => (stored.Event.Bucket, stored.Event.Key);
+
+    private void RecordSuccess(Request request, DeliveryResults results)
+    {
+        TimeSpan duration = Now - request.Started;
+        List<Request> passed = _open.FindAll(other => other.Started <= request.Started);
+        int load = Math.Max(request.Load - passed.Count(static earlier => earlier.IsLoad), 1);
+
+        // A busy worker may take its queue in any order, so one slow success says nothing about the earlier requests.
+        foreach (Request earlier in passed)
+            earlier.IsOvertaken |= duration < limits.RequestTimeout / 10 || ++earlier.LaterSuccesses == RequestLimit.Max;
+
+        _limit.RecordSuccess(load, duration);
+        if (request.IsRepeat)
+            _repeatLimit.RecordSuccess(load, duration);
+        Retries.RecordSuccess(request.Stored.Sequence);
+        results.Delivered.Add(request.Stored.Sequence);
+    }
+
+    private void RecordFailure(Request request, Attempt attempt, DeliveryResults results)
+    {
+        if (attempt.IsTimeout)
+            _repeatLimit.RecordTimeout();
+        if (attempt.IsTimeout && !request.IsRepeat && !request.IsOvertaken)
+            _limit.RecordTimeout();
+        if (Retries.RecordFailure(request.Stored.Sequence, attempt, isTargetWorking: request.IsOvertaken))
+            results.SetAside.Add(request.Stored.Sequence);
+        results.Error = attempt.Cause;
+    }
+}
