@@ -49,7 +49,7 @@ public static class DashboardApp
         // Ephemeral keys are enough, because a browser reloads the page after the process restarts.
         services.AddDataProtection().UseEphemeralDataProtectionProvider();
         if (options.SignIn is { } signIn)
-            SignInGate.AddTo(services, process, signIn);
+            SignInGate.AddTo(services, process, signIn, options.GuardsMetrics);
         services.AddRazorComponents().AddInteractiveServerComponents(static circuits =>
         {
             circuits.DisconnectedCircuitRetentionPeriod = Retention;

@@ -29,6 +29,9 @@ public sealed record DashboardOptions(int? GatewayPort)
     /// <summary>The sign-in options, or null if the pages are public.</summary>
     internal SignInOptions? SignIn { get; init; }
 
+    /// <summary>Whether sign-in also covers <c>/metrics</c>, because the process serves them on a private listener too.</summary>
+    internal bool GuardsMetrics { get; init; }
+
     /// <summary>Finds the origin of a collection or site, for a browser that reaches the gateway at this address.</summary>
     internal Func<Uri, Bytes32, string?> FindOrigin { get; init; } = static (_, _) => null;
 

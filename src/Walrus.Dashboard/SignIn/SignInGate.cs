@@ -15,22 +15,25 @@ using Walrus.ServiceDefaults;
 namespace Walrus.Dashboard.SignIn;
 
 /// <summary>Requires viewers to sign in. Only the sign-in page, its assets and the health probes allow anonymous access.</summary>
-internal sealed class SignInGate(SignInOptions options)
+internal sealed class SignInGate(SignInOptions options, bool guardsMetrics)
 {
     private const string Cookies = CookieAuthenticationDefaults.AuthenticationScheme;
     private const string SessionClaim = "session";
 
     private static readonly TimeSpan SessionLength = TimeSpan.FromHours(12);
-    private static readonly PathString[] Probes = [DefaultEndpoints.Health, DefaultEndpoints.Alive, DefaultEndpoints.Metrics];
+
+    private readonly PathString[] _probes = guardsMetrics
+        ? [DefaultEndpoints.Health, DefaultEndpoints.Alive]
+        : [DefaultEndpoints.Health, DefaultEndpoints.Alive, DefaultEndpoints.Metrics];
 
     // Signed-out sessions are remembered until their cookies expire, because other tabs may briefly still send the cookie.
     private readonly ConcurrentDictionary<string, DateTimeOffset> _revoked = new();
 
     private event Action<string>? SignedOut;
 
-    public static void AddTo(IServiceCollection services, IServiceProvider process, SignInOptions options)
+    public static void AddTo(IServiceCollection services, IServiceProvider process, SignInOptions options, bool guardsMetrics = false)
     {
-        services.AddSingleton(new SignInGate(options));
+        services.AddSingleton(new SignInGate(options, guardsMetrics));
         services.AddSingleton(_ => new SessionKeys(options));
         AuthenticationBuilder authentication = services.AddAuthentication(Cookies).AddCookie();
         services.AddOptions<CookieAuthenticationOptions>(Cookies).Configure<SessionKeys>((session, keys) =>
@@ -88,7 +91,7 @@ internal sealed class SignInGate(SignInOptions options)
         {
             await RefuseAsync(http, StatusCodes.Status403Forbidden, "Other origins are refused. Behind a proxy, set --dashboard-url.");
         }
-        else if (Probes.Contains(http.Request.Path) || http.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is not null)
+        else if (_probes.Contains(http.Request.Path) || http.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is not null)
         {
             await next(http);
         }
