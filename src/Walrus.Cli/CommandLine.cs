@@ -18,6 +18,7 @@ using Walrus.Cli.Publishing;
 using Walrus.Cli.Quilts;
 using Walrus.Cli.S3;
 using Walrus.Cli.Scripting;
+using Walrus.Cli.Serving;
 using Walrus.Cli.Slivers;
 using Walrus.Cli.Staking;
 using Walrus.Cli.Storing;
@@ -70,6 +71,7 @@ internal static class CommandLine
     [
         new("Every day",
             UpCommand.Create(console),
+            ServeCommand.Create(console),
             StoreCommand.Create(console),
             ReadCommand.Create(console),
             ListBlobsCommand.Create(console),

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Dashboard.SignIn;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Dashboard;
+using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
@@ -33,10 +34,12 @@ internal static class StartBanner
             console.WriteLine($"s3                   off: {obstacle}");
         if (process.Parts.S3 is { } s3)
             PrintS3(console, options, s3, services);
-        if (!IPAddress.IsLoopback(options.Bind))
-            PrintCleartext(console, options, process.Parts);
+        PrintCleartext(console, options, process.Parts);
+        if (OpenGateway.Describe(options) is { } open)
+            console.WriteLine($"open gateway         {open}");
+        ListenerTls? gatewayTls = options.HasPrivateGateway ? null : services.GetService<ListenerTls>();
         if (process.Parts.Gateway is not null)
-            PrintGateway(console, options, process, Listeners.UrlOf(options.Bind, options.GatewayPort, services.GetService<ListenerTls>()));
+            PrintGateway(console, options, process, Listeners.UrlOf(options.Bind, options.GatewayPort, gatewayTls));
         console.WriteLine("ready");
     }
 
@@ -55,18 +58,19 @@ internal static class StartBanner
 
     private static void PrintCleartext(TextWriter console, ServerOptions options, ProcessParts parts)
     {
-        (string Role, bool IsCleartext, string Option)[] listeners =
+        (string Role, IPAddress Address, bool IsCleartext, string Option)[] listeners =
         [
-            ("gateway", parts.Gateway is not null && options.Tls is null, "--tls-cert"),
-            ("S3", parts.S3 is not null && options.Tls is null, "--tls-cert"),
-            ("dashboard", parts.Dashboard is not null && options.Tls is null, "--tls-cert"),
-            ("storage nodes", parts.Nodes.Count > 0 && options.NodeTls != true, "--node-tls"),
+            ("gateway", options.Bind, parts.Gateway is not null && options.Tls is null, "--tls-cert"),
+            ("S3", options.S3Address, parts.S3 is not null && options.Tls is null, "--tls-cert"),
+            ("dashboard", options.DashboardAddress, parts.Dashboard is not null && options.Tls is null, "--tls-cert"),
+            ("storage nodes", options.Bind, parts.Nodes.Count > 0 && options.NodeTls != true, "--node-tls"),
         ];
-        listeners = Array.FindAll(listeners, static listener => listener.IsCleartext);
+        listeners = Array.FindAll(listeners, static listener => listener.IsCleartext && !IPAddress.IsLoopback(listener.Address));
+        string addresses = string.Join(" and ", listeners.Select(static listener => listener.Address).Distinct());
         string roles = string.Join(", ", listeners.Select(static listener => listener.Role));
         string remedy = string.Join(" and ", listeners.Select(static listener => listener.Option).Distinct());
         if (listeners.Length > 0)
-            console.WriteLine($"cleartext            other machines reach {options.Bind} without TLS ({roles}); see {remedy}");
+            console.WriteLine($"cleartext            other machines reach {addresses} without TLS ({roles}); see {remedy}");
     }
 
     private static void PrintS3(TextWriter console, ServerOptions options, S3Parts s3, IServiceProvider services)

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Runtime.ExceptionServices;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Core.Buffers;
 using Walrus.Core.Platforms;
+using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Cloud;
@@ -17,6 +17,7 @@ using Walrus.Hosting.Outlook;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Recovery;
 using Walrus.Hosting.S3;
+using Walrus.Hosting.Serving;
 using Walrus.Hosting.Tls;
 using Walrus.Ledger.Stores;
 using Walrus.ServiceDefaults;
@@ -65,11 +66,12 @@ public static class WalrusServer
 
         // Register the signal handlers first. Until then, a signal terminates the process immediately.
         using StopRequest stop = new();
-        return await new ServerCommand().RunAsync(args, given => ServeAsync(given, configure, stop));
+        return ServeCommand.IsAskedFor(args)
+            ? await new ServeCommand().RunAsync(args, start => ServeAsync(start, configure, stop))
+            : await new ServerCommand().RunAsync(args, given => ServeAsync(ServerStart.With(given), configure, stop));
     }
 
-    private static async Task<int> ServeAsync(
-        IReadOnlyDictionary<string, string?> given, Action<IHostApplicationBuilder>? configure, StopRequest stop)
+    private static async Task<int> ServeAsync(ServerStart start, Action<IHostApplicationBuilder>? configure, StopRequest stop)
     {
         NativeHeap.LimitArenas();
         ThreadPool.GetMinThreads(out int threads, out int completions);
@@ -82,7 +84,7 @@ public static class WalrusServer
             ConsoleLog log = new();
             try
             {
-                return await ServeAsync(given, configure, stop, log);
+                return await ServeAsync(start, configure, stop, log);
             }
             catch (Exception) when (stop.IsMade)
             {
@@ -110,15 +112,14 @@ public static class WalrusServer
     }
 
     private static async Task<int> ServeAsync(
-        IReadOnlyDictionary<string, string?> given, Action<IHostApplicationBuilder>? configure, StopRequest stop, ConsoleLog log)
+        ServerStart start, Action<IHostApplicationBuilder>? configure, StopRequest stop, ConsoleLog log)
     {
         // Disable configuration reloading for this host and those of all listeners. Otherwise each would watch every folder below the
         // current directory for changes to appsettings.json.
         Environment.SetEnvironmentVariable("DOTNET_hostBuilder__reloadConfigOnChange", "false");
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
-        builder.Configuration.AddInMemoryCollection(given);
         log.Configure(builder.Logging, builder.Configuration);
-        ServerOptions options = ServerOptions.From(builder.Configuration);
+        ServerOptions options = start.ReadOptions(builder.Configuration);
         FileDescriptors.Require(FileDescriptors.Limit, options.HostedNodes, Console.Error.WriteLine);
         MemoryPlan.Current = MemoryOptions.Plan(options, MemoryPlan.AvailableBytes, Console.Error.WriteLine);
         Task warmHttp = Task.Run(() => WarmUp.HttpAsync(stop));
@@ -146,7 +147,7 @@ public static class WalrusServer
         {
             await StartAsync(host, stop.Token);
             await Task.WhenAll(warmSerializer, warmUp);
-            StartBanner.Print(Console.Out, options, process, host.Services);
+            await start.AnnounceAsync(process, host.Services);
             log.IsServing = !stop.IsMade;
             await host.WaitForShutdownAsync();
         }
@@ -197,6 +198,7 @@ public static class WalrusServer
         ReplacementMonitor.AddIfNoted(builder.Services, options, process.Parts);
         OrleansDefaults.Apply(builder.Configuration, options.DataFolder, static warning => Console.Error.WriteLine(warning));
         ListenerTls? tls = AddTls(builder.Services, options);
+        ListenerTls? gatewayTls = options.HasPrivateGateway ? null : tls;
         builder.UseOrleans(silo =>
         {
             if (!options.IsCluster)
@@ -205,7 +207,7 @@ public static class WalrusServer
                 silo.UseWalrusCluster(options, builder.Configuration);
             silo.UseWalrusRoles(process.Parts.Nodes, options.IsCluster && process.Parts.Gateway is { } gateway
                 ? ClusterGateways.Describe(
-                    gateway.SpoolFolder, new IPEndPoint(options.Bind, options.GatewayPort), tls?.Internal.Fingerprint)
+                    gateway.SpoolFolder, new IPEndPoint(options.Bind, options.GatewayPort), gatewayTls?.Internal.Fingerprint)
                 : null);
         });
         PostgresConnections.AddTo(builder.Services, options);
@@ -213,7 +215,9 @@ public static class WalrusServer
         builder.Services.AddSingleton(options.GatewaySettings.Proxies);
         if (options.Roles.HasFlag(ServerRoles.Gateway))
             builder.Services.AddSingleton<IGatewayListener>(
-                new SocketGatewayListener(new(options.Bind, options.GatewayPort)) { Tls = tls });
+                new SocketGatewayListener(new(options.Bind, options.GatewayPort)) { Tls = gatewayTls });
+        if (OpenGateway.Describe(options) is { } warning)
+            builder.Services.AddSingleton(new ProcessWarnings([warning]));
         builder.AddWalrus(process.Parts);
     }
 

@@ -41,25 +41,15 @@ internal static class BackupCommands
             Description = "The server's own options, such as --data DIR or --journal postgres. Its environment variables apply too.",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        Option<string> server =
-            new("--server") { Description = "Server executable; by default, the one beside walrus.", HelpName = "FILE" };
         if (Array.Find(options, static option => option.Name == FromDisks) is { } fromDisks)
             RequireEither(command, file, fromDisks);
         command.Arguments.Add(file);
         command.Arguments.Add(serverOptions);
-        foreach (Option option in options.Append(server))
-            command.Options.Add(option);
+        return new ForwardedCommand(console, command, ReadArguments).With(options);
 
-        command.SetAction(parsed =>
-        {
-            Option<string> json = parsed.GlobalOption(SharedOptions.JsonName);
-            IEnumerable<string> own = options.Append(json).SelectMany(option => Repeat(parsed, option));
-            // Without an archive, FILE is the first of the server's options.
-            string[] first = parsed.GetValue(file) is { } given ? [given] : [];
-            string[] arguments = [command.Name, .. first, .. parsed.GetValue(serverOptions) ?? [], .. own];
-            return Run(console, parsed.GetValue(server) ?? DevelopmentServer.Find(AppContext.BaseDirectory), arguments);
-        });
-        return command;
+        // Without an archive, FILE is the first of the server's options.
+        string[] ReadArguments(ParseResult parsed) =>
+            parsed.GetValue(file) is { } first ? [first, .. parsed.GetValue(serverOptions) ?? []] : parsed.GetValue(serverOptions) ?? [];
     }
 
     private static void RequireEither(Command command, Argument<string> file, Option<string> fromDisks)
@@ -70,28 +60,5 @@ internal static class BackupCommands
             if (result.GetResult(file) is not { Tokens.Count: > 0 } && result.GetResult(fromDisks) is not { Implicit: false })
                 result.AddError($"Name the archive as FILE, or use {FromDisks}.");
         });
-    }
-
-    private static string[] Repeat(ParseResult parsed, Option<string> option) =>
-        option.Arity.MinimumNumberOfValues > 0 && parsed.GetValue(option) is { } value ? [option.Name, value]
-        : parsed.Has(option) ? [option.Name]
-        : [];
-
-    private static int Run(CommandConsole console, string server, string[] arguments)
-    {
-        if (!File.Exists(server))
-            throw new CommandFailedException($"There is no file '{server}'.", "Correct --server.");
-
-        using Interruption interruption = new();
-        using ServerRun run = new(server, arguments);
-        using CancellationTokenRegistration stop = interruption.Token.Register(run.Stop);
-        foreach (string line in run.Lines())
-        {
-            console.Out.WriteLine(line);
-            console.Out.Flush();
-        }
-
-        int code = run.Wait();
-        return code is ExitCodes.Done or ExitCodes.WrongUsage ? code : ExitCodes.Failed;
     }
 }

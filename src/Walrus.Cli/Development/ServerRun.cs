@@ -13,14 +13,16 @@ internal sealed partial class ServerRun : IDisposable
     private readonly Process _process;
 
     /// <summary>Starts the server. It shares this command's standard error.</summary>
-    public ServerRun(string server, IEnumerable<string> arguments)
+    /// <param name="stopsIfOrphaned">Whether the server also stops if this command is killed. On Windows, it always does.</param>
+    public ServerRun(string server, IEnumerable<string> arguments, bool stopsIfOrphaned = false)
     {
         bool isLibrary = Path.GetExtension(server) == ".dll";
         ProcessStartInfo start = isLibrary ? new("dotnet", [server, .. arguments]) : new(server, arguments);
         start.RedirectStandardOutput = true;
         if (OperatingSystem.IsWindows())
-        {
             start.StandardOutputEncoding = Encoding.UTF8;
+        if (OperatingSystem.IsWindows() || stopsIfOrphaned)
+        {
             start.RedirectStandardInput = true;
             start.Environment[WindowsProcess.StopWithInputVariable] = "1";
         }

@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.Net;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Client.Files;
+using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Client.Text;
@@ -19,14 +21,23 @@ internal static class StatusCommand
     {
         Option<string> url = NetworkOptions.Url();
         Option<string> jobs = Flag.Create("--jobs", "List the background jobs of each process instead.");
-        Command command = new("status", Description) { url, jobs };
+        Option<string> data = new Option<string>("--data") { Description = "Data folder of `walrus serve`.", HelpName = "DIR" }
+            .Accept(static text => text.Length > 0, "a folder");
+        Command command = new("status", Description) { url, data, jobs };
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(url) is not null && result.GetResult(data) is not null)
+                result.AddError("Use only one of --data and --url.");
+        });
         command.SetAction(parsed =>
         {
             NetworkStatusBody? status = null;
             Gateway.Run(async cancellationToken =>
             {
-                using Gateway gateway = new(parsed.Gateway(url), console.Network);
-                status = await QueryAsync(gateway.Ledger, cancellationToken);
+                ServedAddresses? served = FindServed(parsed.GetValue(data), parsed.FindGateway(url));
+                using HttpMessageHandler? sockets = served is null ? null : HttpHandlers.Create(served.Configure);
+                using Gateway gateway = new(served?.Gateway ?? parsed.Gateway(url), console.Network ?? sockets);
+                status = await QueryAsync(gateway.Ledger, served, cancellationToken);
             });
             Action<TextWriter, NetworkStatusBody> write = parsed.Has(jobs) ? WriteJobs : Write;
             Report report = new(output => write(output, status!), json => ApiJson.Write(json, status!));
@@ -41,11 +52,27 @@ internal static class StatusCommand
         return command;
     }
 
-    private static async Task<NetworkStatusBody> QueryAsync(LedgerClient ledger, CancellationToken cancellationToken)
+    /// <summary>Finds the server of <c>walrus serve</c>, unless the user has named a gateway and no folder.</summary>
+    private static ServedAddresses? FindServed(string? data, Uri? gateway)
+    {
+        if (data is null)
+            return gateway is null ? ServedFolder.Find(data: null)?.FindAddresses() : null;
+        return ServedFolder.Find(data)?.FindAddresses() ?? throw new CommandFailedException(
+            $"`walrus serve` has not run in '{data}', or you may not read that folder.",
+            "Run the command as root or as the server's user. For another kind of server, use --url.");
+    }
+
+    private static async Task<NetworkStatusBody> QueryAsync(
+        LedgerClient ledger, ServedAddresses? served, CancellationToken cancellationToken)
     {
         try
         {
             return await ledger.GetJsonAsync("/v1/network/status", ApiJson.Read<NetworkStatusBody>, cancellationToken);
+        }
+        catch (Exception failure) when (served is not null && ConnectionFailure.IsRefused(failure))
+        {
+            throw new CommandFailedException(
+                $"The server is not running: nothing listens at {served.Gateway}.", "Start its service, or run `walrus serve`.");
         }
         catch (LedgerApiException unknown) when (unknown.Code == HttpStatusCode.NotFound)
         {

@@ -1,5 +1,6 @@
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Client.Files;
 using Walrus.Client.S3;
 
 namespace Walrus.Cli.S3;
@@ -32,6 +33,12 @@ internal sealed class S3Environment
         CommandFailedException Wrong(string fault) => new($"{source} has {fault}.", S3Locator.Choices);
     }
 
+    /// <summary>Where this command reaches a server of <c>walrus serve</c>. The endpoint's name may not resolve on that machine.</summary>
+    private Uri? LocalEndpoint { get; init; }
+
+    /// <summary>The file of the server's self-signed certificate.</summary>
+    private string? SelfSigned { get; init; }
+
     private string Url => _endpoint.GetLeftPart(UriPartial.Authority);
 
     private (string Name, string Value)[] Variables =>
@@ -53,18 +60,31 @@ internal sealed class S3Environment
     // The Walrus CLI and Go tools read SSL_CERT_FILE, while the AWS CLI and boto3 read REQUESTS_CA_BUNDLE. AWS_CA_BUNDLE is not used,
     // because it breaks older versions of rclone.
     private (string, string)[] TrustedAuthorities =>
-        _endpoint.Scheme == Uri.UriSchemeHttps && Environment.GetEnvironmentVariable("SSL_CERT_FILE") is { Length: > 0 } file
-            ? [("REQUESTS_CA_BUNDLE", Path.GetFullPath(file))]
-            : [];
+        _endpoint.Scheme != Uri.UriSchemeHttps ? []
+        : SelfSigned is not null ? [("SSL_CERT_FILE", SelfSigned), ("REQUESTS_CA_BUNDLE", SelfSigned)]
+        : Environment.GetEnvironmentVariable("SSL_CERT_FILE") is { Length: > 0 } file ? [("REQUESTS_CA_BUNDLE", Path.GetFullPath(file))]
+        : [];
 
     public static Uri? FindEndpoint(string text) =>
         NetworkOptions.Find(text) is { PathAndQuery: "/", UserInfo: "", Fragment: "" } url ? url : null;
 
     /// <summary>Reads lines of <c>NAME=value</c>, without quotes.</summary>
-    public static S3Environment Parse(string source, string text) => new(source, name =>
-        text.Split('\n').LastOrDefault(line => line.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..].TrimEnd('\r'));
+    /// <param name="served">The folder that the text is from, if that belongs to <c>walrus serve</c>.</param>
+    public static S3Environment Parse(string source, string text, ServedFolder? served = null)
+    {
+        ServedAddresses? addresses = served?.FindAddresses();
+        return new S3Environment(source, Find)
+        {
+            LocalEndpoint = addresses?.S3,
+            SelfSigned = addresses?.Certificate == served?.CertificateFile ? addresses?.Certificate : null,
+        };
 
-    public S3Client Connect(HttpMessageHandler network, TimeProvider clock) => new(network, _endpoint, _accessKey, _secretKey, clock);
+        string? Find(string name) => text.Split('\n')
+            .LastOrDefault(line => line.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..].TrimEnd('\r');
+    }
+
+    public S3Client Connect(HttpMessageHandler network, TimeProvider clock) =>
+        new(network, LocalEndpoint ?? _endpoint, _accessKey, _secretKey, clock);
 
     /// <summary>
     /// Exports the variables. The names are fixed and the values are quoted, so a file or gateway cannot inject a shell command.

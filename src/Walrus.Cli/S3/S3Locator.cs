@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Client.Files;
 using Walrus.Client.Http;
 using Walrus.Client.S3;
 using Walrus.Client.Text;
@@ -21,8 +22,11 @@ internal sealed class S3Locator
     private const int MaxBytes = 64 << 10;
 
     private readonly Option<string> _data =
-        new Option<string>("--data") { Description = "Data folder of the server; ./data if no server is named.", HelpName = "DIR" }
-            .Accept(static text => text.Length > 0, "a folder");
+        new Option<string>("--data")
+        {
+            Description = "Data folder of the server; ./data, or else that of `walrus serve`, if no server is named.",
+            HelpName = "DIR",
+        }.Accept(static text => text.Length > 0, "a folder");
 
     private readonly Option<string> _url =
         new Option<string>("--url") { Description = "Gateway of a development server on this machine.", HelpName = "URL" }
@@ -48,6 +52,13 @@ internal sealed class S3Locator
         });
     }
 
+    /// <summary>Creates the handler for requests to the selected server.</summary>
+    public HttpMessageHandler CreateHandler(ParseResult parsed) => HttpHandlers.Create(handler =>
+    {
+        handler.AllowAutoRedirect = false;
+        FindServed(parsed)?.FindAddresses()?.Configure(handler);
+    });
+
     public async Task<S3Environment> FindAsync(
         ParseResult parsed, CommandConsole console, HttpMessageHandler network, CancellationToken cancellationToken)
     {
@@ -59,16 +70,23 @@ internal sealed class S3Locator
                 "The gateway's response",
                 await QueryAsync(new Uri($"{url.TrimEnd('/')}/dev/v1/s3"), network, console.Clock, cancellationToken));
 
-        string file = Path.Combine(parsed.GetValue(_data) ?? "data", "s3.env");
+        ServedFolder? served = FindServed(parsed);
+        string file = Path.Combine(served?.Root ?? parsed.GetValue(_data) ?? "data", "s3.env");
         try
         {
-            return S3Environment.Parse($"'{file}'", TextFile.Decode(await File.ReadAllBytesAsync(file, cancellationToken)));
+            return S3Environment.Parse($"'{file}'", TextFile.Decode(await File.ReadAllBytesAsync(file, cancellationToken)), served);
         }
         catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw new CommandFailedException($"There is no file '{file}', which a server with S3 writes when it starts.", Choices);
+            bool mayBeHidden = served is null && parsed.GetValue(_data) is null && Directory.Exists(ServedFolder.SystemRoot);
+            throw new CommandFailedException(
+                $"There is no file '{file}', which a server with S3 writes when it starts.",
+                mayBeHidden ? $"For the server in {ServedFolder.SystemRoot}, run the command as root. {Choices}" : Choices);
         }
     }
+
+    private ServedFolder? FindServed(ParseResult parsed) =>
+        (parsed.GetValue(_url) ?? parsed.GetValue(_endpoint)) is null ? ServedFolder.Find(parsed.GetValue(_data)) : null;
 
     private static async Task<string> QueryAsync(
         Uri route, HttpMessageHandler network, TimeProvider clock, CancellationToken cancellationToken)

@@ -17,7 +17,7 @@ internal sealed record NetworkStatusBody(
     [Description("Why there are no storage challenges; null if there are.")] string? NoChallenges,
     NodeStatusBody[] Nodes,
     [Description("The processes of the answering gateway's cluster.")] ProcessStatusBody[] Processes,
-    [AlwaysSent, Description("Risks in how the shards are divided. They do not change the status.")] string[]? Warnings = null,
+    [AlwaysSent, Description("Risks in the shards' division or in options. They do not change the status.")] string[]? Warnings = null,
     [AlwaysSent, Description("What runs out, the most urgent first.")] OutlookBody[]? Outlook = null,
     [OmitNull, Description("How many more disks with slivers may fail. A node whose disks are unknown counts as one disk.")]
     ToleranceBody? DiskTolerance = null,
@@ -211,7 +211,8 @@ internal sealed record ProcessStatusBody(
     [OmitNull, Description("Sent only between processes, for the disk tolerance.")] NodeDeviceBody[]? Devices = null,
     [OmitNull, Description("The ids of some blobs that its nodes cannot recover.")] string[]? UnreadableBlobs = null,
     [OmitNull, Description("Sent only between processes, for the network's disk usage and room.")] ProcessSpaceBody? Space = null,
-    [OmitNull, Description("Absent if it has no ledger to lose, or runs a release before 1.4.")] RecoveryBody? Recovery = null)
+    [OmitNull, Description("Absent if it has no ledger to lose, or runs a release before 1.4.")] RecoveryBody? Recovery = null,
+    [OmitNull, Description("Sent only between processes. The network's warnings include these.")] string[]? Warnings = null)
 {
     public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
 

@@ -28,6 +28,8 @@ internal sealed class OptionParser(IConfiguration configuration)
         ServerRoles roles = Get(OptionTable.Roles);
         ClusterSecret? secret = Get(OptionTable.ClusterSecret);
         IPAddress bind = Get(OptionTable.Bind) ?? IPAddress.Loopback;
+        (IPAddress? s3Bind, IPAddress? dashboardBind) = (Get(OptionTable.S3Bind), Get(OptionTable.DashboardBind));
+        bool isLocal = Array.TrueForAll([bind, s3Bind ?? bind, dashboardBind ?? bind], IPAddress.IsLoopback);
         string? folder = Get(OptionTable.Data) is not "memory" and var data ? Path.GetFullPath(data) : null;
         StorageKind kept = folder is null ? StorageKind.Memory : StorageKind.Local;
         StorageKind slivers = Get(OptionTable.Slivers) ?? kept;
@@ -46,6 +48,8 @@ internal sealed class OptionParser(IConfiguration configuration)
             NodeBasePort = Get(OptionTable.NodeBasePort),
             NodePort = Get(OptionTable.NodePort),
             Bind = bind,
+            S3Bind = s3Bind,
+            DashboardBind = dashboardBind,
             Tls = new AccessOptions(configuration).ReadTls(roles),
             IsBindGiven = Get(OptionTable.Bind) is not null,
             ClusterSecret = secret,
@@ -71,7 +75,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             LedgerWasRestored = Get(OptionTable.LedgerWasRestored),
             TakesOver = Get(OptionTable.TakeOver),
             Slivers = slivers,
-            Disks = Get(OptionTable.Disks)?.Select(DiskFolders.Normalize).ToArray(),
+            Disks = Get(OptionTable.Disks)?.SelectMany(DiskPatterns.Expand).Select(DiskFolders.Normalize).ToArray(),
             DisksWereReplaced = Get(OptionTable.DisksWereReplaced),
             KeysOnDisks = Get(OptionTable.KeysOnDisks),
             PostgresConnection = configuration.GetConnectionString(ServerOptions.PostgresName),
@@ -81,7 +85,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             ReadBatch = Get(OptionTable.ReadBatch),
             AdminTokenFile = Get(OptionTable.AdminTokenFile),
             Seed = Get(OptionTable.Seed),
-            Dev = Get(OptionTable.Dev) ?? (secret is null && IPAddress.IsLoopback(bind) && ServerOptions.HostsNetwork(roles)),
+            Dev = Get(OptionTable.Dev) ?? (secret is null && isLocal && ServerOptions.HostsNetwork(roles)),
             GatewaySettings = gateway,
             NodeSettings = ReadNodes(slivers),
             Keeper = KeeperOptions.Read(configuration, roles),

@@ -27,7 +27,7 @@ namespace Walrus.Hosting.Options;
 /// </summary>
 internal static class OptionTable
 {
-    private const int MaxNodes = 150;
+    public const int MaxNodes = 150;
 
     // Static fields are initialized from top to bottom, which is also the order of --help.
     private static readonly List<ServerOption> Declared = [];
@@ -60,7 +60,7 @@ internal static class OptionTable
         "cluster-secret", Secret, "none",
         "joins the cluster in ConnectionStrings:walrusdb, and derives all its keys; set Walrus__ClusterSecret, not the option").AsGuard();
     public static readonly TypedOption<IPAddress?> Bind = Optional(
-        "bind", Address, "127.0.0.1; with a cluster secret, the address that reaches the database", "address of all listeners");
+        "bind", Address, "127.0.0.1; with a cluster secret, the address that reaches the database", "address of the listeners");
     public static readonly TypedOption<string?> Keys = Optional("keys", FilePath, "<data>/keys", "folder of the key files, mode 0600");
     public static readonly TypedOption<string?> AdminTokenFile = Optional(
         "admin-token-file", FilePath, "none: no admin API", "file with the token for /admin/v1: state, drain and scrub of storage nodes");
@@ -217,6 +217,8 @@ internal static class OptionTable
 
     // The dashboard
 
+    public static readonly TypedOption<IPAddress?> DashboardBind = Optional(
+        "dashboard-bind", Address, "--bind", "address of the dashboard");
     public static readonly TypedOption<int?> DashboardPort = Optional(
         "dashboard-port", Port, $"{ServerOptions.DefaultDashboardPort}, a free one if taken", "port of the dashboard");
     public static readonly TypedOption<Uri?> DashboardUrl = Optional(
@@ -243,6 +245,7 @@ internal static class OptionTable
 
     // S3
 
+    public static readonly TypedOption<IPAddress?> S3Bind = Optional("s3-bind", Address, "--bind", "address of the S3 interface");
     public static readonly TypedOption<int?> S3Port = Optional(
         "s3-port", Port, $"{ServerOptions.DefaultS3Port}, a free one if taken", "port of the S3 interface");
     public static readonly TypedOption<Uri?> S3Url = Optional(
@@ -319,7 +322,7 @@ internal static class OptionTable
 
     private static ServerOption Register<T>(string name, ValueFormat<T> format, string shownDefault, string help)
     {
-        Declared.Add(new ServerOption(name, shownDefault, help) { Values = format.Expected });
+        Declared.Add(new ServerOption(name, shownDefault, help) { Values = format.Expected, IsSecret = format.IsSecret });
         return Declared[^1];
     }
 

@@ -66,9 +66,12 @@ internal sealed class ServerArguments
     }
 
     /// <summary>Returns the values from the command line, keyed by their configuration keys.</summary>
-    public Dictionary<string, string?> Given(ParseResult parsed) => _options
-        .Where(pair => parsed.GetResult(pair.Key) is { Implicit: false })
-        .ToDictionary(static pair => pair.Value.Key, pair => (string?)(parsed.GetValue(pair.Key) ?? "true"));
+    public Dictionary<string, string?> Given(ParseResult parsed) =>
+        ListGiven(parsed).ToDictionary(static given => given.Option.Key, static given => (string?)given.Value);
+
+    /// <summary>Returns the values from the command line, keyed by the options' names.</summary>
+    public Dictionary<string, string> GivenByName(ParseResult parsed) =>
+        ListGiven(parsed).ToDictionary(static given => given.Option.Name, static given => given.Value);
 
     /// <summary>
     /// Describes the first error. An unmatched argument may be a secret, so only option names are included in the message.
@@ -95,6 +98,10 @@ internal sealed class ServerArguments
         if (result.Tokens is [{ } value] && ServerOption.All.Any(option => $"--{option.Name}" == NameIn(value.Value)))
             result.AddError($"{result.Option.Name} needs a value.");
     }
+
+    private IEnumerable<(ServerOption Option, string Value)> ListGiven(ParseResult parsed) => _options
+        .Where(pair => parsed.GetResult(pair.Key) is { Implicit: false })
+        .Select(pair => (pair.Value, parsed.GetValue(pair.Key) ?? "true"));
 
     private static string NameIn(string argument) => argument.Split('=', ':', ' ')[0];
 }

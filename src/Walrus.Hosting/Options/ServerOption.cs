@@ -19,6 +19,9 @@ public sealed record ServerOption(string Name, string Default, string Meaning)
 
     /// <summary>A description of the accepted values.</summary>
     internal string Values { get; init; } = "";
+
+    /// <summary>Whether the value must not be shown.</summary>
+    internal bool IsSecret { get; init; }
 }
 
 /// <summary>A server option with a typed value. All options are declared in <see cref="OptionTable"/>.</summary>

@@ -8,6 +8,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Nodes;
+using Walrus.Hosting.Serving;
 using Walrus.Hosting.Tls;
 using Walrus.Keeper;
 using Walrus.Node;
@@ -110,8 +111,28 @@ public sealed record ServerOptions
     /// <summary>The port of this process's only storage node, or null for <see cref="NodeBasePort"/> plus the node's index.</summary>
     public int? NodePort { get; init; }
 
-    /// <summary>The address on which all listeners bind.</summary>
+    /// <summary>The address on which the listeners bind. S3 and the dashboard may have addresses of their own.</summary>
     public required IPAddress Bind { get; init; }
+
+    /// <summary>The value of <c>--s3-bind</c>.</summary>
+    internal IPAddress? S3Bind { get; init; }
+
+    /// <summary>The value of <c>--dashboard-bind</c>.</summary>
+    internal IPAddress? DashboardBind { get; init; }
+
+    internal IPAddress S3Address => S3Bind ?? Bind;
+
+    internal IPAddress DashboardAddress => DashboardBind ?? Bind;
+
+    /// <summary>
+    /// Whether the gateway stays on loopback while S3 or the dashboard has an address of its own. Such a gateway uses no TLS. The dashboard
+    /// does not link to it, and shows the metrics only after sign-in.
+    /// </summary>
+    internal bool HasPrivateGateway =>
+        Roles.HasFlag(ServerRoles.Gateway) && IPAddress.IsLoopback(Bind) && (S3Bind ?? DashboardBind) is not null;
+
+    /// <summary>The folder and the settings of <c>walrus serve</c>, or null for any other start.</summary>
+    internal ServedServer? Served { get; init; }
 
     /// <summary>The certificate of the gateway, S3 and the dashboard; null for cleartext.</summary>
     internal PemFiles? Tls { get; init; }
@@ -364,6 +385,8 @@ public sealed record ServerOptions
             throw new OptionException($"--pending-retention: {MaxRetention.TotalHours:0}h at most, because these uploads stay in memory.");
         if (Dev && !IPAddress.IsLoopback(Bind))
             throw new OptionException($"--dev: development controls need a loopback address, not --bind {Bind}.");
+        if (Dev && !(IPAddress.IsLoopback(S3Address) && IPAddress.IsLoopback(DashboardAddress)))
+            throw new OptionException("--dev: development controls need loopback addresses for --s3-bind and --dashboard-bind too.");
         if (!Dev && S3Settings.Day != TimeSpan.FromDays(1))
             throw new OptionException("--s3-day: a shorter day deletes objects early, so it needs --dev true.");
     }

@@ -16,7 +16,9 @@ internal sealed class Listeners(ServerOptions options)
         ? new Uri($"http://{new IPEndPoint(Reachable(bind), port)}")
         : new UriBuilder(Uri.UriSchemeHttps, tls.HostFor(Reachable(bind)), port).Uri;
 
-    public IPEndPoint Dashboard => new(options.Bind, options.DashboardPort ?? ServerOptions.DefaultDashboardPort);
+    public IPEndPoint Dashboard => new(options.DashboardAddress, options.DashboardPort ?? ServerOptions.DefaultDashboardPort);
+
+    public IPEndPoint S3 => new(options.S3Address, options.S3Port ?? ServerOptions.DefaultS3Port);
 
     public IPEndPoint Node(int index) => new(options.Bind, options.NodePort ?? options.NodeBasePort + index);
 
@@ -35,7 +37,7 @@ internal sealed class Listeners(ServerOptions options)
         if (options.Roles.HasFlag(ServerRoles.Dashboard) && options.DashboardPort is { } dashboard)
             LocalPorts.RequireFree(Dashboard, $"--dashboard-port {dashboard}");
         if (options.Roles.HasFlag(ServerRoles.S3) && options.S3Port is { } s3)
-            LocalPorts.RequireFree(new IPEndPoint(options.Bind, s3), $"--s3-port {s3}");
+            LocalPorts.RequireFree(S3, $"--s3-port {s3}");
         string nodeOption = options.NodePort is { } port ? $"--node-port {port}" : $"--node-base-port {options.NodeBasePort}";
         foreach (int index in nodes)
             LocalPorts.RequireFree(Node(index), nodeOption);

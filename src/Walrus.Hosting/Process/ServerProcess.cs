@@ -157,6 +157,7 @@ public sealed class ServerProcess : IAsyncDisposable
         Ed25519Account account = nodes.Count == 0 || Has(ServerRoles.Gateway) ? gateway.OpenAccount() : nodes[0].Node.Account;
         if (LedgerFolder is { } folder)
             OpenLedgerFolder(folder, genesis);
+        _options.Served?.Save(_options);
 
         Parts = new ProcessParts
         {
@@ -287,12 +288,15 @@ public sealed class ServerProcess : IAsyncDisposable
         return founding;
     }
 
-    private DashboardParts PlanDashboard() =>
-        new(new Listeners(_options).Dashboard, _options.DashboardPort is not null, Has(ServerRoles.Gateway) ? _options.GatewayPort : null)
+    private DashboardParts PlanDashboard()
+    {
+        int? gatewayPort = Has(ServerRoles.Gateway) && !_options.HasPrivateGateway ? _options.GatewayPort : null;
+        return new DashboardParts(new Listeners(_options).Dashboard, _options.DashboardPort is not null, gatewayPort)
         {
             PublicUrl = _options.DashboardUrl,
-            Options = _options.DashboardOptions with { S3 = new(_options.S3Url, S3Obstacle) },
+            Options = _options.DashboardOptions with { S3 = new(_options.S3Url, S3Obstacle), GuardsMetrics = _options.HasPrivateGateway },
         };
+    }
 }
 
 /// <summary>The funded account of a development network, as printed at startup.</summary>

@@ -66,7 +66,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
                 Sponsor = sponsor,
                 SavesAtStop = !isTemporary,
             };
-            return (new S3Parts(opened, new IPEndPoint(options.Bind, options.S3Port ?? ServerOptions.DefaultS3Port))
+            return (new S3Parts(opened, new Listeners(options).S3)
             {
                 IsPortGiven = options.S3Port is not null,
                 PublicUrl = options.S3Url,

@@ -86,7 +86,7 @@ public sealed class CommandLineTests
             .Select(line => line.Trim().Split(' ')[0].TrimEnd(','))];
         string[] expected =
         [
-            "up", "store", "read", "list-blobs", "blob-status", "extend", "delete", "s3",
+            "up", "serve", "store", "read", "list-blobs", "blob-status", "extend", "delete", "s3",
             "publish", "download", "keep", "collection", "site", "evm",
             "store-quilt", "read-quilt", "list-patches-in-quilt",
             "blob-id", "share", "fund-shared-blob", "burn-blobs", "get-blob-attribute", "set-blob-attribute",

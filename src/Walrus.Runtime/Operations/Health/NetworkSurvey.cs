@@ -97,7 +97,7 @@ internal sealed class NetworkSurvey(
                 ShardWarnings.Of(machine), Encodings: machine.DescribeEncodings());
             return (body, margin);
         });
-        return new SurveyResult(AddOutlook(AddDiskTolerance(AddSpace(status), measured), measured), measured);
+        return new SurveyResult(AddOutlook(AddDiskTolerance(AddSpace(AddWarnings(status)), measured), measured), measured);
     }
 
     private static Margin MeasureMargin(LedgerMachine machine, MemberState[] members, ProcessStatusBody[] processes)
@@ -121,6 +121,12 @@ internal sealed class NetworkSurvey(
             IsOutdated = isStalled || node.State == NodeStatusBody.Recovering,
         };
     }
+
+    private static NetworkStatusBody AddWarnings(NetworkStatusBody status) => status with
+    {
+        Warnings = [.. (status.Warnings ?? []).Union(status.Processes.SelectMany(static process => process.Warnings ?? []))],
+        Processes = [.. status.Processes.Select(static process => process with { Warnings = null })],
+    };
 
     private NetworkStatusBody AddSpace(NetworkStatusBody status)
     {

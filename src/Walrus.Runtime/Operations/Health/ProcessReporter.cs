@@ -32,11 +32,14 @@ internal sealed record LossReport(Func<BlobId[]> ListBlobs);
 /// <summary>Describes what this process could be rebuilt from, without waiting for a sliver disk.</summary>
 internal sealed record RecoveryReport(Func<RecoveryBody?> Describe);
 
+/// <summary>The risks that follow from this process's options. Anyone who sees the status may read them.</summary>
+internal sealed record ProcessWarnings(string[] Texts);
+
 /// <summary>Describes this process.</summary>
 internal sealed class ProcessReporter(
     ProcessIdentity identity, HealthRegistry registry, LedgerReplica replica, NetworkClock clock, SpaceMeter meter,
     JobRegistry? jobs = null, OutlookRegistry? outlook = null, DiskReport? disks = null, LossReport? losses = null,
-    RecoveryReport? recovery = null)
+    RecoveryReport? recovery = null, ProcessWarnings? warnings = null)
 {
     public ProcessStatusBody Report()
     {
@@ -54,7 +57,7 @@ internal sealed class ProcessReporter(
             identity.Name, Answers: true, identity.Roles, replica.IsLed, machine.Head.Height,
             [.. identity.Accounts.Select(account =>
                 new FundsBody(account.Key, account.Value, machine.FindAccount(account.Value)?.Balance ?? 0))],
-            problems, running, entries, listed, devices, unreadable, space, copies));
+            problems, running, entries, listed, devices, unreadable, space, copies, warnings?.Texts));
     }
 
     private JobBody Describe(JobStatus job)

@@ -1,0 +1,51 @@
+using System.CommandLine;
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+
+namespace Walrus.Cli.Development;
+
+/// <summary>A command that runs the server executable's command of the same name.</summary>
+/// <param name="readArguments">Returns the arguments that the server gets before the options.</param>
+internal sealed class ForwardedCommand(CommandConsole console, Command command, Func<ParseResult, string[]> readArguments)
+{
+    /// <summary>Adds the options, which are passed on as they were given, and sets the command's action.</summary>
+    public Command With(params Option<string>[] options)
+    {
+        Option<string> server =
+            new("--server") { Description = "Server executable; by default, the one beside walrus.", HelpName = "FILE" };
+        foreach (Option option in options.Append(server))
+            command.Options.Add(option);
+
+        command.SetAction(parsed =>
+        {
+            Option<string> json = parsed.GlobalOption(SharedOptions.JsonName);
+            IEnumerable<string> own = options.Append(json).SelectMany(option => Repeat(parsed, option));
+            string[] arguments = [command.Name, .. readArguments(parsed), .. own];
+            return Run(parsed.GetValue(server) ?? DevelopmentServer.Find(AppContext.BaseDirectory), arguments);
+        });
+        return command;
+    }
+
+    private static string[] Repeat(ParseResult parsed, Option<string> option) =>
+        option.Arity.MinimumNumberOfValues > 0 && parsed.GetValue(option) is { } value ? [option.Name, value]
+        : parsed.Has(option) ? [option.Name]
+        : [];
+
+    private int Run(string server, string[] arguments)
+    {
+        if (!File.Exists(server))
+            throw new CommandFailedException($"There is no file '{server}'.", "Correct --server.");
+
+        using Interruption interruption = new();
+        using ServerRun run = new(server, arguments, stopsIfOrphaned: true);
+        using CancellationTokenRegistration stop = interruption.Token.Register(run.Stop);
+        foreach (string line in run.Lines())
+        {
+            console.Out.WriteLine(line);
+            console.Out.Flush();
+        }
+
+        int code = run.Wait();
+        return code is ExitCodes.Done or ExitCodes.WrongUsage ? code : ExitCodes.Failed;
+    }
+}

@@ -1,0 +1,65 @@
+using Walrus.Client.Text;
+
+namespace Walrus.Client.Files;
+
+/// <summary>The data folder of <c>walrus serve</c>. The server writes its files, and commands use them to find that server.</summary>
+internal sealed record ServedFolder(string Root)
+{
+    /// <summary>The settings lie among the keys, so that backups and the disks' shares include them.</summary>
+    public const string SettingsName = "serve.json";
+
+    public const string SystemRoot = "/var/lib/walrus";
+
+    // The default data folder of every other server.
+    private const string LocalRoot = "data";
+
+    /// <summary>The folder that <c>walrus serve</c> uses without <c>--data</c>.</summary>
+    public static ServedFolder Default
+    {
+        get
+        {
+            string applications =
+                Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
+            ServedFolder own = new(Path.GetFullPath(Path.Combine(applications, "walrus", "server")));
+            bool isOfSystem = OperatingSystem.IsLinux() && (Environment.IsPrivilegedProcess || Directory.Exists(SystemRoot));
+            return isOfSystem && !own.HasSettings ? new ServedFolder(SystemRoot) : own;
+        }
+    }
+
+    /// <summary>Whether <c>./data</c> belongs to a server. Commands then prefer it to <see cref="Default"/>.</summary>
+    public static bool IsLocalRootUsed => Path.Exists(Path.Combine(LocalRoot, "keys")) || Path.Exists(Path.Combine(LocalRoot, "s3.env"));
+
+    public string KeysFolder => Path.Combine(Root, "keys");
+
+    public string SettingsFile => Path.Combine(KeysFolder, SettingsName);
+
+    public string AddressFile => Path.Combine(Root, "serve.env");
+
+    public string LinkFile => Path.Combine(Root, "dashboard-link");
+
+    /// <summary>The self-signed certificate, if the server has one.</summary>
+    public string CertificateFile => Path.Combine(Root, "tls", "cert.pem");
+
+    public string CertificateKeyFile => Path.Combine(Root, "tls", "key.pem");
+
+    public bool HasSettings => File.Exists(SettingsFile);
+
+    /// <summary>Returns the folder that a command means, or null if <c>walrus serve</c> has not founded that folder.</summary>
+    /// <param name="data">The value of <c>--data</c>, or null if it was not given.</param>
+    public static ServedFolder? Find(string? data)
+    {
+        data ??= IsLocalRootUsed ? LocalRoot : null;
+        ServedFolder folder = data is null ? Default : new ServedFolder(Path.GetFullPath(data));
+        return folder.HasSettings ? folder : null;
+    }
+
+    /// <summary>Returns the addresses of the last start, or null if the server has not started in this folder.</summary>
+    /// <exception cref="InvalidDataException">The file is damaged.</exception>
+    public ServedAddresses? FindAddresses()
+    {
+        if (!File.Exists(AddressFile))
+            return null;
+        return ServedAddresses.TryParse(TextFile.Read(AddressFile))
+            ?? throw new InvalidDataException($"{AddressFile} is damaged. The server writes it again when it starts.");
+    }
+}

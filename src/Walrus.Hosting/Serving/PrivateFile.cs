@@ -1,0 +1,19 @@
+using System.Text;
+using Walrus.Core.Files;
+
+namespace Walrus.Hosting.Serving;
+
+/// <summary>Writes small files that only their owner can read.</summary>
+internal static class PrivateFile
+{
+    /// <summary>Replaces a file atomically. An unchanged file is not written, because its disk may be full.</summary>
+    public static void Write(string file, string text)
+    {
+        if (File.Exists(file) && File.ReadAllText(file) == text)
+            return;
+        string next = $"{file}.{Path.GetRandomFileName()}";
+        DurableFile.Create(next, Encoding.UTF8.GetBytes(text), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        PortableFile.Move(next, file, overwrite: true);
+        DurableFile.SyncFolder(Path.GetDirectoryName(file)!);
+    }
+}

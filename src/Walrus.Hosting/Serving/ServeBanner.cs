@@ -1,0 +1,167 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Walrus.Client.Json;
+using Walrus.Client.Text;
+using Walrus.Dashboard.SignIn;
+using Walrus.Grains.Health;
+using Walrus.Hosting.Gateway;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+using Walrus.Hosting.S3;
+using Walrus.Hosting.Tls;
+using Walrus.S3.Model;
+
+namespace Walrus.Hosting.Serving;
+
+/// <summary>Prints what the operator of <c>walrus serve</c> needs once the server is ready.</summary>
+internal sealed class ServeBanner(TextWriter output, TextWriter error)
+{
+    private const int MaxSurveys = 12;
+
+    private static readonly TimeSpan SurveyPause = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Whether the output is a service's log, which other users may read.</summary>
+    public bool HidesLink { get; init; }
+
+    public bool IsJson { get; init; }
+
+    /// <param name="S3">Null if S3 cannot run.</param>
+    /// <param name="SignIn">The login link, unless it is hidden or there is none.</param>
+    /// <param name="Certificate">The file of a self-signed certificate.</param>
+    private sealed record Summary(
+        string? S3, string Dashboard, string? SignIn, string? Certificate, string Data, string Encoding, ulong UsableBytes, int Disks,
+        int DisksThatMayFail);
+
+    public async Task PrintAsync(ServerOptions options, IServiceProvider services)
+    {
+        NetworkStatusBody status = await SurveyAsync(services);
+        Summary summary = Summarize(options, services, status);
+        bool hasLinkFile = await TrySaveLinkAsync(options.Served!.Folder.LinkFile, summary.SignIn ?? summary.Dashboard);
+        foreach (string warning in ListWarnings(options, status))
+            await error.WriteLineAsync($"Warning: {warning.Visible()}");
+
+        string? signIn = HidesLink && summary.SignIn is not null && hasLinkFile ? $"the link is in {options.Served.Folder.LinkFile}" : null;
+        summary = HidesLink ? summary with { SignIn = null } : summary;
+        if (IsJson)
+        {
+            await output.WriteLineAsync(JsonSerializer.Serialize(summary, JsonSerializerOptions.Web));
+            return;
+        }
+
+        foreach ((string name, string? value) in ListLines(summary, options.Served, signIn).Where(static line => line.Value is not null))
+            await output.WriteLineAsync($"{name,-12} {value!.Visible()}");
+        await output.WriteLineAsync("ready");
+    }
+
+    /// <summary>Gives the nodes a moment to check their stores, because until then they count as failed.</summary>
+    private static async Task<NetworkStatusBody> SurveyAsync(IServiceProvider services)
+    {
+        CancellationToken stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        for (int surveys = 1; ; surveys++)
+        {
+            NetworkStatusBody status = await services.GetRequiredService<NetworkSurvey>().TakeAsync(CancellationToken.None);
+            if (status.Status == NetworkStatusBody.Healthy || surveys == MaxSurveys || stopping.IsCancellationRequested)
+                return status;
+            await Task.Delay(SurveyPause, TimeProvider.System);
+        }
+    }
+
+    private static Summary Summarize(ServerOptions options, IServiceProvider services, NetworkStatusBody status)
+    {
+        ServedServer server = options.Served!;
+        ListenerTls? tls = services.GetService<ListenerTls>();
+        string? s3 = services.GetService<S3Host>()?.LocalUrl is { } local ? Show(options.S3Url, options.S3Address, local.Port) : null;
+        string dashboard = Show(options.DashboardUrl, options.DashboardAddress, new Listeners(options).Dashboard.Port);
+        string? link = options.DashboardOptions.SignIn is TokenSignIn { IsTemporary: true } token
+            ? $"{dashboard}/sign-in#{token.Token}"
+            : null;
+
+        // A compact blob needs as many shards as a write. The status shows that only once such a blob is stored.
+        bool isCompact = options.S3Settings.Encoding == BucketEncoding.Compact;
+        ToleranceBody tolerance = status.DiskTolerance ?? status.Tolerance;
+        int mayFail = isCompact ? Math.Min(tolerance.Reads, tolerance.Writes) : tolerance.Reads;
+
+        // While a disk is missing, no compact blob fits, and S3 stores full ones.
+        (string encoding, ulong bytes) = isCompact && status.Room?.CompactBytes is { Value: > 0 and var compact }
+            ? ("compact", compact)
+            : ("full", status.Room?.FullBytes.Value ?? 0);
+        return new Summary(
+            s3, dashboard, link, server.Settings.SelfSigned is null ? null : server.Folder.CertificateFile, server.Folder.Root,
+            encoding, bytes, server.Settings.Disks.Length, mayFail);
+
+        string Show(Uri? given, IPAddress bind, int port) =>
+            $"{given ?? new UriBuilder(tls is null ? "http" : "https", FindHost(bind, server.Settings, tls), port).Uri}".TrimEnd('/');
+    }
+
+    /// <summary>Returns the name or the address under which other machines most likely reach a listener.</summary>
+    private static string FindHost(IPAddress bind, ServeSettings settings, ListenerTls? tls)
+    {
+        IPAddress address = bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? FindOwnAddress() : bind;
+        string? chosen = settings.SelfSigned?.Names.FirstOrDefault(static name => name[0] != '*');
+        return chosen is not null && !IPAddress.IsLoopback(bind) ? chosen : tls?.HostFor(address) ?? $"{address}";
+    }
+
+    /// <summary>Prefers an interface with a router, because the bridges of containers have none.</summary>
+    private static IPAddress FindOwnAddress() => NetworkInterface.GetAllNetworkInterfaces()
+        .Where(static card => card.OperationalStatus != OperationalStatus.Down)
+        .Select(static card => card.GetIPProperties())
+        .OrderByDescending(static card => card.GatewayAddresses.Any(static router => !router.Address.Equals(IPAddress.Any)))
+        .SelectMany(static card => card.UnicastAddresses.Select(static own => own.Address))
+        .FirstOrDefault(static own => own.AddressFamily == AddressFamily.InterNetwork && !IPAddress.IsLoopback(own), IPAddress.Loopback);
+
+    private static (string Name, string? Value)[] ListLines(Summary summary, ServedServer server, string? signIn) =>
+    [
+        ("s3", summary.S3 ?? "off; `walrus status` says why"),
+        ("certificate", summary.Certificate is null ? null : $"self-signed, so applications must trust {summary.Certificate}"),
+        ("root key", $"`walrus s3 env{server.DataOption}` prints it"),
+        ("dashboard", summary.Dashboard),
+        ("sign-in", summary.SignIn ?? signIn),
+        ("space", $"about {HumanText.Size(summary.UsableBytes)} free for {summary.Encoding} objects"),
+        ("disks", summary.DisksThatMayFail switch
+        {
+            < 0 => $"{summary.Disks}, and too few of them work; see `walrus status{server.DataOption}`",
+            0 => $"{summary.Disks}, and a further failure would lose objects",
+            int count => $"{summary.Disks}, of which {count} may fail without losing objects",
+        }),
+        ("data", summary.Data),
+    ];
+
+    private static IEnumerable<string> ListWarnings(ServerOptions options, NetworkStatusBody status)
+    {
+        bool isPublic = !IPAddress.IsLoopback(options.S3Address) || !IPAddress.IsLoopback(options.DashboardAddress);
+        if (isPublic && options.Tls is null)
+            yield return "Other machines reach this server without TLS. Add --self-signed NAME, or --tls-cert and --tls-key.";
+        if (OpenGateway.Describe(options) is { } open)
+            yield return open;
+        if (options.Disks!.Count > options.Nodes)
+        {
+            yield return $"The first start has fixed {HumanText.Count(options.Nodes.Value, "node")}. Further disks add no redundancy, and "
+                + "the node with the least space limits what fits.";
+        }
+
+        if (status.Processes.Any(static process => process.Recovery?.State == RecoveryBody.NeedsBackup))
+        {
+            yield return "A server with fewer than three separate disks cannot be rebuilt from them. "
+                + $"Run `walrus backup FILE{options.Served!.DataOption}` regularly.";
+        }
+    }
+
+    /// <summary>A failure, such as a full disk, does not keep the server from serving reads.</summary>
+    private async Task<bool> TrySaveLinkAsync(string file, string link)
+    {
+        try
+        {
+            PrivateFile.Write(file, $"{link}\n");
+            return true;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            await error.WriteLineAsync($"Warning: The dashboard's link cannot be saved in {file}: {failure.Message}");
+            return false;
+        }
+    }
+}

@@ -1,0 +1,206 @@
+using System.Net;
+using Microsoft.Extensions.Configuration;
+using Walrus.Client.Files;
+using Walrus.Client.Text;
+using Walrus.Hosting.Disks;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+using Walrus.Hosting.Tls;
+using Walrus.Storage.Devices;
+
+namespace Walrus.Hosting.Serving;
+
+/// <summary>
+/// Decides the options of <c>walrus serve</c>, without writing anything. An option comes from the first of these that has it: the command
+/// line, the environment, the remembered settings, and the defaults of this class.
+/// </summary>
+internal sealed class ServePlan(ServeRequest request, IConfigurationManager configuration, TimeProvider time)
+{
+    private const string SelfSignedOption = "self-signed";
+
+    // With fewer nodes, a compact blob survives no failure.
+    private const int NodesForCompact = 4;
+
+    /// <summary>The options that apply to one start, and are therefore not remembered.</summary>
+    public static readonly string[] ForOneStart = ["disks-were-replaced", "ledger-was-restored", "take-over", "clock-catch-up"];
+
+    private static readonly string[] CertificateOptions = ["tls-cert", "tls-key"];
+
+    private static readonly Dictionary<string, string> Defaults = new()
+    {
+        ["dev"] = "false",
+        ["keys-on-disks"] = "true",
+        ["event-log-size"] = "1GiB",
+        ["s3-bind"] = "0.0.0.0",
+        ["s3-port"] = $"{ServerOptions.DefaultS3Port}",
+        ["dashboard-bind"] = "0.0.0.0",
+        ["dashboard-port"] = $"{ServerOptions.DefaultDashboardPort}",
+        ["dashboard-sign-in"] = "true",
+    };
+
+    /// <exception cref="OptionException">The request does not fit the data folder, or an option is invalid.</exception>
+    public ServerOptions Make()
+    {
+        ServedFolder folder = ChooseFolder();
+        ServeSettings? before = ServeSettings.Find(folder);
+        if (before is null)
+            RequireNew(folder);
+
+        ServeSettings settings = new(ChooseDisks(folder, before), ChooseOptions(before)) { SelfSigned = ChooseCertificate(before) };
+        ServerOptions options = Parse(folder, settings);
+        RequireSingleServer(options, folder);
+        if (options.DashboardOptions.SignIn is null && !IPAddress.IsLoopback(options.DashboardAddress))
+            throw new OptionException("--dashboard-sign-in false: other machines could see the dashboard. Add --dashboard-bind 127.0.0.1.");
+        if (settings.SelfSigned is not null && options.Tls is not null)
+            throw new OptionException("--self-signed and --tls-cert: give only one. `--forget self-signed` drops the server's own.");
+
+        settings.Options[OptionTable.Nodes.Option.Name] = $"{options.Nodes}";
+        return options with
+        {
+            Disks = settings.Disks,
+            Tls = settings.SelfSigned is null ? options.Tls : new PemFiles(folder.CertificateFile, folder.CertificateKeyFile),
+            Served = new ServedServer(folder, settings),
+        };
+    }
+
+    /// <summary>Makes a path absolute, because a later start may have another working directory.</summary>
+    public static string Anchor(string name, string value) =>
+        OptionNamed(name).Values == ValueFormats.FilePath.Expected && !string.IsNullOrWhiteSpace(value) ? Path.GetFullPath(value) : value;
+
+    private static ServerOption OptionNamed(string name) => ServerOption.All.FirstOrDefault(option => option.Name == name)
+        ?? throw new OptionException($"The settings have --{name.Visible()}, which this release does not know. Drop it with --forget.");
+
+    private static void RequireNew(ServedFolder folder)
+    {
+        bool isUsed = Directory.Exists(Path.Combine(folder.Root, "ledger"))
+            || (Directory.Exists(folder.KeysFolder) && Directory.EnumerateFiles(folder.KeysFolder, "*.key").Any());
+        if (isUsed && !FoundingNote.Exists(folder.Root))
+        {
+            throw new OptionException(
+                $"{folder.Root} belongs to a server that `walrus serve` did not found. Start that server as before, with Walrus.Server or "
+                + "`walrus up`. For a new server, name another folder with --data. Nothing was changed.");
+        }
+    }
+
+    /// <summary>Refuses the options that other commands could not learn from the data folder, or that make no production server.</summary>
+    private static void RequireSingleServer(ServerOptions options, ServedFolder folder)
+    {
+        (bool IsGiven, string Option)[] conflicts =
+        [
+            (options.Dev, "--dev"), (options.Seed is not null, "--seed"), (options.Roles != ServerRoles.All, "--roles"),
+            (options.IsCluster, "--cluster-secret"), (options.GenesisFile is not null, "--genesis"),
+            (options.HostsOneNode, "--node-name or --node-index"), (options.KeysFolder != folder.KeysFolder, "--keys"),
+            (options.Journal != StorageKind.Local, "--journal"), (options.LedgerFolder is not null, "--ledger-folder"),
+        ];
+        if (Array.Find(conflicts, static conflict => conflict.IsGiven).Option is { } option)
+        {
+            throw new OptionException(
+                $"{option}: `walrus serve` runs a whole production server from one data folder. Leave this option and its variable "
+                + "out, or use Walrus.Server.");
+        }
+    }
+
+    /// <summary>Checks the disks of a new server. Later starts know where each disk was mounted, and can run without one.</summary>
+    private static void RequireMounted(string[] disks)
+    {
+        if (Array.Find(disks, static disk => !Directory.Exists(disk)) is { } missing)
+        {
+            string advice = missing.Contains(',') ? "Separate the disks with spaces." : "Mount the disk, or create this folder on it.";
+            throw new OptionException($"There is no folder {missing}. {advice}");
+        }
+
+        // An unused mount point lies on the file system that also holds the mount points of the other disks.
+        Mount[] mounts = Array.ConvertAll(disks, Mount.Of);
+        foreach ((string disk, Mount mount) in disks.Zip(mounts))
+        {
+            string slivers = DiskFolders.Slivers(disk);
+            bool holdsOthers = mounts.Any(other => other.FileSystem != mount.FileSystem && mount.Contains(other.Point));
+            if (holdsOthers && mount.Point != Mount.ResolveLinks(disk) && !Directory.Exists(slivers))
+                throw new OptionException($"No disk is mounted for {disk}. Mount it, or create {slivers} to use the folder as it is.");
+        }
+    }
+
+    private ServedFolder ChooseFolder()
+    {
+        string? data = request.Options.GetValueOrDefault(OptionTable.Data.Option.Name) ?? configuration[OptionTable.Data.Option.Key];
+        if (data is not null && data.Trim() is "" or "memory")
+            throw new OptionException("--data: `walrus serve` needs a folder.");
+        ServedFolder folder = data is null ? ServedFolder.Default : new ServedFolder(DiskFolders.Normalize(data.Trim()));
+
+        // A folder that this user may not read would otherwise look new.
+        if (Path.Exists(folder.Root))
+            OptionFiles.PrepareDataFolder(folder.Root);
+        return folder;
+    }
+
+    private string[] ChooseDisks(ServedFolder folder, ServeSettings? before)
+    {
+        if (request.Options.ContainsKey(OptionTable.Disks.Option.Name) || request.Disks.Any(string.IsNullOrWhiteSpace))
+            throw new OptionException("Give each disk as an argument that is not empty, as in `walrus serve /mnt/disk1 /mnt/disk2`.");
+        if (request.Disks is [])
+        {
+            return before?.Disks ?? throw new OptionException(
+                $"There is no server in {folder.Root}. To found one, name its disks: `walrus serve /mnt/disk{{1...4}}`. "
+                + "For an existing one, name its folder with --data.");
+        }
+
+        string[] disks = [.. request.Disks.SelectMany(DiskPatterns.Expand).Select(DiskFolders.Normalize)];
+        if (disks.CountBy(static disk => disk).FirstOrDefault(static disk => disk.Value > 1).Key is { } repeated)
+            throw new OptionException($"{repeated} is named twice.");
+        if (before is null)
+            RequireMounted(disks);
+        if (disks.Length < before?.Disks.Length && !request.RemovesDisks)
+        {
+            throw new OptionException(
+                $"The server has {before.Disks.Length} disks, and this command leaves out {string.Join(", ", before.Disks.Except(disks))}. "
+                + "Name a failed disk too. To move its data to the other disks for good, add --remove-disks. Nothing was changed.");
+        }
+
+        return disks;
+    }
+
+    private SortedDictionary<string, string> ChooseOptions(ServeSettings? before)
+    {
+        SortedDictionary<string, string> options = new(before?.Options ?? [], StringComparer.Ordinal);
+        foreach (string name in request.Forget.Where(static name => name != SelfSignedOption))
+        {
+            if (name == OptionTable.Nodes.Option.Name)
+                throw new OptionException("--forget nodes: the first start has fixed the number of nodes.");
+            if (!options.Remove(name) && !ServerOption.All.Any(option => option.Name == name))
+                throw new OptionException($"--forget {name}: there is no such option.");
+        }
+
+        if (request.SelfSigned is not null)
+            Array.ForEach(CertificateOptions, name => options.Remove(name));
+        foreach ((string name, string value) in request.Options.ExceptBy([.. ForOneStart, "data"], static option => option.Key))
+            options[name] = Anchor(name, value);
+        return options;
+    }
+
+    private SelfSignedCertificate? ChooseCertificate(ServeSettings? before)
+    {
+        bool isDropped = request.Forget.Contains(SelfSignedOption) || CertificateOptions.Any(request.Options.ContainsKey);
+        SelfSignedCertificate? existing = isDropped ? null : before?.SelfSigned;
+        string[]? names = request.SelfSigned is { } text ? SelfSignedCertificate.ParseNames(text) : existing?.Names;
+        return names is null ? null : SelfSignedCertificate.For(names, existing, time.GetUtcNow());
+    }
+
+    private ServerOptions Parse(ServedFolder folder, ServeSettings settings)
+    {
+        configuration.AddInMemoryCollection(ToKeys(request.Options));
+        AddMissing(settings.Options);
+        AddMissing(Defaults);
+        AddMissing([new("nodes", $"{Math.Min(settings.Disks.Length, OptionTable.MaxNodes)}")]);
+        AddMissing([new("s3-encoding", OptionTable.Nodes.From(configuration) >= NodesForCompact ? "compact" : "full")]);
+
+        // The caller sets the disks, because their paths may contain the commas that separate the values of --disks.
+        configuration.AddInMemoryCollection(ToKeys([new("data", folder.Root), new("disks", folder.Root)]));
+        return ServerOptions.From(configuration);
+    }
+
+    private void AddMissing(IEnumerable<KeyValuePair<string, string>> options) =>
+        configuration.AddInMemoryCollection([.. ToKeys(options).Where(option => configuration[option.Key] is null)]);
+
+    private static Dictionary<string, string?> ToKeys(IEnumerable<KeyValuePair<string, string>> options) =>
+        options.ToDictionary(static option => OptionNamed(option.Key).Key, static option => (string?)option.Value);
+}

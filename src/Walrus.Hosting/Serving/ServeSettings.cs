@@ -1,0 +1,48 @@
+using System.Text.Json;
+using Walrus.Client.Files;
+using Walrus.Client.Text;
+using Walrus.Hosting.Options;
+
+namespace Walrus.Hosting.Serving;
+
+/// <summary>What <c>walrus serve</c> remembers in its data folder. It may contain secrets.</summary>
+/// <param name="Disks">The full paths of the disks.</param>
+/// <param name="Options">The server options that the operator has given, by their names without dashes.</param>
+internal sealed record ServeSettings(string[] Disks, SortedDictionary<string, string> Options)
+{
+    private static readonly JsonSerializerOptions Format = new(JsonSerializerDefaults.Web)
+    {
+        WriteIndented = true,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    /// <summary>The certificate of <c>--self-signed</c>. It is kept here so that applications still trust a recovered server.</summary>
+    public SelfSignedCertificate? SelfSigned { get; init; }
+
+    /// <summary>Returns the settings of a folder, or null if it has none.</summary>
+    /// <exception cref="OptionException">The file is damaged.</exception>
+    public static ServeSettings? Find(ServedFolder folder)
+    {
+        if (!folder.HasSettings)
+            return null;
+        return TryParse(File.ReadAllBytes(folder.SettingsFile)) ?? throw new OptionException(
+            $"{folder.SettingsFile} is damaged. Correct it, or delete it and restore it with `walrus restore --only keys`, from a backup "
+            + "or with --from-disks and --disks.");
+    }
+
+    public static ServeSettings? TryParse(byte[] json)
+    {
+        try
+        {
+            ServeSettings? settings = JsonSerializer.Deserialize<ServeSettings>(TextFile.ToUtf8(json).Span, Format);
+            return settings is { Disks.Length: > 0 } && !settings.Disks.Any(string.IsNullOrEmpty) ? settings : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    public void Save(ServedFolder folder) => PrivateFile.Write(folder.SettingsFile, JsonSerializer.Serialize(this, Format));
+}

@@ -1,0 +1,58 @@
+using System.Net;
+using Walrus.Client.Files;
+using Walrus.Core.Files;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+
+namespace Walrus.Hosting.Serving;
+
+/// <summary>The data folder of a server of <c>walrus serve</c>, and the settings of this start.</summary>
+internal sealed record ServedServer(ServedFolder Folder, ServeSettings Settings)
+{
+    /// <summary>The option that other commands need to find this server. It is empty if they find the server by themselves.</summary>
+    public string DataOption => Folder == ServedFolder.Default ? "" : $" --data {Quote(Folder.Root)}";
+
+    /// <summary>Quotes a path for a POSIX shell, unless that is unnecessary.</summary>
+    public static string Quote(string path) => path.All(static letter => char.IsAsciiLetterOrDigit(letter) || "/._-".Contains(letter))
+        ? path
+        : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    /// <summary>Creates the data folder for its owner alone, or checks that an existing one is this user's.</summary>
+    /// <exception cref="OptionException">Root would leave files that the server's own user cannot open.</exception>
+    public void PrepareFolder()
+    {
+        if (!Directory.Exists(Folder.Root))
+        {
+            OptionFiles.PrepareDataFolder(Folder.Root);
+            PortableFile.MakeFolderPrivate(Folder.Root);
+        }
+
+        if (OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess && FolderOwner.Find([Folder.SettingsFile], file: null) is not null)
+        {
+            throw new OptionException(
+                $"The server in {Folder.Root} belongs to another user, who could not open the files that root would write. Start it as "
+                + "that user, or with systemctl. To change the options of a service, add --print-unit. Nothing was changed.");
+        }
+    }
+
+    /// <summary>
+    /// Writes the settings, and the files that follow from them. Call this once the process has its locks, ports and disks, so that a
+    /// refused start changes nothing.
+    /// </summary>
+    public void Save(ServerOptions options)
+    {
+        Settings.Save(Folder);
+        if (Settings.SelfSigned is { } certificate)
+        {
+            PrivateFile.Write(Folder.CertificateKeyFile, certificate.Key);
+            PrivateFile.Write(Folder.CertificateFile, certificate.Certificate);
+        }
+
+        Uri gateway = LocalUrl(options.Bind, options.GatewayPort, usesTls: options is { Tls: not null, HasPrivateGateway: false });
+        Uri s3 = LocalUrl(options.S3Address, options.S3Port ?? ServerOptions.DefaultS3Port, usesTls: options.Tls is not null);
+        PrivateFile.Write(Folder.AddressFile, new ServedAddresses(gateway, s3, options.Tls?.Certificate).Format());
+    }
+
+    private static Uri LocalUrl(IPAddress bind, int port, bool usesTls) =>
+        new($"{(usesTls ? Uri.UriSchemeHttps : Uri.UriSchemeHttp)}://{new IPEndPoint(Listeners.Reachable(bind), port)}");
+}

@@ -1,0 +1,164 @@
+using System.Net.Sockets;
+using System.Text;
+using Microsoft.Extensions.Configuration;
+using Walrus.Client.Files;
+using Walrus.Hosting.Options;
+
+namespace Walrus.Hosting.Serving;
+
+/// <summary>The systemd unit that runs one request of <c>walrus serve</c> as a service.</summary>
+internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, string user)
+{
+    public const string DefaultUser = "walrus", SocketVariable = "NOTIFY_SOCKET";
+
+    private const string EnvironmentFile = "/etc/walrus/environment";
+    private const int FirstUnprivilegedPort = 1024;
+
+    private static readonly string[] TemporaryFolders = ["/tmp/", "/var/tmp/"];
+
+    private ServedServer Server => options.Served!;
+
+    private string[] Folders => [Server.Folder.Root, .. Server.Settings.Disks];
+
+    /// <summary>Returns the command that runs this program.</summary>
+    public static string[] FindProgram() => Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet"
+        ? [Environment.ProcessPath!, Environment.GetCommandLineArgs()[0]]
+        : [Environment.ProcessPath!];
+
+    /// <summary>Lists the options that the environment sets. The unit does not inherit them.</summary>
+    public static string[] ListVariables(IConfiguration configuration) =>
+        [.. ServerOption.All.Where(option => configuration[option.Key] is not null).Select(VariableOf)];
+
+    /// <summary>Tells systemd that the server takes requests, as <c>sd_notify</c> does. Until then, <c>systemctl start</c> waits.</summary>
+    /// <param name="socket">The value of <see cref="SocketVariable"/>. An at sign begins an abstract name.</param>
+    public static void ReportReady(string? socket)
+    {
+        if (string.IsNullOrEmpty(socket))
+            return;
+        try
+        {
+            using Socket manager = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+            manager.SendTo("READY=1"u8, new UnixDomainSocketEndPoint(socket[0] == '@' ? $"\0{socket[1..]}" : socket));
+        }
+        catch (SocketException failure)
+        {
+            Console.Error.WriteLine($"Warning: systemd cannot be told that the server is ready: {failure.Message}");
+        }
+    }
+
+    /// <exception cref="OptionException">A unit cannot express the request.</exception>
+    public string Format(string[] program)
+    {
+        if (user.Length == 0 || user[0] == '-' || !user.All(static letter => char.IsAsciiLetterOrDigit(letter) || "._-".Contains(letter)))
+            throw new OptionException($"--user {user}: expected the name of a user.");
+
+        // The mount points are writable, and not just the folders, so that a disk can be replaced while the server runs.
+        string[] mounts = [.. Server.Settings.Disks.Select(FindMountPoint).Distinct()];
+        string[] writable = [Server.Folder.Root, .. mounts.Select(static mount => $"-{mount}")];
+        IEnumerable<string> arguments = program.Skip(1).Concat(ListArguments()).Select(static word => word.Replace("$", "$$"));
+        bool isOfSystem = Server.Folder.Root == ServedFolder.SystemRoot;
+        string? runtime = Environment.GetEnvironmentVariable("DOTNET_ROOT");
+        string?[] lines =
+        [
+            "# Printed by `walrus serve --print-unit`. To change the disks or the options, print it again.",
+            "[Unit]",
+            "Description=Walrus S3 server",
+            "Wants=network-online.target",
+            "# The server waits for its disks, but also starts if one is missing.",
+            $"After=network-online.target {string.Join(' ', mounts.Select(NameMountUnit))}",
+            $"RequiresMountsFor={Quote(Server.Folder.Root)}",
+            "",
+            "[Service]",
+            "Type=notify",
+            $"User={user}",
+            isOfSystem ? "StateDirectory=walrus\nStateDirectoryMode=0700" : null,
+            string.IsNullOrEmpty(runtime) ? null : $"Environment={Quote($"DOTNET_ROOT={runtime}")}",
+            $"EnvironmentFile=-{EnvironmentFile}",
+            $"ExecStart={string.Join(' ', arguments.Prepend(program[0]).Select(Quote))}",
+            "# The first start after a recovery indexes all disks.",
+            "TimeoutStartSec=infinity",
+            "TimeoutStopSec=20",
+            "# Exit code 2: an option or a file is wrong, so a restart will not help.",
+            "Restart=on-failure\nRestartSec=5\nRestartPreventExitStatus=2",
+            "LimitNOFILE=65536",
+            "",
+            .. ListProtections([.. program, .. Folders, .. Server.Settings.Options.Values]),
+            $"ReadWritePaths={string.Join(' ', writable.Select(Quote))}",
+            "",
+            "[Install]",
+            "WantedBy=multi-user.target",
+        ];
+        return string.Join('\n', lines.OfType<string>());
+    }
+
+    /// <summary>Returns what the operator must do besides saving the unit.</summary>
+    /// <param name="variables">The result of <see cref="ListVariables"/>.</param>
+    public IEnumerable<string> Advise(string[] variables)
+    {
+        string[] owned = Server.Folder.Root == ServedFolder.SystemRoot ? Server.Settings.Disks : Folders;
+        yield return $"The user {user} must exist, and own these folders with the server's files in them:";
+        yield return $"  {string.Join(' ', owned.Select(ServedServer.Quote))}";
+        if (options.Tls is { } tls && Server.Settings.SelfSigned is null)
+            yield return $"That user must also be able to read {tls.Certificate} and {tls.Key}.";
+        if (variables.Length > 0)
+            yield return $"The service does not get this shell's {string.Join(", ", variables)}. Set them in {EnvironmentFile}.";
+    }
+
+    private static string VariableOf(ServerOption option) => option.Key.Replace(":", "__", StringComparison.Ordinal);
+
+    /// <summary>Quotes a word as <c>systemd.syntax</c> requires, and escapes the percent signs of specifiers.</summary>
+    private static string Quote(string word)
+    {
+        if (word.Any(char.IsControl))
+            throw new OptionException("--print-unit: a unit cannot have a path or a value with a control character.");
+        bool isPlain = word.Length > 0 && word.All(static letter => char.IsAsciiLetterOrDigit(letter) || "/._-=:,".Contains(letter));
+        return isPlain ? word : $"\"{word.Replace(@"\", @"\\").Replace("\"", "\\\"").Replace("%", "%%")}\"";
+    }
+
+    /// <summary>Returns the name that <c>systemd-escape --path --suffix=mount</c> gives a mount point.</summary>
+    private static string NameMountUnit(string point) =>
+        string.Concat(Encoding.UTF8.GetBytes(point.Trim('/')).Select(static (code, index) => (char)code switch
+        {
+            '/' => "-",
+            var letter when char.IsAsciiLetterOrDigit(letter) || letter is ':' or '_' || (letter == '.' && index > 0) => $"{letter}",
+            _ => $@"\x{code:x2}",
+        })) + ".mount";
+
+    /// <summary>Returns the folder itself if its disk is not mounted now.</summary>
+    private string FindMountPoint(string disk) => options.Hardware.FindMount(disk).Point is not "/" and var point ? point : disk;
+
+    private List<string> ListArguments()
+    {
+        List<string> words = ["serve", .. Server.Settings.Disks, "--data", Server.Folder.Root, "--hide-link"];
+        foreach (ServerOption option in ServerOption.All.Where(option => option.Name != "data" && request.Options.ContainsKey(option.Name)))
+        {
+            string advice = $"Set {VariableOf(option)} in {EnvironmentFile}";
+            if (option.IsSecret)
+                throw new OptionException($"--{option.Name}: every user can read a unit. {advice} instead.");
+            if (ServePlan.ForOneStart.Contains(option.Name))
+                throw new OptionException($"--{option.Name}: a unit would repeat it. {advice}, and remove that after the start.");
+            words.AddRange($"--{option.Name}", ServePlan.Anchor(option.Name, request.Options[option.Name]));
+        }
+
+        if (request.SelfSigned is { } names)
+            words.AddRange("--self-signed", names);
+
+        // Repeated at every start, a request to forget the certificate and to make one would change it each time.
+        if (request.Forget.Except(request.SelfSigned is null ? [] : ["self-signed"]).ToArray() is [_, ..] forgotten)
+            words.AddRange("--forget", string.Join(',', forgotten));
+        if (request.RemovesDisks)
+            words.Add("--remove-disks");
+        return words;
+    }
+
+    /// <param name="paths">The paths that the service must see.</param>
+    private IEnumerable<string> ListProtections(string[] paths)
+    {
+        int?[] ports = [options.S3Port, options.DashboardPort, options.GatewayPort, options.NodeBasePort];
+        if (ports.Min() < FirstUnprivilegedPort)
+            yield return "AmbientCapabilities=CAP_NET_BIND_SERVICE";
+        yield return "NoNewPrivileges=true\nRestrictSUIDSGID=true\nPrivateDevices=true\nProtectSystem=strict\nProtectHome=read-only";
+        bool needsTemporary = paths.Any(static path => TemporaryFolders.Any(folder => path.StartsWith(folder, StringComparison.Ordinal)));
+        yield return needsTemporary ? "ReadWritePaths=/tmp" : "PrivateTmp=true";
+    }
+}

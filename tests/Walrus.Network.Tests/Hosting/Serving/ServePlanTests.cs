@@ -1,0 +1,161 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+using Walrus.Hosting.Serving;
+using Walrus.Hosting.Tls;
+using Walrus.S3.Model;
+using Walrus.Server.Tests;
+using Walrus.Support.Servers;
+
+namespace Walrus.Hosting.Tests.Serving;
+
+public sealed class ServePlanTests : IDisposable
+{
+    private readonly ServeSite _site = new();
+
+    public void Dispose() => _site.Dispose();
+
+    [Theory]
+    [InlineData("a", 1, false)]
+    [InlineData("a b c", 3, false)]
+    [InlineData("a b c,d e", 4, true)]
+    public void A_new_server_has_a_node_for_each_disk_and_opens_only_S3_and_the_dashboard(string names, int nodes, bool isCompact)
+    {
+        string[] disks = _site.Disks(names);
+        ServerOptions options = _site.Plan(_site.Request(disks));
+
+        Assert.Equal(disks, options.Disks);
+        Assert.Equal((nodes, isCompact), (options.Nodes, options.S3Settings.Encoding == BucketEncoding.Compact));
+        Assert.Equal((false, true, 1L << 30), (options.Dev, options.KeysOnDisks, options.EventLogSize));
+        Assert.Equal((IPAddress.Loopback, IPAddress.Any, IPAddress.Any), (options.Bind, options.S3Address, options.DashboardAddress));
+        Assert.NotNull(options.DashboardOptions.SignIn);
+        Assert.False(Path.Exists(_site.Folder.Root));
+    }
+
+    [Fact]
+    public void A_later_start_has_the_disks_and_options_of_the_last_one_but_not_its_one_time_flags()
+    {
+        string[] disks = _site.Disks("a b c d");
+        _site.Start(_site.Request(disks, "s3-port", "9000", "admin-token-file", "token", "disks-were-replaced", "true"));
+
+        ServerOptions options = _site.Plan(_site.Request([]));
+        Assert.Equal(disks, options.Disks);
+        Assert.Equal((9000, Path.GetFullPath("token"), false), (options.S3Port, options.AdminTokenFile, options.DisksWereReplaced));
+        Assert.Equal(ServerOptions.DefaultS3Port, _site.Plan(_site.Request([]) with { Forget = ["s3-port"] }).S3Port);
+        _site.AssertRefuses(_site.Request([]) with { Forget = ["s3-prot"] }, "no such option");
+    }
+
+    [Fact]
+    public void The_environment_overrides_a_remembered_option_and_is_not_remembered_itself()
+    {
+        _site.Start(_site.Request(_site.Disks("a"), "s3-port", "9000"));
+        _site.Variables["Walrus:S3Port"] = "9001";
+        Assert.Equal(9002, _site.Plan(_site.Request([], "s3-port", "9002")).S3Port);
+        Assert.Equal(9001, _site.Start(_site.Request([])).S3Port);
+
+        _site.Variables.Clear();
+        Assert.Equal(9000, _site.Plan(_site.Request([])).S3Port);
+    }
+
+    [Fact]
+    public void Added_disks_change_neither_the_nodes_nor_the_encoding()
+    {
+        _site.Start(_site.Request(_site.Disks("a b c")));
+        ServerOptions options = _site.Plan(_site.Request(_site.Disks("d c b a")));
+        Assert.Equal((4, 3, BucketEncoding.Full), (options.Disks!.Count, options.Nodes, options.S3Settings.Encoding));
+    }
+
+    [Fact]
+    public void Fewer_disks_need_a_confirmation()
+    {
+        _site.Start(_site.Request(_site.Disks("a b c d")));
+        ServeRequest fewer = _site.Request(_site.Disks("a b d"));
+
+        _site.AssertRefuses(fewer, $"leaves out {_site.Root.Of("c")}.");
+        Assert.Equal(3, _site.Plan(fewer with { RemovesDisks = true }).Disks!.Count);
+    }
+
+    [Fact]
+    public void A_missing_disk_stops_only_the_first_start()
+    {
+        string[] disks = [.. _site.Disks("a b c"), _site.Root.Of("d")];
+        _site.AssertRefuses(_site.Request(disks), $"There is no folder {disks[3]}. Mount");
+
+        _site.Start(_site.Request(_site.Disks("a b c d")));
+        Directory.Delete(disks[3]);
+        Assert.Equal(disks, _site.Plan(_site.Request(disks)).Disks);
+    }
+
+    [Fact]
+    public void Mistaken_disks_are_refused_with_their_cause()
+    {
+        string[] disks = _site.Disks("a b");
+        _site.AssertRefuses(_site.Request([]), "name its disks");
+        _site.AssertRefuses(_site.Request([disks[0], ""]), "not empty");
+        _site.AssertRefuses(_site.Request([disks[0], $"{disks[0]}/"]), "is named twice");
+        _site.AssertRefuses(_site.Request([string.Join(',', disks)]), "Separate the disks with spaces");
+    }
+
+    [Theory]
+    [InlineData("roles", "node,gateway")]
+    [InlineData("seed", "1")]
+    [InlineData("keys", "elsewhere")]
+    [InlineData("ledger-folder", "elsewhere")]
+    [InlineData("dev", "true")]
+    [InlineData("dashboard-sign-in", "false")]
+    public void An_option_that_makes_no_safe_single_server_is_refused(string name, string value) =>
+        _site.AssertRefuses(_site.Request(_site.Disks("a"), name, value), $"--{name}");
+
+    [Fact]
+    public void The_folder_of_another_server_is_refused_unless_its_founding_was_interrupted()
+    {
+        Directory.CreateDirectory(Path.Combine(_site.Folder.Root, "ledger"));
+        _site.AssertRefuses(_site.Request(_site.Disks("a")), "did not found");
+
+        FoundingNote.Write(_site.Folder.Root);
+        Assert.Equal(1, _site.Plan(_site.Request(_site.Disks("a"))).Nodes);
+    }
+
+    [Fact]
+    public void Damaged_settings_stop_the_start()
+    {
+        _site.Start(_site.Request(_site.Disks("a")));
+        File.WriteAllText(_site.Folder.SettingsFile, "{}");
+        _site.AssertRefuses(_site.Request(_site.Disks("a")), "serve.json is damaged");
+    }
+
+    [Fact]
+    public void A_self_signed_certificate_stays_until_its_names_change_or_it_is_about_to_expire()
+    {
+        ServeRequest request = _site.Request(_site.Disks("a")) with { SelfSigned = "s3.example.com, 192.0.2.7" };
+        X509Certificate2 first = StartWithTls(request);
+        Assert.All(["s3.example.com", "192.0.2.7", "localhost", "127.0.0.1"], host => Assert.True(first.MatchesHostname(host)));
+
+        Assert.Equal(first, StartWithTls(_site.Request([])));
+        Assert.Equal(first, StartWithTls(request));
+        X509Certificate2 renamed = StartWithTls(request with { SelfSigned = "files.example.com" });
+        Assert.False(renamed.MatchesHostname("s3.example.com"));
+
+        _site.Time = new ShiftedClock(TimeSpan.FromDays(3640));
+        Assert.True(StartWithTls(_site.Request([])).NotAfter > renamed.NotAfter.AddYears(9));
+        _site.AssertRefuses(request with { SelfSigned = "https://s3.example.com" }, "expected host names");
+    }
+
+    [Fact]
+    public void A_given_certificate_and_a_self_signed_one_replace_each_other()
+    {
+        ServeRequest selfSigned = _site.Request(_site.Disks("a")) with { SelfSigned = "s3.example.com" };
+        string[] files = new TestAuthority().Issue().Install(_site.Root.Path);
+        ServeRequest given = _site.Request([], "tls-cert", files[1], "tls-key", files[3]);
+
+        _site.Start(selfSigned);
+        _site.Start(given);
+        Assert.Equal(files[1], _site.Plan(_site.Request([])).Tls!.Certificate);
+        Assert.Equal(_site.Folder.CertificateFile, _site.Start(selfSigned).Tls!.Certificate);
+        _site.AssertRefuses(given with { SelfSigned = "s3.example.com" }, "give only one");
+    }
+
+    private X509Certificate2 StartWithTls(ServeRequest request) =>
+        PemCertificate.Read(_site.Start(request).Tls!, _site.Time.GetUtcNow()).Leaf;
+}

@@ -1,0 +1,45 @@
+using Microsoft.Extensions.Configuration;
+using Walrus.Client.Files;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Serving;
+
+namespace Walrus.Hosting.Tests.Serving;
+
+/// <summary>A data folder and some disks, for planning starts of <c>walrus serve</c> without running them.</summary>
+internal sealed class ServeSite : IDisposable
+{
+    public TemporaryFolder Root { get; } = new();
+
+    public ServedFolder Folder => new(Root.Of("data"));
+
+    public Dictionary<string, string?> Variables { get; } = [];
+
+    public TimeProvider Time { get; set; } = TimeProvider.System;
+
+    /// <summary>Creates folders with these names, and returns their paths.</summary>
+    public string[] Disks(string names) => [.. names.Split(' ').Select(name => Directory.CreateDirectory(Root.Of(name)).FullName)];
+
+    /// <param name="options">Names without dashes, each followed by its value.</param>
+    public ServeRequest Request(string[] disks, params string[] options) =>
+        new(disks, options.Chunk(2).Append(["data", Folder.Root]).ToDictionary(static pair => pair[0], static pair => pair[1]));
+
+    public ServerOptions Plan(ServeRequest request)
+    {
+        using ConfigurationManager configuration = new();
+        configuration.AddInMemoryCollection(Variables);
+        return new ServePlan(request, configuration, Time).Make();
+    }
+
+    /// <summary>Plans a start, and saves what a successful one saves.</summary>
+    public ServerOptions Start(ServeRequest request)
+    {
+        ServerOptions options = Plan(request);
+        options.Served!.Save(options);
+        return options;
+    }
+
+    public void AssertRefuses(ServeRequest request, string cause) =>
+        Assert.Contains(cause, Assert.Throws<OptionException>(() => Plan(request)).Message, StringComparison.Ordinal);
+
+    public void Dispose() => Root.Dispose();
+}

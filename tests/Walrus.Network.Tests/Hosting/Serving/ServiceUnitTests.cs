@@ -1,0 +1,55 @@
+using System.Net.Sockets;
+using System.Text;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Serving;
+
+namespace Walrus.Hosting.Tests.Serving;
+
+[LinuxOnly]
+public sealed class ServiceUnitTests : IDisposable
+{
+    private readonly ServeSite _site = new();
+
+    public void Dispose() => _site.Dispose();
+
+    [Fact]
+    public void The_command_escapes_what_systemd_would_interpret()
+    {
+        string disk = Directory.CreateDirectory(_site.Root.Of(@"a ""b"", 5% $c\d")).FullName;
+        string[] lines = Format(_site.Request([disk], "s3-port", "443") with { SelfSigned = "s3.example.com" });
+
+        string quoted = $@"""{_site.Root.Path}/a \""b\"", 5%% $$c\\d""";
+        string options = $"--data {_site.Folder.Root} --hide-link --s3-port 443 --self-signed s3.example.com";
+        Assert.Contains($"ExecStart=\"/opt/my walrus/Walrus.Server\" serve {quoted} {options}", lines);
+        Assert.Contains("AmbientCapabilities=CAP_NET_BIND_SERVICE", lines);
+        Assert.Contains("User=storage", lines);
+    }
+
+    [Theory]
+    [InlineData("dashboard-token", "hunter2hunter2hunter2", "Walrus__DashboardToken")]
+    [InlineData("take-over", "true", "Walrus__TakeOver")]
+    public void A_secret_or_a_flag_for_one_start_stays_out_of_the_unit(string name, string value, string variable)
+    {
+        ServeRequest request = _site.Request(_site.Disks("a"), name, value);
+        string refusal = Assert.Throws<OptionException>(() => Format(request)).Message;
+        Assert.Contains(variable, refusal, StringComparison.Ordinal);
+        Assert.DoesNotContain(value, refusal, StringComparison.Ordinal);
+
+        _site.Start(request);
+        Assert.DoesNotContain(Format(_site.Request([])), line => line.Contains(name, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_server_tells_systemd_that_it_is_ready()
+    {
+        using Socket manager = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { ReceiveTimeout = 60_000 };
+        manager.Bind(new UnixDomainSocketEndPoint(_site.Root.Of("notify")));
+
+        ServiceUnit.ReportReady(_site.Root.Of("notify"));
+        byte[] message = new byte[64];
+        Assert.Equal("READY=1", Encoding.ASCII.GetString(message, 0, manager.Receive(message)));
+    }
+
+    private string[] Format(ServeRequest request) =>
+        new ServiceUnit(request, _site.Plan(request), "storage").Format(["/opt/my walrus/Walrus.Server"]).Split('\n');
+}
