@@ -151,8 +151,7 @@ internal static class S3Command
         S3Locator locator = new(command);
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
-            using HttpMessageHandler? sockets =
-                console.Network is null ? HttpHandlers.Create(static handler => handler.AllowAutoRedirect = false) : null;
+            using HttpMessageHandler? sockets = console.Network is null ? locator.CreateHandler(parsed) : null;
             HttpMessageHandler network = console.Network ?? sockets!;
             S3Environment server = await locator.FindAsync(parsed, console, network, cancellationToken);
             console.Write(await work(server, network, parsed, cancellationToken), parsed.WantsJson());
