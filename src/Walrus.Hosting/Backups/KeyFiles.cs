@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
+using Walrus.Client.Files;
 using Walrus.Core.Signatures;
+using Walrus.Hosting.Serving;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Founding;
 
@@ -11,7 +13,7 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
 {
     public const string ReplacedSuffix = ".replaced_";
 
-    /// <summary>Reads the keys and the operator's notes. The result is empty if the folder does not exist.</summary>
+    /// <summary>Reads the keys, the operator's notes and the settings. The result is empty if the folder does not exist.</summary>
     public static KeyFiles Read(string? folder)
     {
         KeyFiles keys = [];
@@ -19,6 +21,11 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
             return keys;
         foreach (string file in Directory.GetFiles(folder, "*.key").Concat(Directory.GetFiles(folder, $"*{OperatorNote.Extension}")))
             keys[Path.GetFileName(file)] = File.ReadAllBytes(file);
+
+        // Damaged settings are left out, so that they do not replace the good ones on the disks.
+        string settings = Path.Combine(folder, ServedFolder.SettingsName);
+        if (File.Exists(settings) && File.ReadAllBytes(settings) is var json && ServeSettings.TryParse(json) is not null)
+            keys[ServedFolder.SettingsName] = json;
         return keys;
     }
 
@@ -32,7 +39,8 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
     {
         foreach ((string name, byte[] content) in older)
         {
-            if (TryAdd(name, content))
+            // Only the newest settings matter.
+            if (TryAdd(name, content) || name == ServedFolder.SettingsName)
                 continue;
             byte[] other = content;
             if (!IsWellFormed(name, this[name]))
