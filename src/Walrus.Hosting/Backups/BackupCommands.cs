@@ -11,6 +11,7 @@ using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Recovery;
+using Walrus.Hosting.Serving;
 
 namespace Walrus.Hosting.Backups;
 
@@ -63,9 +64,12 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         ServerArguments server = new(command, option => ShownOptions.Contains(option.Name) || (!isBackup && option.Name == "take-over"));
         command.SetAction((parsed, cancellationToken) => GuardAsync(async () =>
         {
-            ServerOptions options = ServerOptions.From(configure().AddInMemoryCollection(server.Given(parsed)).Build());
+            IConfiguration configuration = configure().AddInMemoryCollection(server.Given(parsed)).Build();
+            ServerOptions options = ServedBackups.ReadOptions(configuration);
             await EntraSignIn.ApplyAsync(options.AzureSettings, cancellationToken);
-            return await (isBackup ? BackUpAsync(options, parsed, cancellationToken) : RestoreAsync(options, parsed, cancellationToken));
+            return isBackup
+                ? await BackUpAsync(options, parsed, cancellationToken)
+                : await RestoreAsync(options, configuration, parsed, cancellationToken);
         }));
 
         ParseResult result = new RootCommand { command }.Parse(args, ServerArguments.Parsing);
@@ -169,12 +173,15 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         return isFaulty ? Failed : Done;
     }
 
-    private async Task<int> RestoreAsync(ServerOptions options, ParseResult parsed, CancellationToken cancellationToken)
+    private async Task<int> RestoreAsync(
+        ServerOptions options, IConfiguration configuration, ParseResult parsed, CancellationToken cancellationToken)
     {
         BackupParts? only = parsed.GetValue(_only) is { } part ? Enum.Parse<BackupParts>(part, ignoreCase: true) : null;
         bool fromDisks = parsed.GetValue(_fromDisks);
         RestoreResult result = await WithProgressAsync(async progress =>
         {
+            using BackupArchive? archive = await OpenArchiveAsync(parsed.GetValue(_file), progress, cancellationToken);
+            options = await ServedBackups.ChooseTargetAsync(options, configuration, archive);
             RestoreRequest request = new(options, TimeProvider.System, progress)
             {
                 Only = only,
@@ -182,7 +189,6 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
                 DiscardsNewer = parsed.GetValue(_discardNewer),
                 SkipsPackedFiles = parsed.GetValue(_withoutPacked),
             };
-            using BackupArchive? archive = await OpenArchiveAsync(parsed.GetValue(_file), progress, cancellationToken);
             Restore restore = fromDisks
                 ? await DiskRestore.PrepareAsync(request, archive, cancellationToken)
                 : new ArchiveRestore(request, archive!);
@@ -211,6 +217,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         ]);
         await error.WriteLineAsync(options.IsCluster
             ? "Start this host, and start each other host once with --ledger-was-restored. Then run 'walrus s3 restore'."
+            : ServedBackups.FindStartCommand(options) is { } command ? $"Start the server with `{command}`, or as a service."
             : "Start the server with this --data and these --disks, and its usual other options.");
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Walrus.Client.Files;
 using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Core.Files;
@@ -7,6 +8,7 @@ using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.S3;
+using Walrus.Hosting.Serving;
 using Walrus.Ledger.Networks;
 using Walrus.S3.Catalog;
 using Walrus.Storage;
@@ -277,7 +279,8 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     }
 
     private bool IsOtherKey(string name) =>
-        File.Exists(KeyFile(name)) && !File.ReadAllBytes(KeyFile(name)).SequenceEqual(contents.Keys[name]);
+        name != ServedFolder.SettingsName
+        && File.Exists(KeyFile(name)) && !File.ReadAllBytes(KeyFile(name)).SequenceEqual(contents.Keys[name]);
 
     private string KeyFile(string name) => Path.Combine(Options.KeysFolder!, name);
 
@@ -288,7 +291,8 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
             PortableFile.Move(file, Keep($"{file}.{Aside}")!);
 
         string[] missing = [.. contents.Keys.Keys.Where(name => !File.Exists(KeyFile(name)))];
-        foreach (string name in missing)
+        ServedBackups.RestoreSettings(Options, contents.Keys);
+        foreach (string name in missing.Where(static name => name != ServedFolder.SettingsName))
             DurableFile.Create(KeyFile(name), contents.Keys[name], UnixFileMode.UserRead | UnixFileMode.UserWrite);
         if (Options.GenesisFile is { } genesis && !File.Exists(genesis))
             DurableFile.Create(genesis, contents.Genesis);

@@ -1,3 +1,4 @@
+using Walrus.Client.Files;
 using Walrus.Client.Http;
 using Walrus.Client.S3;
 using Walrus.Client.Text;
@@ -17,12 +18,19 @@ internal sealed class RunningS3 : IDisposable
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(3);
 
-    private readonly HttpMessageHandler _network = HttpHandlers.Create(static sockets => sockets.AllowAutoRedirect = false);
+    private readonly HttpMessageHandler _network;
     private readonly S3Client _client;
     private readonly TimeProvider _time;
 
-    private RunningS3(Uri endpoint, string accessKey, string secretKey, TimeProvider time) =>
-        (_client, _time) = (new S3Client(_network, endpoint, accessKey, secretKey, time), time);
+    private RunningS3(Uri endpoint, string accessKey, string secretKey, ServedAddresses? served, TimeProvider time)
+    {
+        _network = HttpHandlers.Create(sockets =>
+        {
+            sockets.AllowAutoRedirect = false;
+            served?.Configure(sockets);
+        });
+        (_client, _time) = (new S3Client(_network, served?.S3 ?? endpoint, accessKey, secretKey, time), time);
+    }
 
     /// <summary>
     /// Finds the S3 server from the data folder's <c>s3.env</c>. Returns null if no S3 server has ever started in this folder.
@@ -35,8 +43,9 @@ internal sealed class RunningS3 : IDisposable
         ILookup<string, string> lines = File.ReadLines(file)
             .Select(static line => line.Split('=', 2))
             .ToLookup(static pair => pair[0], static pair => pair[^1]);
+        ServedAddresses? served = ServedFolder.Find(data)?.FindAddresses();
         return Uri.TryCreate(Value("AWS_ENDPOINT_URL"), UriKind.Absolute, out Uri? endpoint)
-            ? new RunningS3(endpoint, Value("AWS_ACCESS_KEY_ID"), Value("AWS_SECRET_ACCESS_KEY"), time)
+            ? new RunningS3(endpoint, Value("AWS_ACCESS_KEY_ID"), Value("AWS_SECRET_ACCESS_KEY"), served, time)
             : null;
 
         string Value(string name) => lines[name].FirstOrDefault("");

@@ -1,0 +1,74 @@
+using Microsoft.Extensions.Configuration;
+using Walrus.Client.Files;
+using Walrus.Hosting.Backups;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Recovery;
+using Walrus.Hosting.Recovery.Keys;
+using Walrus.Storage.Devices;
+
+namespace Walrus.Hosting.Serving;
+
+/// <summary>Lets <c>walrus backup</c> and <c>walrus restore</c> find a server of <c>walrus serve</c> without its options.</summary>
+internal static class ServedBackups
+{
+    /// <summary>Reads the options, and fills in the data folder and the disks of such a server.</summary>
+    public static ServerOptions ReadOptions(IConfiguration configuration)
+    {
+        ServerOptions options = ServerOptions.From(configuration);
+        if (MayUseDefault(options, configuration) && ServedFolder.Default is { HasSettings: true } standard)
+            options = options with { DataFolder = standard.Root, KeysFolder = standard.KeysFolder };
+        return options.DataFolder is { } data && ServeSettings.Find(new ServedFolder(data)) is { } settings
+            ? options with { Disks = options.Disks ?? settings.Disks }
+            : options;
+    }
+
+    /// <summary>Directs a restore without <c>--data</c> to the folder in which <c>walrus serve</c> will look for its result.</summary>
+    public static async Task<ServerOptions> ChooseTargetAsync(ServerOptions options, IConfiguration configuration, BackupArchive? archive)
+    {
+        bool isServed = MayUseDefault(options, configuration)
+            && (archive?.ReadKeys() ?? await ReadSharedKeysAsync(options)).ContainsKey(ServedFolder.SettingsName);
+        return isServed ? options with { DataFolder = ServedFolder.Default.Root, KeysFolder = ServedFolder.Default.KeysFolder } : options;
+    }
+
+    /// <summary>
+    /// Restores the settings if there are none. Existing ones stay, because older ones may name disks that are gone. In both cases the
+    /// server will use the disks of the restore, since the former paths may now lead to another server.
+    /// </summary>
+    public static void RestoreSettings(ServerOptions options, KeyFiles keys)
+    {
+        if (options.DataFolder is null || !keys.TryGetValue(ServedFolder.SettingsName, out byte[]? saved))
+            return;
+        ServedFolder folder = new(options.DataFolder);
+        if (options.KeysFolder == folder.KeysFolder && (ServeSettings.Find(folder) ?? ServeSettings.TryParse(saved)) is { } settings)
+            (settings with { Disks = [.. options.Disks ?? settings.Disks] }).Save(folder);
+    }
+
+    /// <summary>Returns the command that starts a restored server, or null if that is not <c>walrus serve</c>.</summary>
+    public static string? FindStartCommand(ServerOptions options) =>
+        options.DataFolder is { } data && new ServedFolder(data) is var folder && ServeSettings.Find(folder) is { } settings
+            ? $"walrus serve{new ServedServer(folder, settings).DataOption}"
+            : null;
+
+    private static bool MayUseDefault(ServerOptions options, IConfiguration configuration) =>
+        options is { IsCluster: false, Ledger: null, Journal: StorageKind.Local, LedgerFolder: null, GenesisFile: null }
+        && configuration[OptionTable.Data.Option.Key] is null && configuration[OptionTable.Keys.Option.Key] is null
+        && !ServedFolder.IsLocalRootUsed;
+
+    private static async Task<KeyFiles> ReadSharedKeysAsync(ServerOptions options)
+    {
+        List<KeyShare> shares = [];
+        foreach (RecoveryFolder folder in RecoveryFolder.List(options).Where(static folder => Directory.Exists(folder.Keys)))
+        {
+            try
+            {
+                shares.AddRange((await KeyShare.ReadAllAsync(new LocalDevice(folder.Keys))).Values.OfType<KeyShare>());
+            }
+            catch (Exception unreadable) when (RecoveryFolder.IsDiskFault(unreadable))
+            {
+                // The restore reads this share again, and reports the disk.
+            }
+        }
+
+        return KeyShare.Combine(shares);
+    }
+}
