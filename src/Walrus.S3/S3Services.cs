@@ -24,7 +24,7 @@ internal static class S3Services
     public static void AddS3(this IServiceCollection services, S3Setup setup)
     {
         services.TryAddSingleton(new SpoolSpace(setup.SpoolFolder, setup.Gateway.EncodeMemory / 8, setup.Gateway.Limits.SpoolBytes));
-        services.AddSingleton(setup).AddSingleton<S3Metrics>().AddSingleton<AccessKeys>();
+        services.AddSingleton(setup).AddSingleton<S3Metrics>().AddSingleton<AccessKeys>().AddHostedService<DeclaredKeyWarnings>();
 
         services.AddSingleton<UpgradeGate>().AddSingleton<CatalogDatabase>().AddSingleton<ISqlEngine>(
             _ => setup.PostgresConnection is { } connection ? new PostgresEngine(connection) : new SqliteEngine(setup.Folder));
@@ -62,7 +62,7 @@ internal static class S3Services
         services.AddSingleton<DeleteEndpoints>().AddSingleton<FormEndpoint>().AddSingleton<CrossOrigin>().AddSingleton<MinioProbes>();
         services.AddSingleton<BucketSettingEndpoints>().AddSingleton<ObjectSettingEndpoints>().AddSingleton<LockEndpoints>();
         services.AddSingleton<ManagementEndpoints>().AddSingleton<RequestBudget>().AddSingleton<RequestAccess>();
-        services.AddSingleton<NotificationEndpoints>();
+        services.AddSingleton<NotificationEndpoints>().AddSingleton<KeyEndpoints>();
         services.AddSingleton<StatusEndpoint>().AddSingleton<WebsiteEndpoint>().AddSingleton<S3Routes>().AddSingleton<S3Api>();
     }
 }

@@ -1,3 +1,4 @@
+using Walrus.Client.S3;
 using Walrus.Gateway;
 using Walrus.Ledger.Accounts;
 using Walrus.S3.Model;
@@ -29,6 +30,9 @@ public sealed record S3Settings
 
     /// <summary>The access key with all permissions. If null, it is derived from <c>buckets.key</c>.</summary>
     public S3Credentials? RootKey { get; init; }
+
+    /// <summary>The access keys that the configuration declares. They are valid, and each has an id and a secret.</summary>
+    internal IReadOnlyList<S3KeyOrder> Keys { get; init; } = [];
 
     /// <summary>The encoding of new buckets.</summary>
     internal BucketEncoding Encoding { get; init; }

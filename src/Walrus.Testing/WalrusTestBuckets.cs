@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Founding;
+using Walrus.Client.S3;
 using Walrus.Gateway;
 using Walrus.Hosting.S3;
 using Walrus.S3;
@@ -82,6 +83,34 @@ public sealed class WalrusTestBuckets
         string name, bool publicReads = false, bool versioning = false, IEnumerable<string>? corsOrigins = null,
         CancellationToken cancellationToken = default) =>
         DeclareAsync(name, publicReads, versioning, corsOrigins, BucketEncoding.Compact, cancellationToken);
+
+    /// <summary>Creates an access key of the root key's user, as <c>walrus s3 key create</c> does.</summary>
+    /// <param name="buckets">The buckets whose objects the key may use, or null for all buckets.</param>
+    /// <param name="readOnly">Whether the key may only list and read.</param>
+    /// <param name="policy">The JSON text of a policy that limits the key further.</param>
+    /// <param name="name">A label for the key.</param>
+    /// <param name="credentials">The key's id and secret, or null to generate them.</param>
+    /// <param name="expires">The end of the key. Like signatures, it follows the machine's clock instead of the network's.</param>
+    /// <exception cref="ArgumentException">A property is invalid, or another key has the same id.</exception>
+    public async Task<S3Credentials> CreateKeyAsync(
+        IEnumerable<string>? buckets = null, bool readOnly = false, string? policy = null, string? name = null,
+        S3Credentials? credentials = null, DateTimeOffset? expires = null, CancellationToken cancellationToken = default)
+    {
+        using HttpMessageHandler handler = CreateHandler();
+        S3Client root = new(handler, new Uri(Url), AccessKey, SecretKey, TimeProvider.System);
+        S3KeyOrder order = new(
+            name, credentials?.AccessKey, credentials?.SecretKey, User: null, buckets?.ToArray(), readOnly, policy, expires);
+        try
+        {
+            S3KeyBody key = await root.CreateKeyAsync(order, cancellationToken);
+            return new S3Credentials(key.AccessKey, key.SecretKey!);
+        }
+        catch (S3ClientException invalid)
+            when (invalid.Code is "InvalidArgument" or "InvalidBucketName" or "MalformedPolicy" or "EntityAlreadyExists")
+        {
+            throw new ArgumentException(invalid.Message, invalid);
+        }
+    }
 
     /// <summary>Starts to watch a bucket. The watcher receives every change that is made after this call has completed.</summary>
     /// <param name="prefix">The start of the keys to watch.</param>

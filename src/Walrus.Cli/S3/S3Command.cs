@@ -18,7 +18,7 @@ internal static class S3Command
     public static Command Create(CommandConsole console) => new("s3", "Sets up S3 tools, and manages keys, buckets and snapshots.")
     {
         Env(console),
-        new Command("key", "Manages access keys. Needs the root key.") { CreateKey(console), ListKeys(console), DeleteKey(console) },
+        KeyCommand.Create(console),
         new Command("bucket", "Creates, changes and lists buckets.") { CreateBucket(console), SetBucket(console), ListBuckets(console) },
         new Command("status", "Shows what is stored, how much more fits, conversions, costs, the last snapshot and holds.")
             .Calls(console, static async (s3, _, stop) => StatusReports.Summarize(await s3.GetStatusAsync(stop))),
@@ -41,50 +41,6 @@ internal static class S3Command
         return new Command("env", "Prints the variables for SDKs, aws, s5cmd, mc and rclone: eval \"$(walrus s3 env)\".") { shell }
             .Locates(
                 console, (server, _, parsed, _) => Task.FromResult(server.Export(forPowerShell: parsed.GetValue(shell) == "powershell")));
-    }
-
-    private static Command CreateKey(CommandConsole console)
-    {
-        Option<string> user = new("--user")
-        {
-            Description = "User whose buckets the key can access; the bucket's owner, or admin, if not given.",
-            HelpName = "NAME",
-        };
-        Option<string> bucket = new("--bucket") { Description = "Limit the key to this bucket.", HelpName = "NAME" };
-        Option<string> readOnly = Flag.Create("--read-only", "The key may only list and read.");
-
-        // If the value is omitted by mistake, `--user --read-only` would create a key with write access.
-        user.Accept(static text => !text.StartsWith("--", StringComparison.Ordinal), "a name");
-        return new Command("create", "Creates a key. Its secret is shown only once.") { user, bucket, readOnly }
-            .Calls(console, async (s3, parsed, cancellationToken) =>
-            {
-                S3KeyBody key =
-                    await s3.CreateKeyAsync(parsed.GetValue(user), parsed.GetValue(bucket), parsed.Has(readOnly), cancellationToken);
-                FieldReport text = new FieldReport().Add("access key", key.AccessKey).Add("secret key", key.SecretKey)
-                    .Add("user", key.User).Add("rights", key.Rights());
-                return new Report(text.WriteText, json => JsonSerializer.Serialize(json, key, S3Json.Default.S3KeyBody));
-            });
-    }
-
-    private static Command ListKeys(CommandConsole console) =>
-        new Command("list", "Lists the keys, without their secrets.").Calls(console, static async (s3, _, cancellationToken) =>
-        {
-            S3KeyBody[] keys = await s3.ListKeysAsync(cancellationToken);
-            TextTable table = new("ACCESS KEY", "USER", "RIGHTS", "CREATED");
-            foreach (S3KeyBody key in keys)
-                table.Add(key.AccessKey, key.User, key.Rights(), key.Created is { } created ? HumanText.Time(created) : "");
-            return new Report(table.WriteTo, json => JsonSerializer.Serialize(json, keys, S3Json.Default.S3KeyBodyArray));
-        });
-
-    private static Command DeleteKey(CommandConsole console)
-    {
-        Argument<string> id = new("ACCESS_KEY") { Description = "The key, as `walrus s3 key list` shows it." };
-        return new Command("delete", "Deletes a key. It and its presigned links stop working at once.") { id }
-            .Calls(console, async (s3, parsed, cancellationToken) =>
-            {
-                await s3.DeleteKeyAsync(parsed.GetRequiredValue(id), cancellationToken);
-                return new FieldReport().Add("deleted", parsed.GetValue(id));
-            });
     }
 
     private static Command CreateBucket(CommandConsole console)
@@ -169,9 +125,10 @@ internal static class S3Command
         "SnapshotIsUsable" => "Run `walrus s3 restore` without --discard-snapshot.",
         "NoSuchLockRecord" => "Name the buckets.key that locked the versions with --old-key.",
         "UpgradeIncomplete" => "`walrus status` lists the processes.",
+        "MalformedPolicy" => "Correct the policy, and run the command again.",
         "NoSuchHold" => "`walrus s3 status` shows the holds.",
         "NoSuchWebhook" => "`walrus s3 status` shows the webhooks.",
-        "NoSuchEntity" => "`walrus s3 key list` shows the keys.",
+        "NoSuchEntity" or "EntityAlreadyExists" => "`walrus s3 key list` shows the keys.",
         "DatabaseIsCurrent" or "NoSuchSnapshot" or "QuotaExceeded" => "`walrus s3 status` shows the account and the last snapshot.",
         "SlowDown" or "ServiceUnavailable" or "InternalError" or "RequestTimeTooSkewed" => "Run the command again once that is resolved.",
         _ => "Check the arguments of the command.",

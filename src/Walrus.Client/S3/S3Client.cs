@@ -63,12 +63,15 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         await SendAsync(HttpMethod.Get, "/_walrus/keys", [], cancellationToken),
         S3Json.Default.S3KeyBodyArray, static keys => keys is [{ IsRoot: true }, ..]);
 
-    public async Task<S3KeyBody> CreateKeyAsync(string? user, string? bucket, bool readOnly, CancellationToken cancellationToken) =>
-        ReadJson(
-            await SendAsync(
-                HttpMethod.Post, "/_walrus/keys",
-                [("user", user), ("bucket", bucket), ("read-only", readOnly ? "true" : null)], cancellationToken),
-            S3Json.Default.S3KeyBody, static key => key.SecretKey is not null);
+    public async Task<S3KeyBody> CreateKeyAsync(S3KeyOrder order, CancellationToken cancellationToken)
+    {
+        (string, string?)[] query =
+            [("user", order.User), ("bucket", order.Buckets?.FirstOrDefault()), ("read-only", order.ReadOnly ? "true" : null)];
+        byte[] body = order.IsExtended
+            ? await PutKeyAsync(order, cancellationToken)
+            : await SendAsync(HttpMethod.Post, "/_walrus/keys", query, cancellationToken);
+        return ReadJson(body, S3Json.Default.S3KeyBody, static key => key.SecretKey is not null);
+    }
 
     public async Task DeleteKeyAsync(string id, CancellationToken cancellationToken) =>
         RequireEmpty(await SendAsync(HttpMethod.Delete, $"/_walrus/keys/{RequireKeyId(id)}", [], cancellationToken));
@@ -300,6 +303,21 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         return link[..path] + link[path..].Replace("/", "%2F", StringComparison.Ordinal);
     }
 
+    private async Task<byte[]> PutKeyAsync(S3KeyOrder order, CancellationToken cancellationToken)
+    {
+        byte[] body = JsonSerializer.SerializeToUtf8Bytes(order, S3Json.Default.S3KeyOrder);
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Put, "/_walrus/keys", body: body);
+        try
+        {
+            return await SendAsync(request, RequestTimeout, cancellationToken);
+        }
+        catch (S3ClientException unknown) when (unknown.Code == "MethodNotAllowed")
+        {
+            const string TooOld = "This server is older than release 1.4. Its keys take only a user, one bucket and read-only.";
+            throw new S3ClientException("UpgradeIncomplete", TooOld, unknown);
+        }
+    }
+
     private async Task<S3EventCountBody> ChangeEventsAsync(
         string path, Dictionary<string, string> query, CancellationToken cancellationToken)
     {
@@ -437,11 +455,4 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     }
 
     private S3ClientException Foreign(string sign) => new(code: null, $"{Origin} does not look like a Walrus S3 server: {sign}.");
-}
-
-internal static class S3KeyText
-{
-    /// <summary>Returns a short description of a key's permissions.</summary>
-    public static string Rights(this S3KeyBody key) =>
-        key.IsRoot ? "root" : $"{(key.ReadOnly ? "reads" : "reads and writes")} {key.Bucket ?? "its user's buckets"}";
 }

@@ -21,13 +21,6 @@ internal static class S3Extensions
 }
 
 /// <summary>
-/// An access key. The secret is included only in the response that creates the key. <c>Bucket</c> limits the key to one of its user's
-/// buckets.
-/// </summary>
-internal sealed record S3KeyBody(
-    string AccessKey, string? SecretKey, string User, string? Bucket, bool ReadOnly, bool IsRoot, DateTimeOffset? Created);
-
-/// <summary>
 /// The response to <c>GET /_walrus/status</c>. Amounts are in FROST, and <c>EpochsCovered</c> is null if there are no costs. <c>Holds</c>
 /// is returned only for the root key.
 /// </summary>
@@ -216,6 +209,7 @@ internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(S3KeyBody[]))]
+[JsonSerializable(typeof(S3KeyOrder))]
 [JsonSerializable(typeof(S3StatusBody))]
 [JsonSerializable(typeof(S3SizeBody))]
 [JsonSerializable(typeof(S3EventCountBody))]

@@ -1,37 +1,87 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using Walrus.Client.S3;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Access;
 
 /// <summary>
-/// Creates access keys and decrypts their secrets. The root key is not stored in the catalog, so it can be used to restore the catalog.
-/// Nothing is cached, so a deleted key stops working immediately.
+/// Creates access keys and decrypts their secrets. The root key and the declared keys are not stored in the catalog, so a restore neither
+/// needs nor revives them. Any other key is read from the catalog for each request, so a deleted key stops working immediately.
 /// </summary>
 internal sealed class AccessKeys(S3Setup setup)
 {
+    private readonly Dictionary<string, (S3KeyBody Key, string Secret)> _declared = setup.Settings.Keys.ToDictionary(
+        static order => order.AccessKey!, static order => (Describe(order, created: null) with { IsDeclared = true }, order.SecretKey!));
+
+    // Saves decrypting and parsing a policy for each request. An entry counts only while the catalog has the same sealed value.
+    private readonly ConcurrentDictionary<string, (byte[] Sealed, S3KeyBody Key, string Secret)> _opened = new();
+
     public S3KeyBody Root { get; } =
         new(setup.RootKey.AccessKey, SecretKey: null, S3Setup.RootUser, Bucket: null, ReadOnly: false, IsRoot: true, Created: null);
+
+    public IEnumerable<S3KeyBody> Declared => _declared.Values.Select(static declared => declared.Key);
+
+    public bool IsDeclared(string id) => _declared.ContainsKey(id);
 
     /// <summary>Returns an access key and its decrypted secret. <paramref name="stored"/> is the catalog's row for this id.</summary>
     public (S3KeyBody Key, string Secret) Open(string id, StoredKey? stored)
     {
         if (id == Root.AccessKey)
             return (Root, setup.RootKey.SecretKey);
-        if (stored is null)
+        if (_declared.TryGetValue(id, out (S3KeyBody, string) declared))
+            return declared;
+        if (stored?.Id != id)
             throw new S3Exception(403, "InvalidAccessKeyId", "This server does not know the access key. 'walrus s3 env' prints one.");
-        return (Describe(stored), Encoding.UTF8.GetString(setup.Key.Open(PurposeOf(id), stored.SealedSecret)));
+        if (stored.IsExtended)
+            return OpenExtended(stored);
+        return (Describe(stored), Encoding.UTF8.GetString(setup.Key.Open(PurposeOf(id, isExtended: false), stored.Sealed)));
     }
 
-    public (StoredKey Key, string Secret) Generate(string user, string? bucket, bool readOnly, DateTimeOffset now)
+    /// <summary>Builds the catalog's row for a valid order, and generates the id and the secret unless the order has them.</summary>
+    public (StoredKey Key, string Secret) Create(S3KeyOrder order, string user, DateTimeOffset now)
     {
-        (string id, string secret) = S3Credentials.FromRandom(RandomNumberGenerator.GetBytes(32));
-        return (new StoredKey(id, user, bucket, readOnly, now, setup.Key.Seal(PurposeOf(id), Encoding.UTF8.GetBytes(secret))), secret);
+        var generated = S3Credentials.FromRandom(RandomNumberGenerator.GetBytes(32));
+        (string id, string secret) = (order.AccessKey ?? generated.AccessKey, order.SecretKey ?? generated.SecretKey);
+        S3KeyOrder complete = order with { AccessKey = id, SecretKey = secret, User = user };
+        bool isExtended = order.IsExtended;
+        string value = isExtended ? JsonSerializer.Serialize(complete, S3Json.Default.S3KeyOrder) : secret;
+        byte[] box = setup.Key.Seal(PurposeOf(id, isExtended), Encoding.UTF8.GetBytes(value));
+        return (new StoredKey(id, user, order.Buckets?[0], order.ReadOnly, now, box) { IsExtended = isExtended }, secret);
     }
 
-    public static S3KeyBody Describe(StoredKey key) =>
-        new(key.Id, SecretKey: null, key.User, key.Bucket, key.ReadOnly, IsRoot: false, key.Created);
+    public S3KeyBody Describe(StoredKey key) => key.IsExtended
+        ? Describe(Decrypt(key), key.Created)
+        : new(key.Id, SecretKey: null, key.User, key.Bucket, key.ReadOnly, IsRoot: false, key.Created);
 
-    private static string PurposeOf(string id) => $"access key {id}";
+    /// <summary>Frees the memory of a key that has been deleted.</summary>
+    public void Forget(string id) => _opened.TryRemove(id, out _);
+
+    private static S3KeyBody Describe(S3KeyOrder order, DateTimeOffset? created) =>
+        new(order.AccessKey!, SecretKey: null, order.User ?? S3Setup.RootUser, order.Buckets?[0], order.ReadOnly, IsRoot: false, created)
+        {
+            Name = order.Name,
+            Buckets = order.Buckets is { Length: > 1 } several ? several : null,
+            Policy = order.Policy,
+            Expires = order.Expires,
+        };
+
+    // Releases before 1.4 know only the second purpose, so they cannot decrypt the secret of a key whose limits they would ignore.
+    private static string PurposeOf(string id, bool isExtended) => isExtended ? $"extended access key {id}" : $"access key {id}";
+
+    private (S3KeyBody Key, string Secret) OpenExtended(StoredKey stored)
+    {
+        if (_opened.TryGetValue(stored.Id, out var known) && known.Sealed.AsSpan().SequenceEqual(stored.Sealed))
+            return (known.Key, known.Secret);
+
+        S3KeyOrder order = Decrypt(stored);
+        (S3KeyBody key, string secret) = (Describe(order, stored.Created), order.SecretKey!);
+        _opened[stored.Id] = (stored.Sealed, key, secret);
+        return (key, secret);
+    }
+
+    private S3KeyOrder Decrypt(StoredKey key) =>
+        JsonSerializer.Deserialize(setup.Key.Open(PurposeOf(key.Id, isExtended: true), key.Sealed), S3Json.Default.S3KeyOrder)!;
 }

@@ -12,15 +12,15 @@ internal sealed record Caller(S3KeyBody? Key)
     public static readonly Caller Anonymous = new(Key: null);
 
     /// <summary>
-    /// Whether the key has the owner's access to the bucket. A key covers one or all of its user's buckets, and the root key covers every
-    /// bucket.
+    /// Whether the key has the owner's access to the bucket. A key covers some or all of its user's buckets, and the root key covers every
+    /// bucket. The key's policy may still deny a request.
     /// </summary>
     public bool Reaches(Bucket bucket) => Key is { IsRoot: true } || UserIn(bucket) == bucket.Owner;
 
-    /// <summary>
-    /// Returns the user that the caller acts as in a bucket. A single-bucket key is treated as anonymous in other buckets.
-    /// </summary>
-    public string? UserIn(Bucket bucket) => Key is { } key && (key.Bucket ?? bucket.Name) == bucket.Name ? key.User : null;
+    /// <summary>Returns the user that the caller acts as in a bucket. A key for certain buckets is anonymous in all others.</summary>
+    public string? UserIn(Bucket bucket) => Key is { } key && key.Includes(bucket.Name) ? key.User : null;
+
+    public Caller WithoutPolicy() => Key?.Policy is null ? this : new Caller(Key with { Policy = null });
 }
 
 /// <summary>How an action relates to the request that implies it.</summary>
@@ -44,6 +44,14 @@ internal enum Purpose
 /// <summary>An access check for <see cref="AccessRules"/>. <c>Bucket</c> is the requested bucket, if it exists.</summary>
 internal sealed record AccessRequest(Caller Caller, S3Action Action, Bucket? Bucket)
 {
+    /// <summary>The requested name if <see cref="Bucket"/> does not exist.</summary>
+    public string MissingBucket { get; init; } = "";
+
+    public string BucketName => Bucket?.Name ?? MissingBucket;
+
+    /// <summary>MinIO's more specific action for this request, if it has one. A key's policy may name either action.</summary>
+    public string? MinioAction { get; init; }
+
     /// <summary>The object's key; empty for an action on the bucket.</summary>
     public string Key { get; init; } = "";
 

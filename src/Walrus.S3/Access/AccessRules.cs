@@ -1,10 +1,11 @@
+using Walrus.Client.Text;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Access;
 
 /// <summary>
-/// Makes access decisions without any I/O. The access key's limits are checked first, and then the policy's denials. After that, the caller
-/// must own the bucket or be allowed by its policy or by an ACL. All other requests are denied.
+/// Makes access decisions without any I/O. The access key's limits and policy are checked first, and then the denials of the bucket's
+/// policy. After that, the caller must own the bucket or be allowed by its policy or by an ACL. All other requests are denied.
 /// </summary>
 internal static class AccessRules
 {
@@ -16,7 +17,7 @@ internal static class AccessRules
     public static string? FindRefusal(AccessRequest request)
     {
         (Caller caller, S3Action action, Bucket? bucket) = request;
-        if (FindKeyLimit(caller, action, bucket) is { } limit)
+        if ((FindKeyLimit(request) ?? FindKeyPolicyRefusal(request)) is { } limit)
             return limit;
         if (!action.NeedsBucket())
             return caller.Key is null ? Unsigned : null;
@@ -34,6 +35,46 @@ internal static class AccessRules
         return isAllowed ? null : DescribeRefusal(request);
     }
 
+    /// <summary>Returns the reason why the key's own policy denies the request, or null if it has no objection.</summary>
+    public static string? FindKeyPolicyRefusal(AccessRequest request)
+    {
+        if (KeyPolicy.Of(request.Caller) is not { } policy)
+            return null;
+
+        // SelectVisible decides about the list of buckets. Many clients send a private ACL with every upload, which MinIO ignores.
+        if (request is { Action: S3Action.ListAllMyBuckets, MinioAction: null }
+            or { Action: S3Action.PutObjectAcl, Purpose: Purpose.GrantsNothing })
+            return null;
+
+        // A listener on the whole server is checked for each bucket. As in MinIO, a key that may store an object may also give it tags.
+        bool needsNoAllow = request is { Purpose: Purpose.GrantsNothing } or { Action: S3Action.ListAllMyBuckets }
+            or { Purpose: Purpose.SetsUpObject, Action: S3Action.PutObjectTagging };
+        Effect? effect = policy.Evaluate(request);
+        return effect == Effect.Allow || (effect is null && needsNoAllow) ? null : DescribeKeyPolicyRefusal(request, effect);
+    }
+
+    /// <summary>
+    /// Selects the buckets that a list of all buckets shows. As in MinIO, a key whose policy does not allow that list still sees the
+    /// buckets that it may list or locate.
+    /// </summary>
+    /// <exception cref="S3Exception">The key's policy allows neither the list nor any of the buckets.</exception>
+    public static Bucket[] SelectVisible(AccessRequest request, IEnumerable<Bucket> buckets)
+    {
+        Bucket[] own = [.. buckets.Where(request.Caller.Reaches)];
+        if (KeyPolicy.Of(request.Caller) is not { } policy || policy.Evaluate(request) == Effect.Allow)
+            return own;
+
+        AccessRequest ofTopFolder = request with { Context = request.Context.With("s3:prefix", "").With("s3:delimiter", "/") };
+        Bucket[] visible = Array.FindAll(own, bucket => May(S3Action.ListBucket, bucket) || May(S3Action.GetBucketLocation, bucket));
+        return visible is [] ? throw S3Exception.AccessDenied(DescribeKeyPolicyRefusal(request, effect: null)) : visible;
+
+        bool May(S3Action action, Bucket bucket) => policy.Evaluate(ofTopFolder with { Action = action, Bucket = bucket }) == Effect.Allow;
+    }
+
+    /// <summary>Returns the maximum number of steps that it takes to evaluate the policies of the key and of the bucket.</summary>
+    public static long StepsFor(AccessRequest request) => (KeyPolicy.Of(request.Caller)?.StepsFor(request) ?? 0)
+        + (request.Bucket is { } bucket && BucketPolicy.Of(bucket) is { } policy ? policy.StepsFor(request) : 0);
+
     /// <summary>
     /// Whether the action is reserved for the owner and root, regardless of the policy. Other users could otherwise remove its denials.
     /// </summary>
@@ -44,7 +85,7 @@ internal static class AccessRules
     public static string? FindEarlyRefusal(AccessRequest request)
     {
         (Caller caller, S3Action action, Bucket bucket) = (request.Caller, request.Action, request.Bucket!);
-        if (FindKeyLimit(caller, action, bucket) is { } limit)
+        if (FindKeyLimit(request) is { } limit)
             return limit;
 
         BucketPolicy? policy = BucketPolicy.Of(bucket);
@@ -54,7 +95,7 @@ internal static class AccessRules
 
     /// <summary>Whether a change to the object's owner, ACL, tags or legal hold could change the decision.</summary>
     public static bool DependsOnObject(AccessRequest request) => request.Bucket is { } bucket
-        && (BucketPolicy.Of(bucket)?.TestsExistingTags == true
+        && (BucketPolicy.Of(bucket)?.TestsExistingTags == true || KeyPolicy.Of(request.Caller)?.TestsExistingTags == true
             || (request.Action == S3Action.PutObjectLegalHold && request.Caller.Key?.Bucket is not null)
             || (!request.Caller.Reaches(bucket) && request.Action is not (S3Action.DeleteObject or S3Action.DeleteObjectVersion)));
 
@@ -69,11 +110,21 @@ internal static class AccessRules
         ? $"The key {key.AccessKey} may not do s3:{request.Action} in the bucket '{request.Bucket!.Name}'."
         : Unsigned;
 
-    /// <summary>Checks the limits of the access key, which no ACL or policy can override.</summary>
-    private static string? FindKeyLimit(Caller caller, S3Action action, Bucket? bucket)
+    private static string DescribeKeyPolicyRefusal(AccessRequest request, Effect? effect)
     {
+        string verb = effect == Effect.Deny ? "denies" : "does not allow";
+        string place = request.BucketName is "" ? "" : $" in the bucket '{request.BucketName}'";
+        return $"The policy of the key {request.Caller.Key!.AccessKey} {verb} s3:{request.Action}{place}.";
+    }
+
+    /// <summary>Checks the limits of the access key, which no ACL or policy can override.</summary>
+    private static string? FindKeyLimit(AccessRequest request)
+    {
+        (Caller caller, S3Action action, Bucket? bucket) = request;
         if (caller.Key is not { IsRoot: false } key)
             return null;
+        if (key.HasExpired(request.Context.Now))
+            return $"The key {key.AccessKey} expired at {HumanText.Time(key.Expires!.Value)}.";
         if (action == S3Action.Administer)
             return "Only the root key may do this.";
         if (key.ReadOnly && !action.OnlyReads())
@@ -84,13 +135,14 @@ internal static class AccessRules
             ? bucket is null || !caller.Reaches(bucket)
             : !action.OnlyReads() && !action.ConcernsObject() && action != S3Action.ListBucketMultipartUploads;
         return changesBucket && key.Bucket is not null
-            ? $"The key {key.AccessKey} is limited to the objects of '{key.Bucket}'. It cannot create, delete or reconfigure a bucket."
+            ? $"The key {key.AccessKey} is limited to the objects of '{string.Join("', '", key.Buckets ?? [key.Bucket])}'. "
+                + "It cannot create, delete or reconfigure a bucket."
             : null;
     }
 
     /// <summary>
-    /// Returns whether a single-bucket key is trying to remove an object lock. This requires a policy that allows it, because a lock must
-    /// also protect against the application that writes to the bucket.
+    /// Returns whether a key for certain buckets is trying to remove an object lock. The bucket's policy must allow that, because a lock
+    /// must also protect against the application that writes to the bucket.
     /// </summary>
     private static bool LiftsLock(AccessRequest request) => request.Caller.Key?.Bucket is not null && request
         is { Action: S3Action.BypassGovernanceRetention }

@@ -54,7 +54,7 @@ internal sealed class PolicyCondition
         _isNegated = rest.Contains("Not", StringComparison.Ordinal);
         _operator = rest[..^(_isOptional ? "IfExists".Length : 0)].Replace("Not", "", StringComparison.Ordinal);
         if (Array.Find(values, value => !IsValid(value, name)) is { } wrong)
-            throw BucketPolicy.Malformed($"Invalid value '{wrong}' for {name} on {key}.");
+            throw PolicyDocument.Malformed($"Invalid value '{wrong}' for {name} on {key}.");
         _patterns = IsOnText ? Array.ConvertAll(values, static value => new PolicyPattern(value)) : [];
         _ranges = _operator == "IpAddress" ? Array.ConvertAll(values, static value => ParseRange(value)!.Value) : [];
         _numbers = IsOrdering("Numeric") || IsOrdering("Date") ? Array.ConvertAll(values, value => ParseNumber(value)!.Value) : [];
@@ -87,9 +87,9 @@ internal sealed class PolicyCondition
     private bool IsOnText => _operator is "StringEquals" or "StringEqualsIgnoreCase" or "StringLike";
 
     public static IEnumerable<PolicyCondition> ReadAll(JsonElement block) =>
-        from test in BucketPolicy.Fields(block, "Condition")
-        from entry in BucketPolicy.Fields(test.Value, test.Key)
-        select new PolicyCondition(test.Key, entry.Key, BucketPolicy.Texts(entry.Value, entry.Key));
+        from test in PolicyDocument.Fields(block, "Condition")
+        from entry in PolicyDocument.Fields(test.Value, test.Key)
+        select new PolicyCondition(test.Key, entry.Key, PolicyDocument.Texts(entry.Value, entry.Key));
 
     /// <summary>Whether the condition is satisfied for a statement with this effect.</summary>
     public bool Holds(AccessRequest request, string? user, Effect effect)
@@ -124,7 +124,7 @@ internal sealed class PolicyCondition
             return tags + key[tags.Length..];
         return Headers.ContainsKey(lower) || OtherKeys.Contains(lower)
             ? lower
-            : throw BucketPolicy.Malformed($"This server does not know the condition key '{key}'.");
+            : throw PolicyDocument.Malformed($"This server does not know the condition key '{key}'.");
     }
 
     private string[]? Find(AccessRequest request, string? user)
@@ -142,7 +142,7 @@ internal sealed class PolicyCondition
         "Bool" or "Null" when !_isNegated => bool.TryParse(value, out _),
         "IpAddress" => ParseRange(value) is not null,
         _ when IsOrdering("Numeric") || IsOrdering("Date") => ParseNumber(value) is not null,
-        _ => throw BucketPolicy.Malformed($"This server does not know the condition operator '{name}'."),
+        _ => throw PolicyDocument.Malformed($"This server does not know the condition operator '{name}'."),
     };
 
     private bool IsOrdering(string kind) => _operator.StartsWith(kind, StringComparison.Ordinal)

@@ -15,7 +15,7 @@ internal sealed class PolicyPattern
     public PolicyPattern(string text)
     {
         Text = text;
-        List<int> longest = Tokenize(LongestUser) ?? throw BucketPolicy.Malformed(
+        List<int> longest = Tokenize(LongestUser) ?? throw PolicyDocument.Malformed(
             $"'{text}' has an unknown variable. This server knows ${{aws:username}} and ${{aws:userid}}.");
         int stepsPerLetter = Split(longest).Skip(1).SkipLast(1).Select(static run => run.StepsPerLetter).DefaultIfEmpty().Max();
         Cost = new MatchCost(longest.Count, stepsPerLetter);

@@ -144,31 +144,3 @@ internal static class BucketTable
             + (await db.MeasureUploadsAsync(bucket)).Bytes;
     }
 }
-
-/// <summary>The table <c>access_key</c>.</summary>
-internal static class AccessKeyTable
-{
-    public const string Columns = "k.name, k.owner, k.bucket, k.read_only, k.created, k.secret";
-
-    private static readonly AccessKeyReader Reader = new(new SqlColumns(Columns));
-
-    public static Task<List<StoredKey>> ListKeysAsync(this SqlSession db) =>
-        db.QueryAsync($"SELECT {Columns} FROM access_key k ORDER BY id", Reader.Read);
-
-    /// <summary>Lists the users. A user exists as long as it has an access key.</summary>
-    public static async Task<HashSet<string>> ListUsersAsync(this SqlSession db) =>
-        [S3Setup.RootUser, .. await db.QueryAsync("SELECT DISTINCT owner FROM access_key", static row => row.GetString(0))];
-
-    public static async Task<bool> HasUserAsync(this SqlSession db, string user) =>
-        await db.NumberAsync("SELECT id FROM access_key WHERE owner = $1 LIMIT 1", user) != 0;
-
-    public static async Task InsertKeyAsync(this SqlSession db, StoredKey key) => db.Execute(
-        "INSERT INTO access_key (id, name, secret, owner, bucket, read_only, created) VALUES ($1, $2, $3, $4, $5, $6, $7)",
-        await db.NewIdAsync(), key.Id, key.SealedSecret, key.User, key.Bucket, key.ReadOnly, key.Created);
-
-    public static async Task DeleteKeyAsync(this SqlSession db, string id)
-    {
-        if (await db.NumberAsync("DELETE FROM access_key WHERE name = $1 RETURNING id", id) == 0)
-            throw new S3Exception(404, "NoSuchEntity", $"The access key '{id}' does not exist.");
-    }
-}

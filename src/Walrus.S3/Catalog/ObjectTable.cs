@@ -55,7 +55,7 @@ internal static class ObjectTable
         const string Query = $"""
             SELECT {LookupColumns}
             FROM (SELECT 1) one
-            LEFT JOIN access_key k ON k.name = $1
+            LEFT JOIN access_key k ON k.name {AccessKeyTable.MatchesId}
             LEFT JOIN bucket b ON b.name = $2 {BucketTable.JoinSettings}
             LEFT JOIN object o ON o.bucket = b.id AND o.key = $3
             LEFT JOIN extent e ON e.id = CASE WHEN $4 = 1 THEN o.first_extent END {ExtentTable.JoinBlob}

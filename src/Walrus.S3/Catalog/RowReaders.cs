@@ -34,9 +34,16 @@ internal sealed class AccessKeyReader(SqlColumns columns)
     /// <summary>Reads an access key, or returns null if the outer join found none.</summary>
     public StoredKey? Find(DbDataReader row) => row.IsDBNull(_name) ? null : Read(row);
 
-    public StoredKey Read(DbDataReader row) => new(
-        row.GetString(_name), row.GetString(_owner), row[_bucket] as string, row.GetFlag(_readOnly), row.GetTime(_created),
-        (byte[])row[_secret]);
+    public StoredKey Read(DbDataReader row)
+    {
+        string name = row.GetString(_name);
+        bool isExtended = name.StartsWith(AccessKeyTable.ExtendedPrefix, StringComparison.Ordinal);
+        string id = isExtended ? name[AccessKeyTable.ExtendedPrefix.Length..] : name;
+        return new(id, row.GetString(_owner), row[_bucket] as string, row.GetFlag(_readOnly), row.GetTime(_created), (byte[])row[_secret])
+        {
+            IsExtended = isExtended,
+        };
+    }
 }
 
 /// <summary>Reads <see cref="BucketTable.Columns"/>.</summary>

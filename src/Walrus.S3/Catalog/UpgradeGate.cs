@@ -3,17 +3,29 @@ using Walrus.Ledger.Releases;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>Decides when the catalog may get the schema of release 1.3, which would stop the writes of any older process.</summary>
+/// <summary>Holds a feature back until every process that uses the catalog has the release that introduced it.</summary>
 internal sealed class UpgradeGate(ISqlEngine engine, ISiloStatusOracle silos, ClusterRelease release)
 {
-    private static readonly Release Needed = new(1, 3);
+    private static readonly Release OfSchema = new(1, 3), OfExtendedKeys = new(1, 4);
+
+    /// <summary>Whether the catalog may get the schema of release 1.3, which would stop the writes of any older process.</summary>
+    public bool IsOpen => AllRun(OfSchema);
+
+    public static S3Exception Refuse(string feature) => Refuse(feature, OfSchema);
+
+    /// <summary>Throws unless every gateway would accept an extended key.</summary>
+    public void RequireExtendedKeys()
+    {
+        if (!AllRun(OfExtendedKeys))
+            throw Refuse("A key with a name, a chosen id or secret, several buckets, a policy or an end", OfExtendedKeys);
+    }
+
+    private static S3Exception Refuse(string feature, Release needed) => new(
+        409, "UpgradeIncomplete", $"{feature} needs release {needed} in every process of the cluster. Finish the upgrade, and try again.");
 
     /// <summary>
     /// Whether no older process uses the catalog. SQLite has only one process. In a cluster, a process knows its peers only after it has
     /// joined, and it waits for all of them, because older releases do not announce whether they have the role s3.
     /// </summary>
-    public bool IsOpen => !engine.IsRemote || (silos.CurrentStatus == SiloStatus.Active && release.IsAtLeast(Needed));
-
-    public static S3Exception Refuse(string feature) => new(
-        409, "UpgradeIncomplete", $"{feature} needs release {Needed} in every process of the cluster. Finish the upgrade, and try again.");
+    private bool AllRun(Release needed) => !engine.IsRemote || (silos.CurrentStatus == SiloStatus.Active && release.IsAtLeast(needed));
 }

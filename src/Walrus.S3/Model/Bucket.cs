@@ -60,6 +60,3 @@ internal sealed record Bucket(long Id, string Name, string Owner, bool IsPublic,
     private static bool IsLabel(string label) =>
         label is [not '-', ..] and [.., not '-'] && label.All(static letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-');
 }
-
-/// <summary>An access key other than the root key. If <c>Bucket</c> is set, the key is limited to that bucket.</summary>
-internal sealed record StoredKey(string Id, string User, string? Bucket, bool ReadOnly, DateTimeOffset Created, byte[] SealedSecret);

@@ -92,7 +92,7 @@ internal sealed partial class S3Api(
         SignatureChain? signatures = null;
         if (claim is not null)
             (request.Caller, signatures) = authenticator.Verify(request, claim, request.Found.Key);
-        Bucket? bucket = action.NeedsBucket() ? request.Bucket : null;
+        Bucket? bucket = action.NeedsBucket() ? RequestAccess.RequireBucket(request, action) : null;
         request.RequireExpectedOwner("x-amz-expected-bucket-owner", bucket);
         request.Tags = TagDocument.FromHeader(request.Header(TagDocument.Header));
         if (request.Version is not null && action == S3Action.PutObject && request.Version != ObjectTable.NullVersion)

@@ -18,7 +18,7 @@ internal sealed class S3Routes(
     BucketEndpoints buckets, BucketSettingEndpoints settings, ListEndpoints lists, ReadEndpoints reads, WriteEndpoints writes,
     DeleteEndpoints deletes, ObjectSettingEndpoints versions, MultipartEndpoints multipart, FormEndpoint forms, CrossOrigin cors,
     ManagementEndpoints management, StatusEndpoint status, LockEndpoints locks, WebsiteEndpoint website,
-    NotificationEndpoints notifications, RequestBudget budget)
+    NotificationEndpoints notifications, KeyEndpoints keys, RequestBudget budget)
 {
     public S3Operation Find(S3Request request)
     {
@@ -112,9 +112,10 @@ internal sealed class S3Routes(
         ("GET", ["health"]) => new("Health", Action: null, management.CheckHealthAsync),
         ("GET", ["status"]) => Route("Status", S3Action.ListAllMyBuckets, status.GetAsync),
         ("GET", ["verify"]) => Route("Verify", S3Action.Administer, management.VerifyAsync),
-        ("GET", ["keys"]) => Route("ListKeys", S3Action.Administer, management.ListKeysAsync),
-        ("POST", ["keys"]) => Route("CreateKey", S3Action.Administer, management.CreateKeyAsync),
-        ("DELETE", ["keys", string id]) => Route("DeleteKey", S3Action.Administer, request => management.DeleteKeyAsync(request, id)),
+        ("GET", ["keys"]) => Route("ListKeys", S3Action.Administer, keys.ListAsync),
+        ("POST", ["keys"]) => Route("CreateKey", S3Action.Administer, keys.PostAsync),
+        ("PUT", ["keys"]) => Route("CreateKey", S3Action.Administer, keys.PutAsync),
+        ("DELETE", ["keys", string id]) => Route("DeleteKey", S3Action.Administer, request => keys.DeleteAsync(request, id)),
         ("PUT", ["quotas", string bucket]) => Route("SetQuota", S3Action.Administer, request => management.SetQuotaAsync(request, bucket)),
         ("PUT", ["encodings", string bucket]) =>
             Route("SetEncoding", S3Action.Administer, request => buckets.SetEncodingAsync(request, bucket)),

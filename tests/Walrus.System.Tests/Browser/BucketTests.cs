@@ -178,8 +178,14 @@ public sealed class BucketTests(Browser browser, Network network) : BucketWindow
         await Button("Delete permanently").ClickAsync();
         await ExpectTextAsync("BucketNotEmpty: ");
         await Page.GetByLabel("Rights").SelectOptionAsync("read");
+        await Page.GetByLabel("Label").FillAsync("Picture frame");
+        await Page.Locator(".new-key select").Last.SelectOptionAsync("30");
+        await Page.Locator(".new-key summary").ClickAsync();
+        await Page.GetByLabel("Policy as JSON").FillAsync(
+            """{"Statement": {"Effect": "Allow", "Action": "s3:*", "Resource": "arn:aws:s3:::family.photos/*"}}""");
         await Button("Create key").ClickAsync();
         Dictionary<string, string> reader = ReadVariables(await Page.Locator(".secret").InnerTextAsync());
+        await Page.Locator(".keys summary").ClickAsync();
         await InspectAsync("buckets");
 
         await Button("Sign out").ClickAsync();

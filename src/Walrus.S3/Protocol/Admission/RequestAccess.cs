@@ -52,7 +52,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         }
 
         if (kind is RequestKind.Copy or RequestKind.PartCopy)
-            request.Source = await DecideSourceAsync(request, question);
+            request.Source = await DecideSourceAsync(request, question, kind);
         question = Complete(request, question, kind);
         await PayAsync(request, question);
         IEnumerable<AccessRequest> implied = kind switch
@@ -62,6 +62,16 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
             _ => [],
         };
         request.Permit = Permit.Require(question, implied, FindOptionalActions(request, question));
+        if (action == S3Action.CreateBucket && KeyPolicy.Of(request.Caller) is not null)
+            RequireKeyPolicy(DescribeNewBucketAccess(request).Select(question.For));
+    }
+
+    /// <summary>Returns the request's bucket. As in MinIO, a key's policy refuses a request before a missing bucket does.</summary>
+    public static Bucket RequireBucket(S3Request request, S3Action action)
+    {
+        if (request.Found.Bucket is null)
+            RequireKeyPolicy([Ask(request).For(action)]);
+        return request.Bucket;
     }
 
     /// <summary>
@@ -70,10 +80,44 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     private static AccessRequest Ask(S3Request request)
     {
         AccessContext context = new() { Now = request.Now, Source = request.From };
-        if (request.Found.Bucket?.Settings.Policy is not null || request.Header(S3Request.CopySourceHeader) is not null)
+        bool hasPolicy = request.Found.Bucket?.Settings.Policy is not null || request.Caller.Key?.Policy is not null;
+        if (hasPolicy || request.Header(S3Request.CopySourceHeader) is not null)
             context = context with { Values = ReadValues(request) };
-        AccessRequest question = new(request.Caller, default, request.Found.Bucket) { Context = context };
+        AccessRequest question = new(request.Caller, default, request.Found.Bucket)
+        {
+            Context = context,
+            MissingBucket = request.BucketName is ['_', ..] ? "" : request.BucketName,
+            MinioAction = FindMinioAction(request),
+        };
         return question.About(request.Key, request.Version, request.Found.Object?.LiveAttributes);
+    }
+
+    private static string? FindMinioAction(S3Request request) => (request.Key, request.Http.Request.Method) switch
+    {
+        ("", "HEAD") => KeyPolicy.HeadBucket,
+        ("", "DELETE") when request.Query.ContainsKey("cors") => KeyPolicy.DeleteCors,
+        ("", "GET") when request.Query.ContainsKey(S3Request.EventsParameter) =>
+            request.BucketName is "" ? KeyPolicy.ListenToAll : KeyPolicy.ListenToBucket,
+        _ => null,
+    };
+
+    private static void RequireKeyPolicy(IEnumerable<AccessRequest> questions)
+    {
+        if (questions.Select(AccessRules.FindKeyPolicyRefusal).FirstOrDefault(static refusal => refusal is not null) is { } reason)
+            throw S3Exception.AccessDenied(reason);
+    }
+
+    /// <summary>Returns the actions that the headers of a new bucket imply. Only a key's policy can deny them.</summary>
+    private static IEnumerable<S3Action> DescribeNewBucketAccess(S3Request request)
+    {
+        string owner = request.Caller.Key!.User;
+        if (AclDocument.FromHeaders(request, owner, owner)?.IsOnlyFor(owner) == false)
+            yield return S3Action.PutBucketAcl;
+        if (bool.TryParse(request.Header("x-amz-bucket-object-lock-enabled"), out bool locks) && locks)
+        {
+            yield return S3Action.PutBucketObjectLockConfiguration;
+            yield return S3Action.PutBucketVersioning;
+        }
     }
 
     private static ImmutableDictionary<string, string> ReadValues(S3Request request)
@@ -156,13 +200,11 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         await budget.ReadDocumentAsync(request, kind == RequestKind.Deletes ? RequestBudget.MaxListBytes : RequestBudget.MaxSettingBytes);
     }
 
-    private ValueTask PayAsync(S3Request request, AccessRequest question) => budget.PayAsync(request, MostQuestions * StepsFor(question));
-
-    private static long StepsFor(AccessRequest question) =>
-        question.Bucket is { } bucket && BucketPolicy.Of(bucket) is { } policy ? policy.StepsFor(question) : 0;
+    private ValueTask PayAsync(S3Request request, AccessRequest question) =>
+        budget.PayAsync(request, MostQuestions * AccessRules.StepsFor(question));
 
     /// <summary>Authorizes the copy source like a read, with its own bucket, version and key.</summary>
-    private async Task<CopySource> DecideSourceAsync(S3Request request, AccessRequest copy)
+    private async Task<CopySource> DecideSourceAsync(S3Request request, AccessRequest copy, RequestKind kind)
     {
         (CopyName name, Bucket bucket, StoredObject? found) = await FindSourceAsync(request);
         request.RequireExpectedOwner("x-amz-source-expected-bucket-owner", bucket);
@@ -175,8 +217,14 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         AccessRequest read = (copy with { Bucket = bucket, Context = context })
             .About(name.Key, name.Version, found?.LiveAttributes).For(S3Action.GetObject);
         await PayAsync(request, read);
-        bool showsTags = Permit.Require(read, implied: [], [S3Action.GetObjectTagging]).Allows(S3Action.GetObjectTagging);
-        return new CopySource(name, bucket, found, showsTags ? found?.Summary.Attributes.Tags : null);
+        Permit.Require(read, implied: [], optional: []);
+
+        // A key's policy never makes a copy lose its tags silently. If it denies reading them, the copy fails.
+        AccessRequest tagRead = read.For(S3Action.GetObjectTagging);
+        Tag[]? tags = AccessRules.Allows(tagRead with { Caller = tagRead.Caller.WithoutPolicy() }) ? found?.Summary.Attributes.Tags : null;
+        if (tags is not null && kind == RequestKind.Copy && !request.Replaces(S3Request.TaggingDirective))
+            RequireKeyPolicy([tagRead with { Purpose = Purpose.GrantsNothing }]);
+        return new CopySource(name, bucket, found, tags);
     }
 
     private async Task<(CopyName, Bucket, StoredObject?)> FindSourceAsync(S3Request request)
@@ -198,7 +246,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         Deletions list = DeleteDocument.Read(request.Document);
         Deletion[] entries = list.Entries;
         StoredObject?[] found = new StoredObject?[entries.Length];
-        long steps = 2 * entries.Sum(entry => StepsFor(AskAbout(entry, found: null)));
+        long steps = 2 * entries.Sum(entry => AccessRules.StepsFor(AskAbout(entry, found: null)));
         await budget.PayAsync(request, steps + (request.Caller.Key is null ? entries.Length * RequestBudget.StepsPerRow : 0));
         if (AccessRules.DependsOnObject(all))
             await catalog.ReadAsync(FindAllAsync);

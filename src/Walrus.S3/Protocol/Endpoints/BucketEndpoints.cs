@@ -24,7 +24,8 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
         (string? prefix, string? after) = (request.Parameter("prefix"), request.Parameter("continuation-token")?.ToLowerInvariant());
         bool isInRegion = (request.Parameter("bucket-region") ?? Region) == Region;
         int limit = (int)(request.Number("max-buckets", 1, 10_000) ?? int.MaxValue);
-        Bucket[] buckets = [.. (await catalog.QueryAsync(BucketTable.ListBucketsAsync)).Where(request.Caller.Reaches).Where(IsOnPage)];
+        List<Bucket> all = await catalog.QueryAsync(BucketTable.ListBucketsAsync);
+        Bucket[] buckets = Array.FindAll(AccessRules.SelectVisible(request.Permit.Question, all), IsOnPage);
         await request.AnswerAsync(
             "ListAllMyBucketsResult",
             User("Owner", request.Caller.Key!.User),
@@ -141,7 +142,7 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
         if ((opens || reconfigures) && request.Found.Bucket is not null && !request.Permit.Allows(S3Action.PutBucketAcl))
             throw S3Exception.AccessDenied($"The key {request.Caller.Key!.AccessKey} may not reconfigure the bucket '{existing.Name}'.");
 
-        // A single-bucket key cannot create buckets, so its request does not imply the private default.
+        // A key for certain buckets cannot create buckets, so its request does not imply the private default.
         bool asksForPrivate = !asks.IsOpen && (request.Caller.Key!.Bucket is null || request.Header(AclDocument.CannedHeader) is not null);
         if (opens || reconfigures || (asksForPrivate && has.IsOpen))
         {

@@ -251,7 +251,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
 
         // Reject a Deny statement that can never match, because it would give no protection.
         if (!isUnchanged && policy.FindDeadParts(users).FirstOrDefault(static part => part.Effect == Effect.Deny).Reason is { } dead)
-            throw BucketPolicy.Malformed(dead);
+            throw PolicyDocument.Malformed(dead);
 
         return bucket => bucket.Settings switch
         {
@@ -265,7 +265,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
     /// <summary>Decodes a policy. Windows editors add a byte order mark, and PowerShell writes UTF-16.</summary>
     private static string DecodePolicy(byte[] document) => TextFile.ToUtf8(document) is var text && Utf8.IsValid(text.Span)
         ? Encoding.UTF8.GetString(text.Span)
-        : throw BucketPolicy.Malformed("A policy must be UTF-8 or UTF-16.");
+        : throw PolicyDocument.Malformed("A policy must be UTF-8 or UTF-16.");
 
     private static Func<Bucket, BucketSettings> ReadOwnership(S3Request request)
     {

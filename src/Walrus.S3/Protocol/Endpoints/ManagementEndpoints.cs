@@ -6,8 +6,6 @@ using Walrus.Client.S3;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Quilts;
-using Walrus.Grains.Time;
-using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
@@ -18,56 +16,17 @@ namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>The endpoints for <c>walrus s3</c> and the dashboard. Requests are signed like any other, and responses are JSON.</summary>
 internal sealed class ManagementEndpoints(
-    CatalogDatabase catalog, AccessKeys keys, BlobAccount account, CatalogSnapshots snapshots, ContentReader reader,
-    BackupHolds holds, RestoreCheck restoreCheck, NetworkClock clock, IServiceProvider services)
+    CatalogDatabase catalog, BlobAccount account, CatalogSnapshots snapshots, ContentReader reader,
+    BackupHolds holds, RestoreCheck restoreCheck, IServiceProvider services)
 {
     /// <summary>The first path segment of these endpoints. It is not a valid bucket name.</summary>
     public const string Prefix = "_walrus";
-
-    private static readonly string[] KeyParameters = ["user", "bucket", "read-only"];
 
     /// <summary>Checks health. The request fails if the catalog is unavailable, and the host adds the problems of the process.</summary>
     public async Task CheckHealthAsync(S3Request request)
     {
         await catalog.QueryAsync(SnapshotState.ReadAsync);
         await (request.Http.Features.Get<HealthAnswer>()?.Invoke(request.Http) ?? request.Response.WriteAsync("Healthy"));
-    }
-
-    public async Task ListKeysAsync(S3Request request)
-    {
-        S3KeyBody[] all = [keys.Root, .. (await catalog.QueryAsync(AccessKeyTable.ListKeysAsync)).Select(AccessKeys.Describe)];
-        await request.Response.WriteAsJsonAsync(all, S3Json.Default.S3KeyBodyArray);
-    }
-
-    /// <summary>Creates an access key. A single-bucket key belongs to the bucket's owner, unless the request specifies a user.</summary>
-    public async Task CreateKeyAsync(S3Request request)
-    {
-        // A misspelled restriction must not create an unrestricted key.
-        if (request.Query.Keys.Except(KeyParameters).FirstOrDefault(static name => !S3Request.IsAmazonHeader(name)) is { } unknown)
-            throw S3Exception.InvalidArgument($"Unknown parameter '{unknown}'. A key takes user, bucket and read-only.");
-        if (!bool.TryParse(request.Parameter("read-only") ?? "false", out bool readOnly))
-            throw S3Exception.InvalidValue("read-only", request.Parameter("read-only"), "true or false");
-
-        string? bucket = request.Parameter("bucket") is { } name ? Bucket.RequireValidName(name) : null;
-        string? owner = bucket is null ? null : (await catalog.QueryAsync(db => db.FindBucketAsync(bucket)))?.Owner;
-        string user = request.Parameter("user") ?? owner ?? S3Setup.RootUser;
-        if (user.Length is 0 or > 128 || user.Visible() != user || user.Trim() != user)
-            throw S3Exception.InvalidValue("user", user, "1 to 128 visible characters");
-        if ((owner ?? user) != user)
-            throw S3Exception.InvalidArgument($"The bucket '{bucket}' belongs to '{owner}', so a key of '{user}' could not use it.");
-
-        (StoredKey key, string secret) = keys.Generate(user, bucket, readOnly, clock.Underlying.GetUtcNow());
-        await catalog.WriteAsync(db => db.InsertKeyAsync(key), request.Aborted);
-        await request.Response.WriteAsJsonAsync(AccessKeys.Describe(key) with { SecretKey = secret }, S3Json.Default.S3KeyBody);
-    }
-
-    public async Task DeleteKeyAsync(S3Request request, string id)
-    {
-        if (id == keys.Root.AccessKey)
-            throw S3Exception.InvalidRequest(
-                "The root key cannot be deleted. Replace it with Walrus__S3AccessKey and Walrus__S3SecretKey.");
-        await catalog.WriteAsync(db => db.DeleteKeyAsync(id), request.Aborted);
-        request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
     /// <summary>Sets a bucket's quota. A value of 0 removes it.</summary>

@@ -26,6 +26,15 @@ internal sealed class StatusEndpoint(
         await request.Response.WriteAsJsonAsync(status, S3Json.Default.S3StatusBody);
     }
 
+    /// <summary>A key with a policy learns the size of a bucket only if it may list all of its objects.</summary>
+    private static IEnumerable<Bucket> SelectListable(AccessRequest question, List<Bucket> buckets)
+    {
+        AccessContext whole = question.Context.With("s3:prefix", "").With("s3:delimiter", null).With("s3:max-keys", null);
+        AccessRequest listing = question with { Action = S3Action.ListBucket, Context = whole };
+        return AccessRules.SelectVisible(question, buckets)
+            .Where(bucket => AccessRules.FindKeyPolicyRefusal(listing with { Bucket = bucket }) is null);
+    }
+
     private static long ChargedBytes(IEnumerable<SpaceRow> groups) => groups.Sum(static group => group.Units) * BlobSizes.UnitBytes;
 
     private static bool IsReleased(SpaceRow group) => group.Kind == BlobKind.Released;
@@ -36,7 +45,7 @@ internal sealed class StatusEndpoint(
         List<SpaceRow>? space = await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion ? await db.ListSpaceAsync() : null;
         ILookup<long, SpaceRow>? spaceByBucket = space?.ToLookup(static group => group.Bucket);
         List<S3BucketBody> buckets = [];
-        Dictionary<long, Bucket> own = (await db.ListBucketsAsync()).Where(request.Caller.Reaches).ToDictionary(static bucket => bucket.Id);
+        var own = SelectListable(request.Permit.Question, await db.ListBucketsAsync()).ToDictionary(static bucket => bucket.Id);
         foreach (Bucket bucket in own.Values)
             buckets.Add(await DescribeAsync(db, bucket, usage.GetValueOrDefault(bucket.Id) ?? new(), spaceByBucket?[bucket.Id].ToList()));
 

@@ -21,12 +21,18 @@ internal static class S3Run
     public static async Task<string> RunS3Async(this WalrusNetwork network, params string[] arguments)
     {
         using TemporaryFolder data = new();
-        string endpoint = (await network.ListenAsync()).S3.GetLeftPart(UriPartial.Authority);
-        string key = $"AWS_ACCESS_KEY_ID={network.S3.AccessKey}\nAWS_SECRET_ACCESS_KEY={network.S3.SecretKey}";
-        await File.WriteAllTextAsync(Path.Combine(data.Path, "s3.env"), $"AWS_ENDPOINT_URL={endpoint}\n{key}\nAWS_REGION=us-east-1\n");
+        await network.WriteS3EnvironmentAsync(data.Path);
         CliRun run = await OfAsync([.. arguments, "--data", data.Path]);
         Assert.True(run.ExitCode == 0, $"{run}");
         return run.Out;
+    }
+
+    /// <summary>Writes the file through which <c>--data</c> finds a test network and its root key.</summary>
+    public static async Task WriteS3EnvironmentAsync(this WalrusNetwork network, string data)
+    {
+        string endpoint = (await network.ListenAsync()).S3.GetLeftPart(UriPartial.Authority);
+        string key = $"AWS_ACCESS_KEY_ID={network.S3.AccessKey}\nAWS_SECRET_ACCESS_KEY={network.S3.SecretKey}";
+        await File.WriteAllTextAsync(Path.Combine(data, "s3.env"), $"AWS_ENDPOINT_URL={endpoint}\n{key}\nAWS_REGION=us-east-1\n");
     }
 
     /// <summary>Runs a script in a shell in which the <c>walrus</c> command is defined.</summary>

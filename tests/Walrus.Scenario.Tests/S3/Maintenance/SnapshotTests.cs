@@ -26,6 +26,7 @@ public sealed class SnapshotTests(Networks networks)
         await PutAsync("large", 100_000);
         Assert.Equal(2, (await SnapshotAsync(bucket)).Length);
 
+        TestBucket narrowed = await bucket.WithPolicyKeyAsync(Keys.Statement("Allow", "GetObject", "ARN/é*"));
         await bucket.SetAsync("?versioning", "VersioningConfiguration", "<Status>Enabled</Status>");
         await PutAsync("é0", 10);
         await SnapshotAsync(bucket);
@@ -44,7 +45,8 @@ public sealed class SnapshotTests(Networks networks)
 
         Assert.Equal((1, objects.Count), (restored.Buckets, restored.Objects));
         Assert.Empty(bucket.Problems());
-        await bucket.AssertHoldsAsync("é1?versionId=null", TestBucket.Bytes(60_001));
+        await narrowed.AssertHoldsAsync("é1?versionId=null", TestBucket.Bytes(60_001));
+        (await narrowed.SendAsync("GET large")).Is("403 AccessDenied");
         await PutAsync("afterwards", 20);
         await bucket.WaitAsync(minutes: 60);
         Assert.False((await bucket.LocateAsync("é2")).IsWaiting);

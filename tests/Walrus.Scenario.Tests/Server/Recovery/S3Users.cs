@@ -14,6 +14,7 @@ internal sealed class S3Users(string data) : IDisposable
     public const string Bucket = "confidential";
     public const int Small = 1000, Large = 300_000;
 
+    private const string KeyPolicy = """{"Statement": {"Effect": "Allow", "Action": "s3:GetObject", "Resource": "*"}}""";
     private const string Policy =
         """{"Statement":{"Effect":"Deny","Principal":"*","Action":"s3:PutObject","Resource":"arn:aws:s3:::vault/closed"}}""";
 
@@ -66,7 +67,7 @@ internal sealed class S3Users(string data) : IDisposable
             ["x-amz-object-lock-retain-until-date"] = $"{DateTime.UtcNow.AddDays(20):s}Z",
         });
         await RequireAsync(HttpMethod.Put, "/vault?policy=", Encoding.UTF8.GetBytes(Policy));
-        S3KeyBody key = await Management.CreateKeyAsync(user: null, "vault", readOnly: true, CancellationToken.None);
+        S3KeyBody key = await Management.CreateKeyAsync(new("reader", Policy: KeyPolicy), CancellationToken.None);
         _settings = (key, await ListVersionsAsync());
     }
 
@@ -99,6 +100,7 @@ internal sealed class S3Users(string data) : IDisposable
         Assert.Equal(versions, await ListVersionsAsync());
         Assert.Equal([1], await RequireAsync(HttpMethod.Get, $"/vault/deed?versionId={versions[1]}"));
         Assert.Equal([2], (await SendAsync(HttpMethod.Get, "/vault/deed", key: accessKey)).Body);
+        Assert.Equal(HttpStatusCode.Forbidden, (await SendAsync(HttpMethod.Get, "/vault", key: accessKey)).Status);
         Assert.Equal(HttpStatusCode.Forbidden, (await SendAsync(HttpMethod.Delete, $"/vault/deed?versionId={versions[0]}")).Status);
         Assert.Equal(Policy, Encoding.UTF8.GetString(await RequireAsync(HttpMethod.Get, "/vault?policy=")));
     }

@@ -31,20 +31,22 @@ internal sealed class S3Cluster(string database, int nodes, int gateways) : IAsy
     public S3Client ConnectS3(int gateway)
     {
         Dictionary<string, string> key = new S3Probe(FolderOf(nodes + gateway)).Variables;
-        Uri url = new($"http://{new IPEndPoint(Address, PortOf(nodes + gateway) + 1)}");
-        return new S3Client(_connections, url, key["AWS_ACCESS_KEY_ID"], key["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
+        return ConnectS3(gateway, key["AWS_ACCESS_KEY_ID"], key["AWS_SECRET_ACCESS_KEY"]);
     }
+
+    public S3Client ConnectS3(int gateway, string accessKey, string secretKey) => new(
+        _connections, new Uri($"http://{new IPEndPoint(Address, PortOf(nodes + gateway) + 1)}"), accessKey, secretKey, TimeProvider.System);
 
     public Task StartAllAsync(string assembly = ClusterPlan.PresentServer) =>
         Task.WhenAll(Enumerable.Range(0, _processes.Length).Select(process => StartAsync(process, assembly)));
 
-    /// <summary>Replaces a process with one of this release, and waits for its readiness probe.</summary>
-    public async Task RestartAsync(int process)
+    /// <summary>Replaces a process with one of this or another release, and waits for its readiness probe.</summary>
+    public async Task RestartAsync(int process, string assembly = ClusterPlan.PresentServer)
     {
         if (!this[process].HasExited)
             Assert.Equal(0, await this[process].TerminateAsync());
         await Interlocked.Exchange(ref _processes[process], null)!.DisposeAsync();
-        await StartAsync(process, ClusterPlan.PresentServer);
+        await StartAsync(process, assembly);
         await Until($"process {process} is ready", () => IsReadyAsync(process));
     }
 

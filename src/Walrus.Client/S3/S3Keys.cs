@@ -1,0 +1,76 @@
+using System.Text.Json.Serialization;
+using Walrus.Client.Text;
+
+namespace Walrus.Client.S3;
+
+/// <summary>
+/// An access key. The secret is included only in the response that creates the key. <c>Bucket</c> is null if the key covers all of its
+/// user's buckets, and is otherwise the first bucket that it is limited to.
+/// </summary>
+internal sealed record S3KeyBody(
+    string AccessKey, string? SecretKey, string User, string? Bucket, bool ReadOnly, bool IsRoot, DateTimeOffset? Created)
+{
+    public string? Name { get; init; }
+
+    /// <summary>All buckets of a key that is limited to more than one.</summary>
+    public string[]? Buckets { get; init; }
+
+    /// <summary>The text of the key's own policy.</summary>
+    public string? Policy { get; init; }
+
+    public DateTimeOffset? Expires { get; init; }
+
+    /// <summary>Whether the key is in the server's configuration, and therefore cannot be deleted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDeclared { get; init; }
+
+    /// <summary>The parts of the policy that have no effect. Only the response that creates the key has them.</summary>
+    public string[]? Warnings { get; init; }
+
+    public bool Includes(string bucket) => Bucket is null || Bucket == bucket || Buckets?.Contains(bucket) == true;
+
+    public bool HasExpired(DateTimeOffset now) => Expires <= now;
+
+    /// <summary>Returns a short description of the key's permissions.</summary>
+    public string Rights()
+    {
+        if (IsRoot)
+            return "root";
+        if (this is { Policy: not null, Bucket: null, ReadOnly: false })
+            return "what its policy allows";
+
+        string buckets = string.Join(", ", Buckets ?? [Bucket ?? "its user's buckets"]);
+        return $"{(ReadOnly ? "reads" : "reads and writes")} {buckets}{(Policy is null ? "" : ", within its policy")}";
+    }
+}
+
+/// <summary>
+/// The properties of a new or declared access key, and the body of <c>PUT /_walrus/keys</c>. The catalog stores this too. Unknown
+/// properties are rejected, because they could be limits.
+/// </summary>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+internal sealed record S3KeyOrder(
+    string? Name = null, string? AccessKey = null, string? SecretKey = null, string? User = null, string[]? Buckets = null,
+    bool ReadOnly = false, string? Policy = null, DateTimeOffset? Expires = null)
+{
+    // This is far above the server's limit for a policy, even in UTF-32.
+    private const int MaxFileBytes = 128 << 10;
+
+    /// <summary>Whether the key has a property that releases before 1.4 do not know.</summary>
+    internal bool IsExtended =>
+        this is not { Name: null, AccessKey: null, SecretKey: null, Buckets: null or [_], Policy: null, Expires: null };
+
+    /// <summary>Reads a file with a policy or a secret, in any encoding that an editor or a shell may have used.</summary>
+    /// <exception cref="IOException">The file cannot be read, or is too large.</exception>
+    public static string ReadText(Stream file)
+    {
+        byte[] bytes = new byte[MaxFileBytes];
+        int length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+        return length < MaxFileBytes
+            ? TextFile.DecodeAny(bytes.AsSpan(0, length))
+            : throw new IOException("The file is too large for a policy or a secret.");
+    }
+
+    /// <summary>Omits the secret, so that it never appears in logs.</summary>
+    public override string ToString() => Name ?? AccessKey ?? "a new key";
+}

@@ -1,0 +1,164 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Walrus.Client.Text;
+using static Walrus.S3.Access.PolicyDocument;
+
+namespace Walrus.S3.Access;
+
+/// <summary>
+/// The policy of an access key, which can only narrow what the key's user may do. Where MinIO reads a policy differently from Amazon, this
+/// class follows MinIO, so that applications can keep their policy files.
+/// </summary>
+internal sealed class KeyPolicy
+{
+    /// <summary>MinIO's actions for requests that need a more general action here. See <see cref="AccessRequest.MinioAction"/>.</summary>
+    public const string HeadBucket = "HeadBucket", DeleteCors = "DeleteBucketCors", ListenToBucket = "ListenBucketNotification",
+        ListenToAll = "ListenNotification";
+
+    private static readonly ConditionalWeakTable<string, KeyPolicy> Parsed = [];
+
+    private static readonly string[] OtherServices = ["admin", "kms", "sts", "iam", "s3tables", "s3vectors", "s3express"];
+
+    private static readonly string[] MinioActions = [HeadBucket, DeleteCors, ListenToBucket, ListenToAll];
+
+    private static readonly string[] UnimplementedActions =
+    [
+        "ForceDeleteBucket", "ResetBucketReplicationState", "PutObjectFanOut", "GetBucketQOS", "PutBucketQOS",
+        "GetInventoryConfiguration", "PutInventoryConfiguration",
+    ];
+
+    private readonly Statement[] _statements;
+    private readonly PolicyCost _cost;
+
+    private sealed record Statement(
+        Effect Effect, Selector<PolicyPattern> Actions, Selector<PolicyPattern> Resources, PolicyCondition[] Conditions)
+    {
+        public bool HasPrincipal { get; init; }
+
+        /// <summary>The actions that the statement names, directly or by the name that MinIO checks instead.</summary>
+        public HashSet<S3Action> Covered { get; } =
+        [
+            .. from action in Enum.GetValues<S3Action>()
+               let standIn = StandInFor(action, grants: Effect == Effect.Allow && !Actions.IsNegated)
+               where Actions.Matches(pattern => Names($"{action}")(pattern) || Names($"{standIn}")(pattern))
+               select action,
+        ];
+
+        public bool Covers(AccessRequest request) => request.MinioAction is { } name
+            ? Actions.Matches(pattern => Names(name)(pattern) || Names($"{request.Action}")(pattern))
+            : Covered.Contains(request.Action);
+    }
+
+    /// <exception cref="S3Exception">The policy is not valid.</exception>
+    public KeyPolicy(string text)
+    {
+        _statements = ReadStatements(text, StringComparer.OrdinalIgnoreCase, ReadStatement);
+        PolicyCondition[] conditions = [.. _statements.SelectMany(static statement => statement.Conditions)];
+        _cost = new PolicyCost(text, _statements.SelectMany(static statement => statement.Resources.Values), conditions);
+        TestsExistingTags = conditions.Any(static condition => condition.TestsExistingTag);
+    }
+
+    public bool TestsExistingTags { get; }
+
+    /// <summary>Describes the parts of the policy that have no effect.</summary>
+    public IEnumerable<string> Warnings =>
+        from numbered in _statements.Index()
+        from reason in FindIdleParts(numbered.Item)
+        select $"Statement {numbered.Index + 1} {reason.Visible()}.";
+
+    public static KeyPolicy? Of(Caller caller) =>
+        caller.Key?.Policy is { } text ? Parsed.GetValue(text, static text => new KeyPolicy(text)) : null;
+
+    /// <summary>Returns the effect for a request, or null if no statement applies. A denial takes precedence.</summary>
+    public Effect? Evaluate(AccessRequest request)
+    {
+        // A MinIO user's name is its access key. The key's user would be wrong here, because most keys belong to the same one.
+        string user = request.Caller.Key!.AccessKey, bucket = BucketPolicy.ArnPrefix + request.BucketName;
+
+        // In MinIO, the resource "photos/*" also covers the bucket itself.
+        string[] resources = request.Action.ConcernsObject() ? [$"{bucket}/{request.Key}"] : [bucket, $"{bucket}/"];
+        Effect? effect = null;
+        foreach (Statement statement in _statements)
+        {
+            bool applies = statement.Covers(request)
+                && statement.Resources.Matches(pattern => resources.Any(resource => pattern.Matches(resource, user)))
+                && statement.Conditions.All(condition => condition.Holds(request, user, statement.Effect));
+            if (applies && statement.Effect == Effect.Deny)
+                return Effect.Deny;
+            if (applies)
+                effect = Effect.Allow;
+        }
+
+        return effect;
+    }
+
+    /// <summary>Returns the maximum number of steps that <see cref="Evaluate"/> takes for a request.</summary>
+    public long StepsFor(AccessRequest request) => (request.Action.ConcernsObject() ? 1 : 2) * _cost.StepsFor(request);
+
+    /// <summary>Returns the action that MinIO accepts in place of this one, or the action itself.</summary>
+    private static S3Action StandInFor(S3Action action, bool grants) => action switch
+    {
+        S3Action.GetObject when grants => S3Action.GetObjectVersion,
+        S3Action.GetObjectVersion => S3Action.GetObject,
+        S3Action.GetObjectVersionAttributes => S3Action.GetObjectAttributes,
+        S3Action.DeleteObjectVersion => S3Action.DeleteObject,
+        S3Action.GetObjectVersionTagging => S3Action.GetObjectTagging,
+        S3Action.PutObjectVersionTagging => S3Action.PutObjectTagging,
+        S3Action.DeleteObjectVersionTagging => S3Action.DeleteObjectTagging,
+        S3Action.ListBucketVersions => S3Action.ListBucket,
+        S3Action.PutBucketAcl or S3Action.PutObjectAcl or S3Action.PutObjectVersionAcl => S3Action.PutBucketPolicy,
+        S3Action.GetBucketAcl or S3Action.GetObjectAcl or S3Action.GetObjectVersionAcl or S3Action.GetBucketWebsite
+            or S3Action.GetBucketLogging or S3Action.GetBucketRequestPayment or S3Action.GetAccelerateConfiguration =>
+            S3Action.GetBucketPolicy,
+        _ => action,
+    };
+
+    private static Statement ReadStatement(Dictionary<string, JsonElement> fields)
+    {
+        // MinIO ignores a principal. One that names users was meant to limit the statement, so ignoring it would grant too much.
+        bool hasPrincipal = fields.TryGetValue("Principal", out JsonElement principal);
+        if (fields.ContainsKey("NotPrincipal") || (hasPrincipal && BucketPolicy.ReadUsers(principal).Any(static user => user != "*")))
+            throw Malformed("A key's policy applies only to that key, so it cannot name users. Remove the Principal.");
+
+        bool hasResource = fields.ContainsKey("Resource") || fields.ContainsKey("NotResource");
+        Selector<PolicyPattern> resources = hasResource ? ReadPatterns(fields, "Resource", ReadResource) : new([], IsNegated: false);
+        Statement statement = new(ReadEffect(fields), ReadPatterns(fields, "Action", ReadKeyAction), resources, ReadConditions(fields))
+        {
+            HasPrincipal = hasPrincipal,
+        };
+        return !hasResource && statement is { Effect: Effect.Deny, Covered.Count: > 0 }
+            ? throw Malformed($"A Deny without a Resource would protect nothing. Add one, such as {BucketPolicy.ArnPrefix}*.")
+            : statement;
+    }
+
+    private static PolicyPattern ReadKeyAction(string text) =>
+        IsOfOtherService(text) ? new PolicyPattern(text) : ReadAction(text, [.. MinioActions, .. UnimplementedActions]);
+
+    private static bool IsOfOtherService(string action) =>
+        action.Split(':') is [string service, _] && OtherServices.Contains(service, StringComparer.OrdinalIgnoreCase);
+
+    private static PolicyPattern ReadResource(string text) => text.Split(':', 6) switch
+    {
+        ["*"] or ["arn", "aws", "s3", "", "", [not '/', ..]] => new PolicyPattern(text),
+        ["arn", _, string service, _, _, _] when OtherServices.Contains(service) => new PolicyPattern(text),
+        _ => throw Malformed($"Invalid resource '{text}': expected one such as {BucketPolicy.ArnPrefix}photos/*."),
+    };
+
+    private static IEnumerable<string> FindIdleParts(Statement statement)
+    {
+        if (statement.HasPrincipal)
+            yield return "has a Principal, which is ignored";
+
+        string[] foreign = [.. statement.Actions.Values.Select(static pattern => pattern.Text).Where(IsOfOtherService)];
+        if (foreign.Length > 0 && statement is { Effect: Effect.Allow, Actions.IsNegated: false })
+            yield return $"grants nothing with {string.Join(", ", foreign)}, because a key with a policy can only use S3";
+        if (statement.Covered.Count == 0 || statement.Resources.IsNegated)
+            yield break;
+
+        bool hasObjects = statement.Resources.Matches(static pattern => pattern.Text.AsSpan().ContainsAny('/', '*'));
+        if (statement.Resources.Values is [])
+            yield return "grants nothing, because it has no Resource";
+        else if (!hasObjects && statement.Covered.All(S3Actions.ConcernsObject))
+            yield return $"has no effect, because its actions apply to objects. Add {statement.Resources.Values[0].Text}/*";
+    }
+}

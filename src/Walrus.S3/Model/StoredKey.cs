@@ -1,0 +1,12 @@
+namespace Walrus.S3.Model;
+
+/// <summary>An access key in the catalog. If <c>Bucket</c> is set, the key is limited to that bucket.</summary>
+/// <param name="Sealed">The encrypted secret.</param>
+internal sealed record StoredKey(string Id, string User, string? Bucket, bool ReadOnly, DateTimeOffset Created, byte[] Sealed)
+{
+    /// <summary>
+    /// Whether the key has a property that release 1.4 introduced. If so, <see cref="Sealed"/> contains all of its properties along with
+    /// the secret, and <see cref="Bucket"/> is only the first of its buckets.
+    /// </summary>
+    public bool IsExtended { get; init; }
+}

@@ -1,0 +1,111 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Walrus.Client.S3;
+using Walrus.Client.Text;
+using Walrus.S3.Access;
+using Walrus.S3.Catalog;
+using Walrus.S3.Model;
+using Walrus.S3.Protocol.Requests;
+
+namespace Walrus.S3.Protocol.Endpoints;
+
+/// <summary>Lists, creates and deletes access keys.</summary>
+internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, UpgradeGate gate)
+{
+    public async Task ListAsync(S3Request request)
+    {
+        S3KeyBody[] all = [keys.Root, .. keys.Declared, .. (await catalog.QueryAsync(AccessKeyTable.ListKeysAsync)).Select(keys.Describe)];
+        await request.Response.WriteAsJsonAsync(all, S3Json.Default.S3KeyBodyArray);
+    }
+
+    /// <summary>Creates a key whose properties are in the query.</summary>
+    public Task PostAsync(S3Request request)
+    {
+        RefuseOtherParameters(request, ["user", "bucket", "read-only"], "A key takes user, bucket and read-only.");
+        if (!bool.TryParse(request.Parameter("read-only") ?? "false", out bool readOnly))
+            throw S3Exception.InvalidValue("read-only", request.Parameter("read-only"), "true or false");
+
+        string[]? buckets = request.Parameter("bucket") is { } bucket ? [bucket] : null;
+        return CreateAsync(request, new S3KeyOrder(User: request.Parameter("user"), Buckets: buckets, ReadOnly: readOnly));
+    }
+
+    /// <summary>Creates a key whose properties are in the body. Earlier releases would ignore the body of a POST.</summary>
+    public Task PutAsync(S3Request request)
+    {
+        const string Expected = "an object with name, accessKey, secretKey, user, buckets, readOnly, policy or expires";
+        RefuseOtherParameters(request, [], "The key's properties belong in the body.");
+        S3KeyOrder? order;
+        try
+        {
+            order = JsonSerializer.Deserialize(request.Document, S3Json.Default.S3KeyOrder);
+        }
+        catch (JsonException malformed)
+        {
+            throw S3Exception.InvalidArgument($"Invalid JSON at {malformed.Path}: expected {Expected}.");
+        }
+
+        return CreateAsync(request, order ?? throw S3Exception.InvalidArgument($"The body must be {Expected}."));
+    }
+
+    public async Task DeleteAsync(S3Request request, string id)
+    {
+        // The configuration can hide a stored key with the same id, which must remain deletable.
+        if (!await catalog.WriteAsync(db => db.TryDeleteKeyAsync(id), request.Aborted))
+            throw ExplainMissingRow(id);
+        keys.Forget(id);
+        if (IsConfigured(id))
+            throw S3Exception.InvalidRequest($"A stored key '{id}' was deleted, but the configuration has a key with the same id.");
+        request.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    // A misspelled restriction must not create an unrestricted key.
+    private static void RefuseOtherParameters(S3Request request, string[] known, string advice)
+    {
+        if (request.Query.Keys.Except(known).FirstOrDefault(static name => !S3Request.IsAmazonHeader(name)) is { } unknown)
+            throw S3Exception.InvalidArgument($"Unknown parameter '{unknown}'. {advice}");
+    }
+
+    private bool IsConfigured(string id) => id == keys.Root.AccessKey || keys.IsDeclared(id);
+
+    private S3Exception ExplainMissingRow(string id)
+    {
+        if (id == keys.Root.AccessKey)
+            return S3Exception.InvalidRequest(
+                "The root key cannot be deleted. Replace it with Walrus__S3AccessKey and Walrus__S3SecretKey.");
+        return keys.IsDeclared(id)
+            ? S3Exception.InvalidRequest($"The key '{id}' is declared. Remove it from Walrus__S3Keys, and restart the server.")
+            : new S3Exception(404, "NoSuchEntity", $"The access key '{id}' does not exist.");
+    }
+
+    private async Task CreateAsync(S3Request request, S3KeyOrder order)
+    {
+        order = order with { Buckets = order.Buckets?.Distinct().ToArray() };
+        string[] warnings = KeyRequirements.Check(order);
+        if (order.Expires is { } end && end <= request.Now)
+            throw S3Exception.InvalidArgument($"The key would expire at {HumanText.Time(end)}, which has passed.");
+        if (order.IsExtended)
+            gate.RequireExtendedKeys();
+
+        (StoredKey key, string secret) = keys.Create(order, await FindUserAsync(order), request.Now);
+        if (IsConfigured(key.Id) || !await catalog.WriteAsync(db => db.TryInsertKeyAsync(key), request.Aborted))
+            throw new S3Exception(409, "EntityAlreadyExists", $"The access key '{key.Id}' already exists.");
+
+        S3KeyBody created = keys.Describe(key) with { SecretKey = secret, Warnings = warnings is [] ? null : warnings };
+        await request.Response.WriteAsJsonAsync(created, S3Json.Default.S3KeyBody);
+    }
+
+    /// <summary>A key for certain buckets belongs to their owner, unless the order specifies a user.</summary>
+    private async Task<string> FindUserAsync(S3KeyOrder order)
+    {
+        string? user = order.User;
+        foreach (string name in order.Buckets ?? [])
+        {
+            string? owner = (await catalog.QueryAsync(db => db.FindBucketAsync(name)))?.Owner;
+            user ??= owner;
+            if (owner is not null && owner != user)
+                throw S3Exception.InvalidArgument($"The bucket '{name}' belongs to '{owner}', so a key of '{user}' could not use it.");
+        }
+
+        return user ?? S3Setup.RootUser;
+    }
+}

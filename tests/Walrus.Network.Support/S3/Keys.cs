@@ -1,0 +1,26 @@
+using System.Text.Json;
+using Walrus.Client.S3;
+
+namespace Walrus.S3.Tests;
+
+/// <summary>Creates access keys with the properties that only a request's body can carry.</summary>
+internal static class Keys
+{
+    public static Task<Reply> OrderKeyAsync(this TestBucket root, S3KeyOrder order) =>
+        root.SendAsync("PUT /_walrus/keys", JsonSerializer.SerializeToUtf8Bytes(order, S3Json.Default.S3KeyOrder));
+
+    public static async Task<TestBucket> WithKeyAsync(this TestBucket root, S3KeyOrder order)
+    {
+        S3KeyBody key = (await root.OrderKeyAsync(order)).Is("200").Json(S3Json.Default.S3KeyBody);
+        return root with { Key = new S3Credentials(key.AccessKey, key.SecretKey!) };
+    }
+
+    /// <summary>Creates a key whose policy has these statements. "ARN" in a statement is replaced with the bucket's ARN.</summary>
+    public static Task<TestBucket> WithPolicyKeyAsync(this TestBucket root, params string[] statements) =>
+        root.WithKeyAsync(new(Policy: Policy(statements).Replace("ARN", $"arn:aws:s3:::{root.Name}", StringComparison.Ordinal)));
+
+    public static string Policy(params string[] statements) => $$"""{"Statement": [{{string.Join(", ", statements)}}]}""";
+
+    public static string Statement(string effect, string action, string resource, string condition = "{}") =>
+        $$"""{"Effect": "{{effect}}", "Action": "s3:{{action}}", "Resource": "{{resource}}", "Condition": {{condition}} }""";
+}

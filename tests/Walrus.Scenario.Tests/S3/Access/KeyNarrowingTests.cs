@@ -1,0 +1,187 @@
+using System.Xml.Linq;
+using CsCheck;
+using Walrus.Client.S3;
+using Walrus.S3.Access;
+using Walrus.S3.Catalog;
+using Walrus.S3.Protocol.Requests;
+using Walrus.Testing;
+using static Walrus.S3.Tests.Keys;
+
+namespace Walrus.S3.Tests.Access;
+
+/// <summary>Sends every operation that the server has with two keys that differ only in that one of them has a policy.</summary>
+public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
+{
+    private const string Arn = "arn:aws:s3:::bucket", Form = "FORM key", Link = "LINK key";
+
+    private static readonly Gen<string> Actions = Gen.OneOf(
+        Gen.OneOf("*", "Get*", "Put*", "Delete*", "List*", "*Object*"),
+        Gen.Enum<S3Action>().Where(S3Actions.NeedsBucket).Select(static action => $"{action}"));
+
+    private static readonly Gen<string> Conditions = Gen.OneOf(
+        "{}", "{}", "{}", """{"StringEquals": {"s3:ExistingObjectTag/kind": "test"}}""", """{"StringLike": {"s3:prefix": "k*"}}""",
+        """{"Null": {"s3:RequestObjectTagKeys": "false"}}""", """{"Null": {"s3:VersionId": "true"}}""");
+
+    private static readonly Gen<string> KeyPolicies = Gen.Select(
+            Gen.OneOf("Allow", "Allow", "Allow", "Deny"), Gen.OneOf("Action", "Action", "NotAction"), Actions,
+            Gen.OneOf("*", "*", Arn, $"{Arn}/*", $"{Arn}/k*", $"{Arn}-*"), Conditions,
+            static (effect, field, action, resource, condition) =>
+                Statement(effect, action, resource, condition).Replace("\"Action", $"\"{field}", StringComparison.Ordinal))
+        .Array[1, 4].Select(static statements => Policy(statements));
+
+    private static readonly Gen<string[]> BucketPolicies = Gen.Select(
+            Gen.OneOf("Allow", "Deny"), Actions, Conditions, static (effect, action, condition) => $$"""
+                {"Effect": "{{effect}}", "Principal": "*", "Action": "s3:{{action}}", "Resource": ["ARN", "ARN/*"],
+                    "Condition": {{condition}} }
+                """)
+        .Array[0, 2];
+
+    private static readonly Gen<S3KeyOrder> Limits = Gen.OneOf(
+        new S3KeyOrder(), new S3KeyOrder(), new S3KeyOrder(User: "guest"), new S3KeyOrder(ReadOnly: true),
+        new S3KeyOrder(Buckets: ["bucket"]), new S3KeyOrder(Buckets: ["other", "bucket"]), new S3KeyOrder(Buckets: ["other"]));
+
+    private WalrusNetwork _network = null!;
+    private TestBucket _root = null!;
+    private Call[] _calls = [];
+    private string[] _bucketPolicy = [];
+    private string _version = "";
+
+    private sealed record Call(string Line, string Headers = "", string Body = "");
+
+    public async ValueTask InitializeAsync()
+    {
+        _network = await networks.StartAsync(Database.Sqlite);
+        _root = await (await TestBucket.CreateAsync(_network)).EnableLockAsync();
+        await TestBucket.CreateAsync(_network, "other");
+        await ResetAsync();
+
+        // A request that names no operation is refused before its signature is checked.
+        TestBucket stranger = _root with { Key = new S3Credentials("unknown", "unknown") };
+        List<Call> routed = [];
+        foreach (Call call in ListCandidates())
+        {
+            if ((await SendAsync(stranger, call)).Status == 403)
+                routed.Add(call);
+        }
+
+        _calls = [.. routed];
+        Assert.InRange(_calls.Length, 100, 200);
+    }
+
+    public ValueTask DisposeAsync() => _network.DisposeAsync();
+
+    [Fact]
+    public async Task A_key_with_a_policy_never_does_what_the_same_key_without_it_may_not()
+    {
+        (int permitted, int refused) = (0, 0);
+        await Gen.Select(Limits, KeyPolicies, BucketPolicies).ForAllAsync(CompareAsync, iter: 40);
+        Assert.True(permitted > 200 && refused > 200, $"Only {permitted} requests were permitted and {refused} refused.");
+
+        async Task CompareAsync((S3KeyOrder Limits, string Policy, string[] BucketPolicy) drawn)
+        {
+            TestBucket plain = await _root.WithKeyAsync(drawn.Limits);
+            TestBucket narrowed = await _root.WithKeyAsync(drawn.Limits with { Policy = drawn.Policy });
+            _bucketPolicy = drawn.BucketPolicy;
+            await ResetAsync();
+            foreach (Call call in _calls)
+            {
+                Reply with = await SendAsync(narrowed, call);
+                (permitted, refused) = with.Status == 403 ? (permitted, refused + 1) : (permitted + 1, refused);
+                if (with.Status == 403)
+                    continue;
+                Reply without = await SendAsync(plain, call);
+                bool isSubset = with.Status == without.Status && !NamesIn(with).Except(NamesIn(without)).Any();
+                Assert.True(isSubset, $"{call} gave {with.Outcome} with the policy, and {without.Outcome} without it.");
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_policy_that_allows_everything_changes_nothing_and_one_that_denies_everything_covers_every_operation()
+    {
+        TestBucket plain = await _root.WithKeyAsync(new()), allowing = await _root.WithPolicyKeyAsync(Statement("Allow", "*", "*"));
+        TestBucket denying = await _root.WithPolicyKeyAsync(Statement("Allow", "*", "*"), Statement("Deny", "*", "*"));
+        foreach (Call call in _calls)
+        {
+            Assert.Equal((call, (await SendAsync(plain, call)).Outcome), (call, (await SendAsync(allowing, call)).Outcome));
+            Reply denied = await SendAsync(denying, call);
+            bool isRefused = denied.Status == 403 || (call.Line == "POST ?delete" && NamesIn(denied) is [])
+                || denied.Text.Contains("takes no versionId", StringComparison.Ordinal);
+            Assert.True(isRefused, $"{call} gave {denied.Outcome}.");
+        }
+    }
+
+    private static IEnumerable<Call> ListCandidates()
+    {
+        IEnumerable<Call> plain =
+            from method in (string[])["GET", "HEAD", "PUT", "POST", "DELETE"]
+            from target in (string[])["/?", "?", "key?", "key?versionId=VERSION&"]
+            from subresource in S3Request.Subresources.Order().Prepend("")
+
+            // An invalid ping ends a listener after it has been admitted.
+            let line = $"{method} {target}{subresource}{(subresource == "events" ? "&ping=0" : "")}"
+            select new Call(line, Body: method is "PUT" or "POST" ? BodyOf(subresource) : "");
+        const string Copy = "x-amz-copy-source: bucket/key", Bypass = "x-amz-bypass-governance-retention: true";
+        return
+        [
+            .. plain, new(Form), new(Link), new("GET missing"), new("PUT key", Copy), new("PUT key?uploadId=1&partNumber=1", Copy),
+            new("PUT /other/key", $"{Copy}?versionId=VERSION"), new("PUT key", "x-amz-acl: public-read"),
+            new("PUT key", "x-amz-tagging: kind=new"), new("PUT key", Locks.Header(days: 1, "GOVERNANCE")),
+            new("DELETE key?versionId=VERSION", Bypass), new("PUT key?retention", Bypass, "<Retention/>"), new("PUT /bucket-new"),
+            new("PUT /bucket-new", "x-amz-acl: public-read"), new("GET /_walrus/status"), new("GET /_walrus/keys"),
+            new("POST /_walrus/keys"), new("PUT /_walrus/keys", Body: "{}"), new("POST /_walrus/snapshot"),
+        ];
+    }
+
+    /// <summary>Returns the documents that take part in an access check. Other settings are refused as empty after the check.</summary>
+    private static string BodyOf(string subresource) => subresource switch
+    {
+        "delete" => "<Delete><Object><Key>key</Key></Object><Object><Key>missing</Key></Object></Delete>",
+        "tagging" => "<Tagging><TagSet><Tag><Key>kind</Key><Value>new</Value></Tag></TagSet></Tagging>",
+        "retention" => "<Retention/>",
+        "legal-hold" => "<LegalHold><Status>OFF</Status></LegalHold>",
+        _ => "",
+    };
+
+    /// <summary>Returns the buckets that a response lists, and the keys that it has deleted.</summary>
+    private static string[] NamesIn(Reply reply)
+    {
+        if (reply.Text.Contains("\"buckets\":[", StringComparison.Ordinal))
+            return [.. reply.Json(S3Json.Default.S3StatusBody).Buckets.Select(static bucket => bucket.Name)];
+        IEnumerable<XElement> elements = reply.Text.StartsWith('<') ? XElement.Parse(reply.Text).Descendants() : [];
+        return
+        [
+            .. from name in elements
+               where (name.Parent!.Name.LocalName, name.Name.LocalName) is ("Bucket", "Name") or ("Deleted", "Key")
+               select name.Value,
+        ];
+    }
+
+    /// <summary>Sends a request, and undoes any change that could affect the next decision.</summary>
+    private async Task<Reply> SendAsync(TestBucket caller, Call call)
+    {
+        S3Signer signer = new(new Uri(_network.S3.Url), caller.Key!.AccessKey, caller.Key.SecretKey, TimeProvider.System);
+        Reply reply = await (call.Line switch
+        {
+            Form => caller.PostFormAsync(new() { ["key"] = "key" }, [1]),
+            Link => caller.SendAsync(
+                new HttpRequestMessage(HttpMethod.Get, signer.Presign(HttpMethod.Get, "/bucket/key", TimeSpan.FromHours(1)))),
+            _ => caller.SendAsync(WithVersion(call.Line), call.Body.ToUtf8(), WithVersion(call.Headers)),
+        });
+        if (reply.Status < 300 && call.Line.Split(' ')[0] is not ("GET" or "HEAD" or "LINK"))
+            await ResetAsync();
+        return reply;
+
+        string WithVersion(string text) => text.Replace("VERSION", _version, StringComparison.Ordinal);
+    }
+
+    private async Task ResetAsync()
+    {
+        await _root.DeleteAsync("?policy");
+        await _root.SendAsync("DELETE /bucket-new");
+        Reply stored = await _root.PutAsync("key", [1], $"x-amz-tagging: kind=test|{Locks.Header(days: 1, "GOVERNANCE")}");
+        _version = stored.Headers[S3Request.VersionHeader];
+        if (_bucketPolicy is not [])
+            await _root.SetPolicyAsync(_bucketPolicy);
+    }
+}

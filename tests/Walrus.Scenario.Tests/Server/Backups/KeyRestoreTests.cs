@@ -1,0 +1,80 @@
+using Walrus.Client.S3;
+using Walrus.S3.Tests;
+using Walrus.Support.Servers;
+
+namespace Walrus.Server.Tests.Backups;
+
+/// <summary>Tests declared and stored access keys on a server that is backed up and restored.</summary>
+public sealed class KeyRestoreTests(PostgresServer postgres) : IAsyncDisposable
+{
+    private const string Declared = "Walrus__S3Keys__gallery__";
+
+    private readonly BackupNetwork _network = new();
+    private readonly SocketsHttpHandler _connections = new();
+
+    public ValueTask DisposeAsync()
+    {
+        _connections.Dispose();
+        return _network.DisposeAsync();
+    }
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task A_restore_brings_back_stored_keys_with_their_limits_and_no_declared_key(Database database)
+    {
+        await UseEmptyStorageAsync(database, "first");
+        Declare("gallery-id");
+        await _network.StartAsync();
+        await _network.CreateBucketsAsync();
+        await _network.Management.CreateBucketAsync("other", isPublic: false, default);
+        string policy = Keys.Policy(Keys.Statement("Allow", "ListBucket", "arn:aws:s3:::private"));
+        await _network.Management.CreateKeyAsync(new("stored", "stored-id", "stored-secret", Policy: policy), default);
+        Assert.Equal((null, "AccessDenied"), (await ListAsync("gallery", "private"), await ListAsync("gallery", "other")));
+        S3ClientException kept =
+            await Assert.ThrowsAsync<S3ClientException>(() => _network.Management.DeleteKeyAsync("gallery-id", default));
+        Assert.Contains("is declared", kept.Message, StringComparison.Ordinal);
+        await _network.StopAsync();
+        await _network.RunAsync("backup", "archive");
+
+        _network.Environment.Clear();
+        await UseEmptyStorageAsync(database, "second");
+        await _network.RunAsync("restore", "archive");
+        await _network.StartAsync();
+
+        Assert.Equal((null, "AccessDenied"), (await ListAsync("stored", "private"), await ListAsync("stored", "other")));
+        Assert.Equal("InvalidAccessKeyId", await ListAsync("gallery", "private"));
+    }
+
+    [Fact]
+    public async Task A_declared_key_with_the_id_of_the_root_key_stops_the_start()
+    {
+        (_network.Environment["Walrus__S3AccessKey"], _network.Environment["Walrus__S3SecretKey"]) = ("root-id", "root-secret");
+        Declare("root-id");
+
+        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(_network.StartAsync);
+
+        Assert.Equal("Walrus__S3Keys__gallery: the root key has the same AccessKey.", refusal.Message);
+    }
+
+    private void Declare(string id)
+    {
+        _network.Environment[$"{Declared}AccessKey"] = id;
+        _network.Environment[$"{Declared}SecretKey"] = "gallery-secret";
+        _network.Environment[$"{Declared}Buckets"] = "private";
+    }
+
+    /// <summary>Replaces the catalog's database, or with SQLite the whole data folder.</summary>
+    private async Task UseEmptyStorageAsync(Database database, string name)
+    {
+        _network.DataName = name;
+        if (database == Database.Postgres)
+            _network.Environment["ConnectionStrings__s3db"] = await postgres.CreateDatabaseAsync($"keys_{name}");
+    }
+
+    /// <summary>Lists a bucket with the named key, and returns the error code if that fails.</summary>
+    private async Task<string?> ListAsync(string key, string bucket)
+    {
+        S3Client client = new(_connections, _network.S3Url, $"{key}-id", $"{key}-secret", TimeProvider.System);
+        Exception? failure = await Record.ExceptionAsync(() => client.CallAsync(new(HttpMethod.Get, bucket), default));
+        return failure is null ? null : Assert.IsType<S3ClientException>(failure).Code ?? failure.Message;
+    }
+}
