@@ -132,6 +132,7 @@ internal sealed class OptionParser(IConfiguration configuration)
         Domains = Get(OptionTable.S3Domain),
         Region = Get(OptionTable.S3Region),
         Buckets = Get(OptionTable.S3Buckets) ?? [],
+        Keys = DeclaredKeyOptions.Read(configuration),
         Webhooks = WebhookOptions.Read(configuration),
         Encoding = Get(OptionTable.S3Encoding) ?? BucketEncoding.Full,
         InlineBytes = Get(OptionTable.S3Inline),

@@ -10,7 +10,7 @@ internal static class UnknownOptions
     // These settings belong to AppHost, and are inherited by the servers that it starts.
     private static readonly string[] OfAppHost = ["Topology", "Image"];
 
-    /// <summary>Accepts only the keys of <see cref="ServerOption.All"/>, ignoring case.</summary>
+    /// <summary>Accepts only the keys of <see cref="ServerOption.All"/>, ignoring case. Declared S3 keys are checked later.</summary>
     /// <exception cref="OptionException">A key is unknown. The message names the closest match, and omits the value.</exception>
     public static void Refuse(IConfiguration configuration)
     {
@@ -18,6 +18,7 @@ internal static class UnknownOptions
         string? unknown = configuration.GetSection(Section).AsEnumerable(makePathsRelative: true)
             .Where(static setting => setting.Key.Length > 0 && setting.Value is not null)
             .Select(static setting => setting.Key)
+            .Where(static key => !key.Split(':')[0].Equals(DeclaredKeyOptions.Section, StringComparison.OrdinalIgnoreCase))
             .FirstOrDefault(key => !known.Concat(OfAppHost).Contains(key, StringComparer.OrdinalIgnoreCase));
         if (unknown is null)
             return;

@@ -66,6 +66,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
                 Sponsor = sponsor,
                 SavesAtStop = !isTemporary,
             };
+            DeclaredKeyOptions.RefuseRootId(opened);
             return (new S3Parts(opened, new IPEndPoint(options.Bind, options.S3Port ?? ServerOptions.DefaultS3Port))
             {
                 IsPortGiven = options.S3Port is not null,
