@@ -123,7 +123,9 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
     /// <summary>Returns null if the access key has been deleted.</summary>
     private async Task<Page?> QueryPageAsync(SqlSession db)
     {
-        if (!subscription.Key.IsRoot && (await db.LookUpAsync(subscription.Key.AccessKey, bucket: "", key: "")).Key is null)
+        // A key from the configuration has no time of creation. A deleted key's id may belong to a newer key.
+        S3KeyBody key = subscription.Key;
+        if (key.Created is not null && (await db.LookUpAsync(key.AccessKey, bucket: "", key: "")).Key?.Created != key.Created)
             return null;
 
         List<StoredEvent> events = await db.ReadFeedAsync(subscription.Scope.Bucket, _position, PageSize);
@@ -150,7 +152,7 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
     {
         AccessContext context = new() { Now = time.GetUtcNow(), Source = subscription.Source };
         AccessRequest question = new(_caller, action, bucket) { Context = context.With("s3:prefix", subscription.Filter.Prefix) };
-        await subscription.PayAsync(BucketPolicy.Of(bucket)?.StepsFor(question) ?? 0);
+        await subscription.PayAsync(AccessRules.StepsFor(question));
         return question;
     }
 
