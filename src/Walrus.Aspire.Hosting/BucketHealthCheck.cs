@@ -12,13 +12,14 @@ internal sealed class BucketHealthCheck(WalrusBucketResource bucket) : IHealthCh
 {
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        string accessKey = await bucket.AccessKey.GetValueAsync(cancellationToken) ?? "",
-            secretKey = await bucket.SecretKey.GetValueAsync(cancellationToken) ?? "";
-        if ((accessKey + secretKey).Contains(';'))
+        (ParameterResource id, ParameterResource secret) = bucket.Key;
+        if ((await id.GetValueAsync(cancellationToken) + await secret.GetValueAsync(cancellationToken)).Contains(';'))
             return HealthCheckResult.Unhealthy(
-                $"The parameters '{bucket.AccessKey.Name}' and '{bucket.SecretKey.Name}' go into a connection string, "
-                    + "and cannot contain ';'.");
+                $"The parameters '{id.Name}' and '{secret.Name}' go into a connection string, and cannot contain ';'.");
 
+        // The bucket's own key could not create it.
+        string accessKey = await bucket.RootKey.AccessKey.GetValueAsync(cancellationToken) ?? "",
+            secretKey = await bucket.RootKey.SecretKey.GetValueAsync(cancellationToken) ?? "";
         S3Signer signer = new(new Uri(bucket.Parent.S3Endpoint.Url), accessKey, secretKey, TimeProvider.System);
         if (await SendAsync(HttpMethod.Head) is (HttpStatusCode.OK, _))
             return HealthCheckResult.Healthy();

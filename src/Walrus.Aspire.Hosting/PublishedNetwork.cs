@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Aspire.Hosting;
 
-/// <summary>Turns a network into a container with a volume, and warns if the deployment could lose data or money.</summary>
+/// <summary>Turns a network into a container with a volume, and warns if the deployment could lose data or money, or is too open.</summary>
 internal static class PublishedNetwork
 {
     public const string DataFolder = "/data";
@@ -24,7 +24,7 @@ internal static class PublishedNetwork
             return Task.CompletedTask;
         });
         walrus.WithPipelineStepFactory(
-            $"check-{name}", step => WarnAsync(container, step),
+            $"check-{name}", step => WarnAsync(walrus.Resource, container, step),
             requiredBy: [WellKnownPipelineSteps.Publish, WellKnownPipelineSteps.Deploy, "publish-manifest"]);
         // The container that replaces an executable has no connection string of its own.
         return walrus.WithManifestPublishingCallback(async manifest =>
@@ -50,7 +50,7 @@ internal static class PublishedNetwork
     public static bool IsExternal(IResource resource, string endpoint) =>
         resource.Annotations.OfType<EndpointAnnotation>().Any(candidate => candidate.Name == endpoint && candidate.IsExternal);
 
-    private static async Task WarnAsync(ContainerResource container, PipelineStepContext step)
+    private static async Task WarnAsync(WalrusResource walrus, ContainerResource container, PipelineStepContext step)
     {
         if (ListDataMounts(container) is [.., { Type: ContainerMountType.Volume } volume] && !IsPersistent(container, volume, step.Model))
         {
@@ -65,12 +65,24 @@ internal static class PublishedNetwork
                 + "Set Walrus__JwtDecodeSecret to require tokens, or make only the endpoint 's3' external.");
         }
 
+        foreach (WalrusBucketResource bucket in walrus.Buckets.Where(static bucket => bucket is { OwnKey: null, Existing: null }))
+        {
+            foreach (IResource service in step.Model.Resources.Where(resource => References(resource, bucket)))
+            {
+                Warn($"'{service.Name}' receives the root key of '{walrus.Name}', which can delete every bucket. "
+                    + $"Add .WithOwnKey() to the bucket '{bucket.Name}'.");
+            }
+        }
+
         void Warn(string message)
         {
             step.ReportingStep.Log(LogLevel.Warning, message);
             step.Summary.Add("Warning", message);
         }
     }
+
+    private static bool References(IResource service, IResource bucket) => service.Annotations.OfType<ResourceRelationshipAnnotation>()
+        .Any(relationship => relationship.Resource == bucket && relationship.Type == "Reference");
 
     /// <summary>
     /// Returns whether a volume is persistent. Compose keeps every named volume. On Kubernetes, the volume must be bound by name to a

@@ -6,7 +6,7 @@ public sealed class WalrusBucketResource : Resource, IResourceWithParent<WalrusR
     internal WalrusBucketResource(string name, string bucketName, WalrusResource parent) : base(name)
     {
         (BucketName, Parent) = (bucketName, parent);
-        (AccessKey, SecretKey) = parent.RootKey
+        RootKey = parent.RootKey
             ?? throw new InvalidOperationException($"The network '{parent.Name}' has no S3 key. Add it with AddWalrus.");
     }
 
@@ -18,14 +18,18 @@ public sealed class WalrusBucketResource : Resource, IResourceWithParent<WalrusR
 
     /// <summary>The connection string: <c>Endpoint=http://host:port;AccessKey=…;SecretKey=…;Bucket=name</c>.</summary>
     public ReferenceExpression ConnectionStringExpression => Existing ?? ReferenceExpression.Create(
-        $"Endpoint={Parent.S3Endpoint.Property(EndpointProperty.Url)};AccessKey={AccessKey};SecretKey={SecretKey};Bucket={BucketName}");
+        $"Endpoint={Url};AccessKey={Key.AccessKey};SecretKey={Key.SecretKey};Bucket={BucketName}");
 
     /// <summary>The connection string of an existing bucket that a deployment uses instead of this resource.</summary>
     internal ReferenceExpression? Existing { get; set; }
 
-    internal ParameterResource AccessKey { get; }
+    internal (ParameterResource AccessKey, ParameterResource SecretKey) RootKey { get; }
 
-    internal ParameterResource SecretKey { get; }
+    /// <summary>The key that is limited to this bucket, or null if services get the root key.</summary>
+    internal (ParameterResource AccessKey, ParameterResource SecretKey)? OwnKey { get; set; }
+
+    /// <summary>The key in the connection string.</summary>
+    internal (ParameterResource AccessKey, ParameterResource SecretKey) Key => OwnKey ?? RootKey;
 
     internal WalrusBucketEncoding? Encoding { get; set; }
 
@@ -33,4 +37,6 @@ public sealed class WalrusBucketResource : Resource, IResourceWithParent<WalrusR
     internal List<ReferenceExpression> Settings { get; } = [];
 
     internal List<(string Name, ReferenceExpression Url, ParameterResource? Token)> Webhooks { get; } = [];
+
+    private EndpointReferenceExpression Url => Parent.S3Endpoint.Property(EndpointProperty.Url);
 }

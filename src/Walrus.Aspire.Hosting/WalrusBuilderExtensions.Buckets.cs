@@ -12,7 +12,7 @@ public static partial class WalrusBuilderExtensions
     /// <param name="name">The name of the resource and of its connection string.</param>
     /// <param name="bucketName">The bucket's name in S3, or null to use the resource name in lower case.</param>
     /// <example><code>
-    /// var photos = builder.AddWalrus("storage").AddBucket("photos");
+    /// var photos = builder.AddWalrus("storage").AddBucket("photos").WithOwnKey();
     /// builder.AddProject&lt;Projects.Gallery&gt;("gallery").WithReference(photos).WaitFor(photos);
     /// </code></example>
     public static IResourceBuilder<WalrusBucketResource> AddBucket(
@@ -35,6 +35,20 @@ public static partial class WalrusBuilderExtensions
             bucket.Resource.Existing = PublishedNetwork.AsConnectionString(builder.ApplicationBuilder, bucket.Resource);
         builder.ApplicationBuilder.Services.AddHealthChecks().AddCheck($"{name}_bucket", new BucketHealthCheck(bucket.Resource));
         return bucket.WithHealthCheck($"{name}_bucket").OnInitializeResource(FollowNetworkAsync);
+    }
+
+    /// <summary>
+    /// Gives the services that reference the bucket a key that can use only this bucket's objects. Otherwise they get the root key.
+    /// </summary>
+    /// <param name="accessKey">The key's id, or null to generate one.</param>
+    /// <param name="secretKey">The key's secret of at least 8 characters, or null to generate one.</param>
+    public static IResourceBuilder<WalrusBucketResource> WithOwnKey(
+        this IResourceBuilder<WalrusBucketResource> builder,
+        IResourceBuilder<ParameterResource>? accessKey = null, IResourceBuilder<ParameterResource>? secretKey = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        builder.Resource.OwnKey = CreateKey(builder.ApplicationBuilder, builder.Resource.Name, accessKey, secretKey);
+        return builder;
     }
 
     /// <summary>Lets anyone read the bucket's objects by their URL. Listing and writing still need a key.</summary>
@@ -135,6 +149,18 @@ public static partial class WalrusBuilderExtensions
         }
 
         return text.Build();
+    }
+
+    /// <summary>Declares the own key of each bucket that has one.</summary>
+    private static void DeclareKeys(Dictionary<string, object> variables, List<WalrusBucketResource> buckets)
+    {
+        foreach (WalrusBucketResource bucket in buckets.Where(static bucket => bucket.OwnKey is not null))
+        {
+            // Shells drop a variable whose name has a hyphen.
+            string prefix = $"Walrus__S3Keys__{bucket.Name.Replace('-', '_')}";
+            (variables[$"{prefix}__AccessKey"], variables[$"{prefix}__SecretKey"]) = bucket.Key;
+            variables[$"{prefix}__Buckets"] = bucket.BucketName;
+        }
     }
 
     /// <summary>Sets <c>--s3-webhooks</c> and their tokens, if any bucket has a webhook.</summary>

@@ -37,7 +37,7 @@ public static partial class WalrusBuilderExtensions
         bool isPublished = builder.ExecutionContext.IsPublishMode;
         WalrusResource resource = new(name, Path.GetDirectoryName(server)!)
         {
-            RootKey = (accessKey?.Resource ?? Generate("access-key"), secretKey?.Resource ?? Generate("secret-key")),
+            RootKey = CreateKey(builder, name, accessKey, secretKey),
         };
         // The endpoints are not proxied, because the server grants access to its development controls based on the connecting user.
         IResourceBuilder<WalrusResource> walrus = builder.AddResource(resource)
@@ -50,9 +50,6 @@ public static partial class WalrusBuilderExtensions
             .WithEnvironment(context => Configure(context, resource))
             .WithOtlpExporter();
         return isPublished ? PublishedNetwork.AsContainer(walrus) : AddCommands(walrus.WithArgs(server));
-
-        ParameterResource Generate(string part) =>
-            ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{name}-{part}", special: false);
     }
 
     /// <summary>Adds a network with its gateway on this port, and a generated key for S3.</summary>
@@ -98,6 +95,17 @@ public static partial class WalrusBuilderExtensions
         return builder;
     }
 
+    /// <summary>Returns the parameters of an S3 key, and generates those that are not given.</summary>
+    private static (ParameterResource AccessKey, ParameterResource SecretKey) CreateKey(
+        IDistributedApplicationBuilder builder, string name,
+        IResourceBuilder<ParameterResource>? accessKey, IResourceBuilder<ParameterResource>? secretKey)
+    {
+        return (accessKey?.Resource ?? Generate("access-key"), secretKey?.Resource ?? Generate("secret-key"));
+
+        ParameterResource Generate(string part) =>
+            ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{name}-{part}", special: false);
+    }
+
     private static string FindServer(IDistributedApplicationBuilder builder)
     {
         string path = builder.AppHostAssembly?.GetCustomAttributes<AssemblyMetadataAttribute>()
@@ -118,6 +126,7 @@ public static partial class WalrusBuilderExtensions
         (variables["Walrus__S3AccessKey"], variables["Walrus__S3SecretKey"]) = resource.RootKey!.Value;
         if (resource.Buckets.Count > 0)
             variables["Walrus__S3Buckets"] = DeclareBuckets(resource.Buckets);
+        DeclareKeys(variables, resource.Buckets);
         DeclareWebhooks(variables, resource.Buckets);
         if (context.ExecutionContext.IsRunMode)
         {

@@ -1,7 +1,9 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
+using Walrus.Client.S3;
 
 #pragma warning disable ASPIREPIPELINES001 // The warnings are in the summary of the pipeline.
 
@@ -57,6 +59,61 @@ public sealed class AddWalrusTests : IDisposable
         await s3.SendAsync(HttpMethod.Put, "/photos/large", new byte[70_000]);
         using HttpClient anonymous = new();
         Assert.Equal(70_000, (await anonymous.GetByteArrayAsync($"{s3.Variables["AWS_ENDPOINT_URL"]}/photos/large")).Length);
+    }
+
+    [Fact]
+    [Suite(Suite.Deployments)]
+    public async Task Each_service_reaches_its_own_bucket_and_no_other()
+    {
+        string[] buckets = ["photos", "old-invoices"];
+        JsonNode resources = await PublishAsync(storage => Array.ForEach(buckets, name => storage.AddBucket(name).WithOwnKey()));
+        (ServerPorts ports, int s3Port) = (ServerPorts.Find(), FreePorts.Take());
+        Dictionary<string, string> environment = resources["storage"]!["env"]!.AsObject()
+            .Where(static variable => variable.Key.StartsWith("Walrus__S3", StringComparison.Ordinal))
+            .ToDictionary(static variable => variable.Key, static variable => $"{variable.Value}");
+        environment.Remove("Walrus__S3Port");
+        string[] options = ["--roles", "node,gateway,s3", "--s3-port", $"{s3Port}"];
+        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
+            ServerProcessHandle.Arguments(ports, Path.Combine(_folder.Path, "data"), options), environment, ports.Gateway);
+        using HttpClient http = new();
+
+        foreach (string own in buckets)
+        {
+            // The placeholders of the manifest serve as the values.
+            string[] parts = $"{resources[own]!["connectionString"]}".Split(';', '=');
+            S3Signer signer = new(new Uri($"http://127.0.0.1:{s3Port}"), accessKey: parts[3], secretKey: parts[5], TimeProvider.System);
+            foreach (string bucket in buckets)
+            {
+                using HttpRequestMessage request = signer.CreateRequest(HttpMethod.Put, $"/{bucket}/key", body: [1]);
+                using HttpResponseMessage response = await http.SendAsync(request);
+                Assert.Equal(bucket == own ? HttpStatusCode.OK : HttpStatusCode.Forbidden, response.StatusCode);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Publishing_warns_of_each_service_that_receives_the_root_key()
+    {
+        JsonNode resources = await PublishAsync(storage =>
+        {
+            IResourceBuilder<WalrusBucketResource> photos = storage.AddBucket("my-photos", "photos");
+            storage.ApplicationBuilder.AddContainer("gallery", "gallery").WithReference(photos);
+            storage.ApplicationBuilder.AddContainer("billing", "billing").WithReference(storage.AddBucket("invoices"));
+            storage.AddBucket("unused");
+            photos.WithOwnKey();
+        });
+
+        string warning = Assert.Single(Warnings, static warning => warning.Contains("root key", StringComparison.Ordinal));
+        Assert.Matches("^'billing' receives .* Add .WithOwnKey.. to the bucket 'invoices'", warning);
+        Assert.EndsWith(
+            ";AccessKey={my-photos-access-key.value};SecretKey={my-photos-secret-key.value};Bucket=photos",
+            (string?)resources["my-photos"]!["connectionString"], StringComparison.Ordinal);
+        Assert.True((bool)resources["my-photos-secret-key"]!["inputs"]!["value"]!["secret"]!);
+        Assert.Equal(
+            ["AccessKey={my-photos-access-key.value}", "SecretKey={my-photos-secret-key.value}", "Buckets=photos"],
+            from variable in resources["storage"]!["env"]!.AsObject()
+            where variable.Key.Contains("S3Keys", StringComparison.Ordinal)
+            select $"{variable.Key["Walrus__S3Keys__my_photos__".Length..]}={variable.Value}");
     }
 
     [Fact]

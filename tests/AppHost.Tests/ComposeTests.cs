@@ -71,6 +71,22 @@ public sealed class ComposeTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_override_file_of_the_manual_declares_a_key_at_the_gateway()
+    {
+        await PublishAsync();
+        string example = Repository.Read("docs/run/containers.md").Split("```yaml\n")
+            .Single(text => text.StartsWith("services:", StringComparison.Ordinal));
+        await File.WriteAllTextAsync(In("docker-compose.override.yaml"), example.Split("```")[0]);
+        await File.AppendAllTextAsync(In(".env"), "GALLERY_SECRET=a-long-secret\n");
+
+        (_, string merged) = await RunAsync(["docker-compose", "config"]);
+
+        JsonNode services = JsonSerializer.SerializeToNode(new Deserializer().Deserialize(merged))!["services"]!;
+        Assert.Equal("a-long-secret", (string?)services["gateway"]!["environment"]!["Walrus__S3Keys__gallery__SecretKey"]);
+        Assert.NotNull(services["gateway"]!["environment"]!["Walrus__ClusterSecret"]);
+    }
+
+    [Fact]
     [Suite(Suite.Deployments)]
     [Needs(Tool.Postgres, Tool.Shell)]
     public async Task The_published_commands_and_health_checks_work_with_empty_volumes()

@@ -78,6 +78,9 @@ s3:
   # Private buckets that are created if they are missing, such as [photos, backups+encoding=compact]. Giving an existing bucket another
   # encoding converts it, and earlier backups then no longer cover it.
   buckets: []
+  # Keys for applications, by name: gallery: {secretName: gallery-s3, buckets: [photos], readOnly: false, policyKey: policy.json}
+  # The Secret has AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and the policy under policyKey. Restart the gateways after you change it.
+  keys: {}
 
 tls:
   # A Secret of type kubernetes.io/tls. With it, the gateways serve only HTTPS, and pick up a renewed certificate.

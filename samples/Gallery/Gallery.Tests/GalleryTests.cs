@@ -18,6 +18,7 @@ public sealed class GalleryTests : IAsyncLifetime
     private static readonly byte[] Picture = File.ReadAllBytes(Directory.GetFiles(Examples, "*.jpg")[0]);
 
     private WalrusNetwork _network = null!;
+    private AmazonS3Client _s3 = null!;
     private Album _album = null!;
     private WebApplication _app = null!;
     private HttpClient _browser = null!;
@@ -26,11 +27,12 @@ public sealed class GalleryTests : IAsyncLifetime
     {
         _network = await WalrusNetwork.StartAsync();
         WalrusTestBuckets buckets = _network.S3;
-        AmazonS3Client s3 = new(
-            buckets.AccessKey, buckets.SecretKey,
-            new AmazonS3Config { ServiceURL = buckets.Url, ForcePathStyle = true, HttpClientFactory = new InMemory(buckets) });
         await buckets.CreateBucketAsync("photos");
-        _album = new Album(s3, "photos", new HttpClient(buckets.CreateHandler()));
+        (string accessKey, string secretKey) = await buckets.CreateKeyAsync(["photos"]);
+        _s3 = new AmazonS3Client(
+            accessKey, secretKey,
+            new AmazonS3Config { ServiceURL = buckets.Url, ForcePathStyle = true, HttpClientFactory = new InMemory(buckets) });
+        _album = new Album(_s3, "photos", new HttpClient(buckets.CreateHandler()));
 
         WebApplicationBuilder builder = WebApplication.CreateBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
@@ -49,6 +51,7 @@ public sealed class GalleryTests : IAsyncLifetime
     {
         _browser.Dispose();
         await _app.DisposeAsync();
+        _s3.Dispose();
         await _network.DisposeAsync();
     }
 
@@ -110,6 +113,16 @@ public sealed class GalleryTests : IAsyncLifetime
         await UploadAsync("from another site", Picture, HttpStatusCode.Forbidden);
         Assert.Equal(HttpStatusCode.Unauthorized, (await _browser.PostAsync("/events", new StringContent("{}"))).StatusCode);
         Assert.Equal(Name, Assert.Single(await ListAsync()).Photo.Name);
+    }
+
+    [Fact]
+    public async Task The_key_of_the_gallery_reaches_no_other_bucket()
+    {
+        await _network.S3.CreateBucketAsync("invoices");
+
+        Assert.Equal("photos", Assert.Single((await _s3.ListBucketsAsync()).Buckets).BucketName);
+        AmazonS3Exception refusal = await Assert.ThrowsAsync<AmazonS3Exception>(() => _s3.ListObjectsAsync("invoices"));
+        Assert.Equal("AccessDenied", refusal.ErrorCode);
     }
 
     private async Task<Uri> UploadAsync(

@@ -16,6 +16,28 @@ public sealed class ChartTests
         await Assert.ThrowsAsync<DistributedApplicationException>(() => RenderAsync("walrus-gateway", "s3.encoding=small"));
     }
 
+    [Fact]
+    public async Task Keys_and_their_policies_come_from_Secrets()
+    {
+        const string Gallery = "Walrus__S3Keys__my_gallery__";
+        V1StatefulSet gateways = await RenderAsync(
+            "walrus-gateway",
+            "s3.keys.my-gallery.secretName=gallery-s3,s3.keys.my-gallery.buckets={photos,site},s3.keys.my-gallery.readOnly=true,"
+                + "s3.keys.backup.secretName=backup-s3,s3.keys.backup.policyKey=rules,tls.secretName=certificate");
+        V1PodSpec pod = gateways.Spec.Template.Spec;
+
+        V1SecretKeySelector secret =
+            pod.Containers[0].Env.Single(variable => variable.Name == $"{Gallery}SecretKey").ValueFrom.SecretKeyRef;
+        Assert.Equal(("gallery-s3", "AWS_SECRET_ACCESS_KEY"), (secret.Name, secret.Key));
+        Assert.Equal(("photos,site", "true"), (ValueOf(gateways, $"{Gallery}Buckets"), ValueOf(gateways, $"{Gallery}ReadOnly")));
+        Assert.Equal(["certificate", "backup-s3"], pod.Volumes.Select(static volume => volume.Secret.SecretName));
+        V1KeyToPath policy = Assert.Single(pod.Volumes[1].Secret.Items);
+        string folder = pod.Containers[0].VolumeMounts.Single(mount => mount.Name == pod.Volumes[1].Name).MountPath;
+        Assert.Equal(("rules", $"{folder}/{policy.Path}"), (policy.Key, ValueOf(gateways, "Walrus__S3Keys__backup__PolicyFile")));
+        await Assert.ThrowsAsync<DistributedApplicationException>(
+            () => RenderAsync("walrus-gateway", "s3.keys.app.secretName=app,s3.keys.app.bucket=photos"));
+    }
+
     [Theory]
     [InlineData("walrus-node", "Walrus__Bind", "::")]
     [InlineData("walrus-node", "Walrus__PublicUrl", "https://$(Walrus__NodeName).example")]

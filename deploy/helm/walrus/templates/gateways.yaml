@@ -1,6 +1,12 @@
 {{- $gateway := list . "gateway" .Values.gateways }}
 {{- $scheme := .Values.tls.secretName | empty | ternary "http" "https" }}
 {{- $roles := (.Values.dashboard).enabled | empty | ternary "gateway,s3" "gateway,s3,dashboard" }}
+{{- $policies := dict }}
+{{- range $name, $key := .Values.s3.keys }}
+{{- if $key.policyKey }}
+{{- $_ := set $policies $name $key }}
+{{- end }}
+{{- end }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -70,16 +76,33 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
-      {{- with .Values.tls.secretName }}
+            {{- if .Values.tls.secretName }}
             - name: tls
               mountPath: /tls
               readOnly: true
+            {{- end }}
+            {{- range $name, $key := $policies }}
+            - name: policy-{{ $name }}
+              mountPath: /policies/{{ $name }}
+              readOnly: true
+            {{- end }}
+      {{- if or .Values.tls.secretName $policies }}
       volumes:
+        {{- with .Values.tls.secretName }}
         - name: tls
           secret:
             secretName: {{ quote . }}
             # 0440
             defaultMode: 288
+        {{- end }}
+        {{- range $name, $key := $policies }}
+        - name: policy-{{ $name }}
+          secret:
+            secretName: {{ quote $key.secretName }}
+            items:
+              - key: {{ quote $key.policyKey }}
+                path: policy.json
+        {{- end }}
       {{- end }}
   volumeClaimTemplates:
     {{- include "walrus.claim" (list "data" .Values.gateways.storage) | nindent 4 }}
@@ -101,6 +124,27 @@ spec:
 {{- with .Values.s3.buckets }}
 - name: Walrus__S3Buckets
   value: {{ join "," . | quote }}
+{{- end }}
+{{- range $name, $key := .Values.s3.keys }}
+{{- $prefix := printf "Walrus__S3Keys__%s" (replace "-" "_" $name) }}
+- name: {{ $prefix }}__AccessKey
+  valueFrom:
+    secretKeyRef: {name: {{ quote $key.secretName }}, key: AWS_ACCESS_KEY_ID}
+- name: {{ $prefix }}__SecretKey
+  valueFrom:
+    secretKeyRef: {name: {{ quote $key.secretName }}, key: AWS_SECRET_ACCESS_KEY}
+{{- with $key.buckets }}
+- name: {{ $prefix }}__Buckets
+  value: {{ join "," . | quote }}
+{{- end }}
+{{- if $key.readOnly }}
+- name: {{ $prefix }}__ReadOnly
+  value: "true"
+{{- end }}
+{{- if $key.policyKey }}
+- name: {{ $prefix }}__PolicyFile
+  value: /policies/{{ $name }}/policy.json
+{{- end }}
 {{- end }}
 {{- with .Values.ingress.s3Host }}
 - name: Walrus__S3Url
