@@ -11,10 +11,10 @@ internal static class AccessKeyTable
     /// The prefix of an extended key's id in the column <c>name</c>. No id contains it, so releases before 1.4 do not find such a key.
     /// They still keep its row in their snapshots and backups.
     /// </summary>
-    public const string ExtendedPrefix = "/";
+    public const char ExtendedPrefix = '/';
 
     /// <summary>A condition on the column <c>name</c> that selects the key whose id is the first parameter.</summary>
-    public const string MatchesId = $"IN ($1, '{ExtendedPrefix}' || $1)";
+    public const string MatchesId = "IN ($1, '/' || $1)";
 
     private static readonly AccessKeyReader Reader = new(new SqlColumns(Columns));
 

@@ -1,4 +1,3 @@
-using System.Data;
 using System.Data.Common;
 using Walrus.S3.Model;
 

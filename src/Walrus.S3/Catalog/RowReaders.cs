@@ -37,8 +37,8 @@ internal sealed class AccessKeyReader(SqlColumns columns)
     public StoredKey Read(DbDataReader row)
     {
         string name = row.GetString(_name);
-        bool isExtended = name.StartsWith(AccessKeyTable.ExtendedPrefix, StringComparison.Ordinal);
-        string id = isExtended ? name[AccessKeyTable.ExtendedPrefix.Length..] : name;
+        bool isExtended = name.StartsWith(AccessKeyTable.ExtendedPrefix);
+        string id = isExtended ? name[1..] : name;
         return new(id, row.GetString(_owner), row[_bucket] as string, row.GetFlag(_readOnly), row.GetTime(_created), (byte[])row[_secret])
         {
             IsExtended = isExtended,

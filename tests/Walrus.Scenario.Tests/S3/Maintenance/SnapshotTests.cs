@@ -19,6 +19,7 @@ public sealed class SnapshotTests(Networks networks)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await TestBucket.CreateAsync(network), reader = await bucket.WithNewKeyAsync("read-only=true");
+        TestBucket narrowed = await bucket.WithPolicyKeyAsync(Keys.Statement("Allow", "GetObject", "ARN/é*"));
         await bucket.WaitAsync(minutes: 1);
         Dictionary<string, byte[]> objects = [];
         for (int file = 0; file < 40; file++)
@@ -26,7 +27,6 @@ public sealed class SnapshotTests(Networks networks)
         await PutAsync("large", 100_000);
         Assert.Equal(2, (await SnapshotAsync(bucket)).Length);
 
-        TestBucket narrowed = await bucket.WithPolicyKeyAsync(Keys.Statement("Allow", "GetObject", "ARN/é*"));
         await bucket.SetAsync("?versioning", "VersioningConfiguration", "<Status>Enabled</Status>");
         await PutAsync("é0", 10);
         await SnapshotAsync(bucket);

@@ -55,6 +55,20 @@ public sealed class KeyRestoreTests(PostgresServer postgres) : IAsyncDisposable
         Assert.Equal("Walrus__S3Keys__gallery: the root key has the same AccessKey.", refusal.Message);
     }
 
+    [Fact]
+    public async Task The_start_warns_of_the_parts_of_a_declared_policy_that_have_no_effect()
+    {
+        Declare("gallery-id");
+        string file = _network.Environment[$"{Declared}PolicyFile"] = _network.PathOf("policy.json");
+        await File.WriteAllTextAsync(file, Keys.Policy("""{"Effect": "Allow", "Action": "kms:*"}"""));
+        string[] options = ["--nodes", "1", "--shards", "10", "--roles", "node,gateway,s3", "--s3-port", $"{FreePorts.Take()}"];
+
+        await using HostedServer server =
+            await HostedServer.StartAsync(ServerProcessHandle.Arguments(_network.Ports, _network.Data, options), _network.Environment);
+
+        Assert.Matches("'gallery' .* Statement 1 grants nothing with kms:", string.Join('\n', server.Log));
+    }
+
     private void Declare(string id)
     {
         _network.Environment[$"{Declared}AccessKey"] = id;
