@@ -113,12 +113,11 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
 
     private static IEnumerable<Call> ListCandidates()
     {
+        // An invalid ping ends a listener after it has been admitted.
         IEnumerable<Call> plain =
             from method in (string[])["GET", "HEAD", "PUT", "POST", "DELETE"]
             from target in (string[])["/?", "?", "key?", "key?versionId=VERSION&"]
             from subresource in S3Request.Subresources.Order().Prepend("")
-
-            // An invalid ping ends a listener after it has been admitted.
             let line = $"{method} {target}{subresource}{(subresource == "events" ? "&ping=0" : "")}"
             select new Call(line, Body: method is "PUT" or "POST" ? BodyOf(subresource) : "");
         const string Copy = "x-amz-copy-source: bucket/key", Bypass = "x-amz-bypass-governance-retention: true";
