@@ -67,6 +67,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
                 SavesAtStop = !isTemporary,
                 BucketMetrics = IPAddress.IsLoopback(options.Bind) ? 100 : 0,
             };
+            DeclaredKeyOptions.RefuseRootId(opened);
             return (new S3Parts(opened, new Listeners(options).S3)
             {
                 IsPortGiven = options.S3Port is not null,

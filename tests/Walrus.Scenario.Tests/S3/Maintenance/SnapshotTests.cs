@@ -19,6 +19,7 @@ public sealed class SnapshotTests(Networks networks)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await TestBucket.CreateAsync(network), reader = await bucket.WithNewKeyAsync("read-only=true");
+        TestBucket narrowed = await bucket.WithPolicyKeyAsync(Keys.Statement("Allow", "GetObject", "ARN/é*"));
         await bucket.WaitAsync(minutes: 1);
         Dictionary<string, byte[]> objects = [];
         for (int file = 0; file < 40; file++)
@@ -44,7 +45,8 @@ public sealed class SnapshotTests(Networks networks)
 
         Assert.Equal((1, objects.Count), (restored.Buckets, restored.Objects));
         Assert.Empty(bucket.Problems());
-        await bucket.AssertHoldsAsync("é1?versionId=null", TestBucket.Bytes(60_001));
+        await narrowed.AssertHoldsAsync("é1?versionId=null", TestBucket.Bytes(60_001));
+        (await narrowed.SendAsync("GET large")).Is("403 AccessDenied");
         await PutAsync("afterwards", 20);
         await bucket.WaitAsync(minutes: 60);
         Assert.False((await bucket.LocateAsync("é2")).IsWaiting);
