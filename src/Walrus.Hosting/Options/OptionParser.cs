@@ -92,6 +92,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             S3Settings = ReadS3(),
             S3Refill = Get(OptionTable.S3Refill),
             S3Port = Get(OptionTable.S3Port),
+            S3BucketMetrics = Get(OptionTable.S3BucketMetrics),
             S3Url = Get(OptionTable.S3Url),
             S3Connection = configuration.GetConnectionString(ServerOptions.S3Name),
             DashboardOptions = ReadDashboard(roles, gateway),
