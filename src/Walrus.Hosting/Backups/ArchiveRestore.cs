@@ -81,10 +81,9 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     {
         if (!Request.Replaces || LedgerStore.Of(Options) is not { } store)
             return false;
-        bool wasDiscarded = Options.DataFolder is { } data && new DiscardedCopies(data).Contains(DiscardedCopies.EntryFor(copy.Mark));
-        if (wasDiscarded || await store.IsRestoreUnfinishedAsync(cancellationToken))
+        if (Options.DataFolder is { } data && new DiscardedCopies(data).Contains(DiscardedCopies.EntryFor(copy.Mark)))
             return true;
-        if (!await store.HasJournalAsync(cancellationToken))
+        if (!await store.HasJournalAsync(cancellationToken) || await store.IsRestoreUnfinishedAsync(cancellationToken))
             return false;
 
         await using ILedgerJournal journal = store.OpenJournal();

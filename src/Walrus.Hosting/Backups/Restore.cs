@@ -90,7 +90,7 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
 
         int keys = parts.HasFlag(BackupParts.Keys) ? RestoreKeys(obstacles.OtherKeys) : 0;
         if (withLedger)
-            await RestoreLedgerAsync(_store!, obstacles.HasLedger, cancellationToken);
+            await RestoreLedgerAsync(_store!, obstacles.HasLedger, newer, cancellationToken);
 
         long unpacked = withNames ? await RestoreNamesAsync(catalog!, obstacles.HasNames, cancellationToken)
             : withLedger && catalog is not null ? await UndoMovesAsync(catalog, cancellationToken)
@@ -101,7 +101,7 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
 
         // Servers refuse to start before this step, so no server runs with a partially restored backup.
         if (withLedger)
-            await FinishAsync(newer, cancellationToken);
+            await FinishAsync(cancellationToken);
         return new RestoreResult(Manifest, keys, withLedger ? _store!.Place : null, withNames ? catalog!.Place : null, unpacked, _setAside);
     }
 
@@ -128,10 +128,8 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         return aside;
     }
 
-    private async Task FinishAsync(List<StoredCopy> newer, CancellationToken cancellationToken)
+    private async Task FinishAsync(CancellationToken cancellationToken)
     {
-        if (newer.Count > 0)
-            new DiscardedCopies(Options.DataFolder!).Add(newer.ConvertAll(static copy => DiscardedCopies.EntryFor(copy.Mark)));
         DateTimeOffset now = request.Time.GetUtcNow();
         RecordRestore(now);
         await _store!.FinishRestoreAsync(now, cancellationToken);
@@ -313,11 +311,15 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
             await registry.ImportAsync(Options.KeysFolder!, genesis, cancellationToken);
     }
 
-    private async Task RestoreLedgerAsync(LedgerStore store, bool hasLedger, CancellationToken cancellationToken)
+    private async Task RestoreLedgerAsync(LedgerStore store, bool hasLedger, List<StoredCopy> newer, CancellationToken cancellationToken)
     {
         SavedState state = ReadState();
         _takeover.Remember();
         _takeover.RememberNames();
+
+        // This is recorded first, so that an interrupted restore can be repeated with the same command.
+        if (newer.Count > 0)
+            new DiscardedCopies(Options.DataFolder!).Add(newer.ConvertAll(static copy => DiscardedCopies.EntryFor(copy.Mark)));
         if (Options.DataFolder is not null)
             Keep(await state.SetOtherEventsAsideAsync(Options.DataFolder, Aside, store, cancellationToken));
         Keep(await store.BeginRestoreAsync(hasLedger ? Aside : null, cancellationToken));

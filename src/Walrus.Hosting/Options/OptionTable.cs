@@ -270,9 +270,8 @@ internal static class OptionTable
         "s3-webhook-tokens", WebhookOptions.Tokens, "none", "their bearer tokens, as NAME=TOKEN; set Walrus__S3WebhookTokens");
     public static readonly TypedOption<IReadOnlyList<string>?> S3MinioWebhooks = Optional(
         "s3-minio-webhooks", CommaList, "none", "names of the webhooks that get MinIO's event names");
-    public static readonly TypedOption<int?> S3BucketMetrics = Optional(
-        "s3-bucket-metrics", Number(0, 10_000), $"{ServerOptions.DefaultBucketMetrics} on loopback, otherwise 0",
-        "buckets that have metrics, which show their names to anyone who reaches /metrics");
+    public static readonly TypedOption<int> S3BucketMetrics = Add(
+        "s3-bucket-metrics", Number(0, 10_000), 0, "buckets that have metrics, which show their names to anyone who reaches /metrics");
     public static readonly TypedOption<TimeSpan> S3Day = Add(
         "s3-day", Duration(TimeSpan.FromSeconds(1)), S3Defaults.Day, "length of a day in lifecycle rules, to try them out; needs --dev");
     public static readonly TypedOption<int?> S3Refill = Optional(

@@ -61,8 +61,6 @@ public sealed record ServerOptions
     /// <summary>The default port of S3.</summary>
     public const int DefaultS3Port = 31417;
 
-    internal const int DefaultBucketMetrics = 100;
-
     /// <summary>The name of the connection string for a dedicated S3 database. Without it, S3 uses <see cref="PostgresName"/>.</summary>
     public const string S3Name = "s3db";
 
@@ -122,8 +120,8 @@ public sealed record ServerOptions
     /// <summary>The value of <c>--dashboard-bind</c>.</summary>
     internal IPAddress? DashboardBind { get; init; }
 
-    /// <summary>The number of buckets that have metrics, or null to report them only if the metrics are served on loopback.</summary>
-    internal int? S3BucketMetrics { get; init; }
+    /// <summary>The number of buckets that have metrics.</summary>
+    internal int S3BucketMetrics { get; init; }
 
     internal IPAddress S3Address => S3Bind ?? Bind;
 

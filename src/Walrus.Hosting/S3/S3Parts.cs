@@ -65,7 +65,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
                 SpoolFolder = spoolFolder,
                 Sponsor = sponsor,
                 SavesAtStop = !isTemporary,
-                BucketMetrics = options.S3BucketMetrics ?? (HasPrivateMetrics(options) ? ServerOptions.DefaultBucketMetrics : 0),
+                BucketMetrics = options.S3BucketMetrics,
             };
             DeclaredKeyOptions.RefuseRootId(opened);
             return (new S3Parts(opened, new Listeners(options).S3)
@@ -105,7 +105,4 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
         StorageFactory.Connect(ServerOptions.S3Name, () => new NpgsqlConnectionStringBuilder(own));
         return own;
     }
-
-    private static bool HasPrivateMetrics(ServerOptions options) =>
-        IPAddress.IsLoopback(options.Roles == ServerRoles.S3 ? options.S3Address : options.Bind);
 }

@@ -33,6 +33,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         ["event-log-size"] = "1GiB",
         ["s3-bind"] = "0.0.0.0",
         ["s3-port"] = $"{ServerOptions.DefaultS3Port}",
+        ["s3-bucket-metrics"] = "100",
         ["dashboard-bind"] = "0.0.0.0",
         ["dashboard-port"] = $"{ServerOptions.DefaultDashboardPort}",
         ["dashboard-sign-in"] = "true",

@@ -29,7 +29,7 @@ internal sealed class BlobReuse(
 
         using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
         SliverCensus census = startCensus();
-        while (await catalog.QueryAsync(db => db.FindFormerBlobAsync(engine)) is { } blob)
+        while (await catalog.ReadAsync(db => db.FindFormerBlobAsync(engine)) is { } blob)
         {
             long[] intact = await ListIntactAsync(blob, census, cancellationToken);
             await catalog.WriteAsync(db => db.ReturnToBlobAsync(blob, intact), cancellationToken);
@@ -46,9 +46,20 @@ internal sealed class BlobReuse(
         List<Extent> files = account.Holds(blob) ? await catalog.QueryAsync(db => db.ListFormerExtentsAsync(blob)) : [];
         if (files is [] || await census.CheckAsync(files[0].Location!.Blob, cancellationToken) is not null)
             return [];
+        return await CanReadAsync(files, cancellationToken) ? [.. files.Select(static file => file.Id)] : [];
+    }
 
-        await using ExtentDownload download = new(reader, space);
-        List<Exception> failures = await download.ReadAsync(files, cancellationToken);
-        return failures is [] ? [.. files.Select(static file => file.Id)] : [];
+    private async Task<bool> CanReadAsync(List<Extent> files, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using ExtentDownload download = new(reader, space);
+            return await download.ReadAsync(files, cancellationToken) is [];
+        }
+        catch (SpoolFullException)
+        {
+            // Deletions wait for this check, and they may be the only way to free space. The files keep their copies.
+            return false;
+        }
     }
 }

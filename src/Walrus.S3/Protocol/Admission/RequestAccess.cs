@@ -80,6 +80,16 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
             RequireKeyPolicy(DescribeNewBucketAccess(request).Select(question.For));
     }
 
+    /// <summary>Refuses the settings of a new bucket that the key's policy denies. They need no permission of their own.</summary>
+    public static void RefuseDeniedSettings(S3Request request, Bucket created)
+    {
+        AccessRequest question = Ask(request) with { Purpose = Purpose.GrantsNothing };
+        if (created.Settings.Tags is [_, ..])
+            RequireKeyPolicy([question with { Action = S3Action.PutBucketTagging }]);
+        if (request.Header("x-amz-object-ownership") is { Length: > 0 })
+            RequireKeyPolicy([question with { Action = S3Action.PutBucketOwnershipControls }]);
+    }
+
     /// <summary>Returns the request's bucket. As in MinIO, a key's policy refuses a request before a missing bucket does.</summary>
     public static Bucket RequireBucket(S3Request request, S3Action action)
     {
@@ -139,13 +149,20 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         (string Key, string? Value)[] values =
         [
             .. PolicyCondition.Headers.Select(known => (known.Key, request.Header(known.Value))),
-            ("s3:prefix", request.Key.Length == 0 ? request.Parameter("prefix") ?? "" : null),
-            ("s3:delimiter", request.Parameter("delimiter")),
-            ("s3:max-keys", request.Parameter("max-keys")),
+            ("s3:prefix", request.Key.Length == 0 ? OfListing("prefix") ?? "" : null),
+            ("s3:delimiter", OfListing("delimiter")),
+            ("s3:max-keys", OfListing("max-keys")),
         ];
         return values.Where(static pair => pair.Value is not null)
             .ToImmutableDictionary(static pair => pair.Key, static pair => pair.Value!);
+
+        // Other operations ignore these parameters, so a client could add them just to satisfy a condition.
+        string? OfListing(string name) => request.Parameter(name) is { } value && IsListing(request) ? value : null;
     }
+
+    private static bool IsListing(S3Request request) => request is { Key: "", Http.Request.Method: "GET" }
+        && request.Query.Keys.Where(S3Request.Subresources.Contains)
+            .All(static name => name is "versions" or "uploads" or S3Request.EventsParameter);
 
     /// <summary>Adds the object settings from the request to the access check.</summary>
     private static AccessRequest Complete(S3Request request, AccessRequest question, RequestKind kind)

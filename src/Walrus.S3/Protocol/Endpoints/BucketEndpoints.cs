@@ -6,6 +6,7 @@ using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Model;
+using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
@@ -46,6 +47,7 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
     {
         Bucket bucket = ReadBucket(request).CreatedAs(ReadEncoding(request) ?? setup.Settings.Encoding);
         ObjectHeaders.RefuseMissingFeatures(request);
+        RequestAccess.RefuseDeniedSettings(request, bucket);
         if (request.Found.Bucket is null && bucket.Encoding == BucketEncoding.Compact)
             await compact.RequireSupportAsync(request.Aborted);
         if ((request.Found.Bucket ?? await catalog.WriteAsync(db => TryInsertAsync(db, bucket), request.Aborted)) is { } existing)

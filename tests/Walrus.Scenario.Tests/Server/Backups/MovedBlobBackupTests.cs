@@ -1,11 +1,12 @@
 using System.Globalization;
 using Walrus.Client.S3;
 using Walrus.Server.Tests.Watching;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests.Backups;
 
 /// <summary>Tests restores after the blobs of a backup have been converted, merged or deleted.</summary>
-public sealed class MovedBlobBackupTests : IAsyncDisposable
+public sealed class MovedBlobBackupTests(PostgresServer postgres) : IAsyncDisposable
 {
     private readonly BackupNetwork _network = new();
     private readonly Dictionary<string, byte[]> _files = [];
@@ -102,6 +103,14 @@ public sealed class MovedBlobBackupTests : IAsyncDisposable
         Assert.All(status.Buckets, static bucket => Assert.Equal(0, bucket.WaitingFiles));
         await _network.AdvanceAsync(TimeSpan.FromHours(2));
         await _network.AssertReadsAsync(_files);
+    }
+
+    [Fact]
+    [Needs(Tool.Postgres)]
+    public async Task Copied_files_return_to_their_blobs_on_PostgreSQL()
+    {
+        _network.Environment["ConnectionStrings__s3db"] = await postgres.CreateDatabaseAsync($"copied_{Guid.NewGuid():N}");
+        await Copied_files_return_to_their_blobs_only_if_the_nodes_still_have_those(losesSlivers: false);
     }
 
     public ValueTask DisposeAsync() => _network.DisposeAsync();

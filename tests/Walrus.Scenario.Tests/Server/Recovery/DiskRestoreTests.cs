@@ -43,6 +43,8 @@ public sealed class DiskRestoreTests : IAsyncDisposable
     public async Task A_restore_passes_over_damaged_and_missing_disks_and_can_be_repeated_after_an_interruption()
     {
         await _site.FoundAsync();
+        (await _site.RunAsync("backup", _site.Archive)).Succeeded();
+        await _site.Users.PutAsync("later", S3Users.Large);
         await _site.Services.WaitForCopiesAsync(4);
         await _site.CrashAsync();
         _site.LoseDataFolder();
@@ -53,6 +55,7 @@ public sealed class DiskRestoreTests : IAsyncDisposable
         DirectoryInfo obstacle = Directory.CreateDirectory(Path.Combine(_site.Data, "s3", "recovered-names"));
         (await _site.RunAsync("restore", "--from-disks")).WasRefused("recovered-names");
         Assert.Contains("has not finished", await _site.RefusalAsync(), StringComparison.Ordinal);
+        (await _site.RunAsync("restore", _site.Archive, "--replace", "--take-over")).WasRefused("add --discard-newer");
         obstacle.Delete();
         CommandRun run = await _site.RecoverAsync();
 

@@ -12,7 +12,9 @@ public sealed class BucketMetricTests
     public async Task A_nearly_full_quota_shows_in_the_metrics_and_the_outlook()
     {
         await using BackupNetwork network = new();
+        network.Options.AddRange(["--s3-bucket-metrics", "1"]);
         await network.StartAsync();
+        await network.Management.CreateBucketAsync("drafts", isPublic: false, CancellationToken.None);
         await network.Management.CreateBucketAsync("invoices", isPublic: false, CancellationToken.None);
         await network.Management.SetQuotaAsync("invoices", 1000, CancellationToken.None);
         await network.PutAsync("/invoices/first", new byte[800]);
@@ -26,6 +28,7 @@ public sealed class BucketMetricTests
         Assert.DoesNotContain("invoices", quota.Describe(), StringComparison.Ordinal);
         Scrape scrape = await Scrape.TakeAsync(network.Gateway);
         Assert.Equal(("2", "950", "1000"), (Read("objects"), Read("size_bytes"), Read("quota_bytes")));
+        Assert.DoesNotContain(scrape.Values.Keys, static series => series.Contains("drafts", StringComparison.Ordinal));
 
         string Read(string metric) => scrape.Values.Single(series =>
             series.Key.StartsWith($"walrus_s3_bucket_{metric}{{", StringComparison.Ordinal)
