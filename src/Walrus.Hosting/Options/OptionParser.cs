@@ -28,13 +28,11 @@ internal sealed class OptionParser(IConfiguration configuration)
         ServerRoles roles = Get(OptionTable.Roles);
         ClusterSecret? secret = Get(OptionTable.ClusterSecret);
         IPAddress bind = Get(OptionTable.Bind) ?? IPAddress.Loopback;
-        (IPAddress? s3Bind, IPAddress? dashboardBind) = (Get(OptionTable.S3Bind), Get(OptionTable.DashboardBind));
-        bool isLocal = Array.TrueForAll([bind, s3Bind ?? bind, dashboardBind ?? bind], IPAddress.IsLoopback);
         string? folder = Get(OptionTable.Data) is not "memory" and var data ? Path.GetFullPath(data) : null;
         StorageKind kept = folder is null ? StorageKind.Memory : StorageKind.Local;
         StorageKind slivers = Get(OptionTable.Slivers) ?? kept;
         GatewaySettings gateway = ReadGateway();
-        return new ServerOptions
+        ServerOptions options = new()
         {
             Roles = roles,
             DataFolder = folder,
@@ -43,13 +41,9 @@ internal sealed class OptionParser(IConfiguration configuration)
             Shards = Get(OptionTable.Shards),
             Epoch = Get(OptionTable.Epoch),
             GatewayPort = Get(OptionTable.GatewayPort),
-            DashboardPort = Get(OptionTable.DashboardPort),
-            DashboardUrl = Get(OptionTable.DashboardUrl),
             NodeBasePort = Get(OptionTable.NodeBasePort),
             NodePort = Get(OptionTable.NodePort),
             Bind = bind,
-            S3Bind = s3Bind,
-            DashboardBind = dashboardBind,
             Tls = new AccessOptions(configuration).ReadTls(roles),
             IsBindGiven = Get(OptionTable.Bind) is not null,
             ClusterSecret = secret,
@@ -85,20 +79,35 @@ internal sealed class OptionParser(IConfiguration configuration)
             ReadBatch = Get(OptionTable.ReadBatch),
             AdminTokenFile = Get(OptionTable.AdminTokenFile),
             Seed = Get(OptionTable.Seed),
-            Dev = Get(OptionTable.Dev) ?? (secret is null && isLocal && ServerOptions.HostsNetwork(roles)),
+            Dev = Get(OptionTable.Dev) ?? (secret is null && ListensOnlyOnLoopback() && ServerOptions.HostsNetwork(roles)),
             GatewaySettings = gateway,
             NodeSettings = ReadNodes(slivers),
             Keeper = KeeperOptions.Read(configuration, roles),
             S3Settings = ReadS3(),
             S3Refill = Get(OptionTable.S3Refill),
-            S3Port = Get(OptionTable.S3Port),
-            S3Url = Get(OptionTable.S3Url),
             S3Connection = configuration.GetConnectionString(ServerOptions.S3Name),
             DashboardOptions = ReadDashboard(roles, gateway),
         };
+        return AddS3AndDashboardAddresses(options);
     }
 
     private T Get<T>(TypedOption<T> option) => option.From(configuration);
+
+    private ServerOptions AddS3AndDashboardAddresses(ServerOptions options) => options with
+    {
+        S3Bind = Get(OptionTable.S3Bind),
+        S3Port = Get(OptionTable.S3Port),
+        S3Url = Get(OptionTable.S3Url),
+        DashboardBind = Get(OptionTable.DashboardBind),
+        DashboardPort = Get(OptionTable.DashboardPort),
+        DashboardUrl = Get(OptionTable.DashboardUrl),
+    };
+
+    private bool ListensOnlyOnLoopback()
+    {
+        IPAddress?[] given = [Get(OptionTable.Bind), Get(OptionTable.S3Bind), Get(OptionTable.DashboardBind)];
+        return given.OfType<IPAddress>().All(IPAddress.IsLoopback);
+    }
 
     private IPAddress? ReadClusterAddress()
     {

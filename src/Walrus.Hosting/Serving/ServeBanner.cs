@@ -20,7 +20,7 @@ namespace Walrus.Hosting.Serving;
 /// <summary>Prints what the operator of <c>walrus serve</c> needs once the server is ready.</summary>
 internal sealed class ServeBanner(TextWriter output, TextWriter error)
 {
-    private const int MaxSurveys = 12;
+    private const int MaxSurveys = 16;
 
     private static readonly TimeSpan SurveyPause = TimeSpan.FromMilliseconds(250);
 
@@ -64,7 +64,8 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
         for (int surveys = 1; ; surveys++)
         {
             NetworkStatusBody status = await services.GetRequiredService<NetworkSurvey>().TakeAsync(CancellationToken.None);
-            if (status.Status == NetworkStatusBody.Healthy || surveys == MaxSurveys || stopping.IsCancellationRequested)
+            bool isWhole = status.Outlook?.Any(static entry => entry is { Kind: OutlookBody.Redundancy, Level: OutlookBody.Ok }) == true;
+            if (isWhole || surveys == MaxSurveys || stopping.IsCancellationRequested)
                 return status;
             await Task.Delay(SurveyPause, TimeProvider.System);
         }
