@@ -84,11 +84,13 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         CatalogBackup? catalog = S3Parts.OpenCatalog(Options);
         BackupParts parts = ChooseParts(catalog);
         (bool withLedger, bool withNames) = (parts.HasFlag(BackupParts.Ledger), parts.HasFlag(BackupParts.Names));
+        if (withLedger)
+            ServedBackups.RequireDisks(Options, contents.Keys);
         SealedFounding? founding = await OpenFoundingAsync(cancellationToken);
         Obstacles obstacles = await CheckAsync(parts, catalog, cancellationToken);
         List<StoredCopy> newer = await CheckSourceAsync(parts, cancellationToken);
 
-        int keys = parts.HasFlag(BackupParts.Keys) ? RestoreKeys(obstacles.OtherKeys) : 0;
+        int keys = parts.HasFlag(BackupParts.Keys) ? RestoreKeys(obstacles.OtherKeys, withLedger) : 0;
         if (withLedger)
             await RestoreLedgerAsync(_store!, obstacles.HasLedger, newer, cancellationToken);
 
@@ -283,13 +285,13 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     private string KeyFile(string name) => Path.Combine(Options.KeysFolder!, name);
 
     /// <summary>Restores the keys, and returns how many were missing or different.</summary>
-    private int RestoreKeys(List<string> otherKeys)
+    private int RestoreKeys(List<string> otherKeys, bool withLedger)
     {
         foreach (string file in otherKeys.Select(KeyFile))
             PortableFile.Move(file, Keep($"{file}.{Aside}")!);
 
         string[] missing = [.. contents.Keys.Keys.Where(name => !File.Exists(KeyFile(name)))];
-        ServedBackups.RestoreSettings(Options, contents.Keys);
+        ServedBackups.RestoreSettings(Options, contents.Keys, withLedger);
         foreach (string name in missing.Where(static name => name != ServedFolder.SettingsName))
             DurableFile.Create(KeyFile(name), contents.Keys[name], UnixFileMode.UserRead | UnixFileMode.UserWrite);
         if (Options.GenesisFile is { } genesis && !File.Exists(genesis))

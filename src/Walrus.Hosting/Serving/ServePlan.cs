@@ -5,6 +5,7 @@ using Walrus.Client.Text;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.Recovery;
 using Walrus.Hosting.Tls;
 using Walrus.Storage.Devices;
 
@@ -31,10 +32,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         ["dev"] = "false",
         ["keys-on-disks"] = "true",
         ["event-log-size"] = "1GiB",
-        ["s3-bind"] = "0.0.0.0",
         ["s3-port"] = $"{ServerOptions.DefaultS3Port}",
         ["s3-bucket-metrics"] = "100",
-        ["dashboard-bind"] = "0.0.0.0",
         ["dashboard-port"] = $"{ServerOptions.DefaultDashboardPort}",
         ["dashboard-sign-in"] = "true",
     };
@@ -148,7 +147,9 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         string[] disks = [.. request.Disks.SelectMany(DiskPatterns.Expand).Select(DiskFolders.Normalize)];
         if (disks.CountBy(static disk => disk).FirstOrDefault(static disk => disk.Value > 1).Key is { } repeated)
             throw new OptionException($"{repeated} is named twice.");
-        if (before is null)
+
+        // Disks with a recovery copy have lost their data folder, and the start explains how to rebuild it.
+        if (before is null && !disks.Any(static disk => Directory.Exists(new RecoveryFolder(disk).Copy)))
             RequireMounted(disks);
         if (disks.Length < before?.Disks.Length && !request.RemovesDisks)
         {
@@ -191,6 +192,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         configuration.AddInMemoryCollection(ToKeys(request.Options));
         AddMissing(settings.Options);
         AddMissing(Defaults);
+        string address = configuration[OptionTable.Bind.Option.Key] ?? $"{IPAddress.Any}";
+        AddMissing([new("s3-bind", address), new("dashboard-bind", address)]);
         AddMissing([new("nodes", $"{Math.Min(settings.Disks.Length, OptionTable.MaxNodes)}")]);
         AddMissing([new("s3-encoding", OptionTable.Nodes.From(configuration) >= NodesForCompact ? "compact" : "full")]);
 

@@ -30,13 +30,28 @@ internal static class ServedBackups
         return isServed ? options with { DataFolder = ServedFolder.Default.Root, KeysFolder = ServedFolder.Default.KeysFolder } : options;
     }
 
+    /// <summary>Refuses to replace a lost data folder without its disks, because they may have a newer copy of it.</summary>
+    public static void RequireDisks(ServerOptions options, KeyFiles keys)
+    {
+        bool replacesServer = options.TakesOver || options.DataFolder == ServedFolder.Default.Root;
+        if (options.Disks is null && replacesServer && keys.TryGetValue(ServedFolder.SettingsName, out byte[]? saved))
+        {
+            throw Restore.Refuse(
+                $"The backup's server had the disks {string.Join(',', ServeSettings.TryParse(saved)?.Disks ?? [])}. To bring it back, "
+                + "name them with --disks. For a drill, name copies of them.");
+        }
+    }
+
     /// <summary>
     /// Restores the settings if there are none. Existing ones stay, because older ones may name disks that are gone. In both cases the
-    /// server will use the disks of the restore, since the former paths may now lead to another server.
+    /// server will use the disks of the restore. A ledger that is restored without disks gets no settings, so that a drill never finds the
+    /// disks of the real server.
     /// </summary>
-    public static void RestoreSettings(ServerOptions options, KeyFiles keys)
+    public static void RestoreSettings(ServerOptions options, KeyFiles keys, bool withLedger)
     {
-        if (options.DataFolder is null || !keys.TryGetValue(ServedFolder.SettingsName, out byte[]? saved))
+        if (options.DataFolder is null || (withLedger && options.Disks is null))
+            return;
+        if (!keys.TryGetValue(ServedFolder.SettingsName, out byte[]? saved))
             return;
         ServedFolder folder = new(options.DataFolder);
         if (options.KeysFolder == folder.KeysFolder && (ServeSettings.Find(folder) ?? ServeSettings.TryParse(saved)) is { } settings)

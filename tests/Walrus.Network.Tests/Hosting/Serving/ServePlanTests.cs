@@ -34,6 +34,14 @@ public sealed class ServePlanTests : IDisposable
     }
 
     [Fact]
+    public void An_address_for_all_listeners_also_applies_to_S3_and_the_dashboard()
+    {
+        ServerOptions options = _site.Plan(_site.Request(_site.Disks("a"), "bind", "127.0.0.1"));
+
+        Assert.Equal((IPAddress.Loopback, IPAddress.Loopback), (options.S3Address, options.DashboardAddress));
+    }
+
+    [Fact]
     public void A_later_start_has_the_disks_and_options_of_the_last_one_but_not_its_one_time_flags()
     {
         string[] disks = _site.Disks("a b c d");

@@ -40,7 +40,7 @@ public sealed class ServedBackupsTests : IDisposable
 
         ServerOptions restore = ReadOptions(_site.Folder);
         Assert.Equal(disks, restore.Disks);
-        ServedBackups.RestoreSettings(restore, saved);
+        ServedBackups.RestoreSettings(restore, saved, withLedger: true);
         ServerOptions next = _site.Plan(_site.Request([]));
         Assert.Equal((9000, 3), (next.S3Port, next.Disks!.Count));
     }
@@ -53,10 +53,26 @@ public sealed class ServedBackupsTests : IDisposable
         Directory.Delete(_site.Folder.Root, recursive: true);
 
         string[] copies = _site.Disks("x y");
-        ServedBackups.RestoreSettings(ReadOptions(_site.Folder, string.Join(',', copies)), saved);
+        ServedBackups.RestoreSettings(ReadOptions(_site.Folder, string.Join(',', copies)), saved, withLedger: true);
         ServerOptions next = _site.Plan(_site.Request([]));
         Assert.Equal(copies, next.Disks);
         Assert.Equal(9000, next.S3Port);
+    }
+
+    [Fact]
+    public void A_restore_without_disks_never_inherits_those_of_the_backup()
+    {
+        string[] disks = _site.Disks("a b");
+        _site.Start(_site.Request(disks));
+        KeyFiles saved = KeyFiles.Read(_site.Folder.KeysFolder);
+        ServedFolder drill = new(_site.Root.Of("drill"));
+
+        ServedBackups.RestoreSettings(ReadOptions(drill), saved, withLedger: true);
+        BackupException refusal =
+            Assert.Throws<BackupException>(() => ServedBackups.RequireDisks(ReadOptions(drill) with { TakesOver = true }, saved));
+
+        Assert.False(drill.HasSettings);
+        Assert.Contains($"had the disks {disks[0]},{disks[1]}", refusal.Message, StringComparison.Ordinal);
     }
 
     private static ServerOptions ReadOptions(ServedFolder folder, string? disks = null) => ServedBackups.ReadOptions(
