@@ -38,8 +38,8 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
 
     public async Task PrintAsync(ServerOptions options, IServiceProvider services)
     {
-        NetworkStatusBody status = await SurveyAsync(services);
-        Summary summary = Summarize(options, services, status);
+        (NetworkStatusBody status, Margin margin) = await SurveyAsync(services);
+        Summary summary = Summarize(options, services, status, margin);
         bool hasLinkFile = await TrySaveLinkAsync(options.Served!.Folder.LinkFile, summary.SignIn ?? summary.Dashboard);
         foreach (string warning in ListWarnings(options, status))
             await error.WriteLineAsync($"Warning: {warning.Visible()}");
@@ -58,20 +58,21 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
     }
 
     /// <summary>Gives the nodes a moment to check their stores, because until then they count as failed.</summary>
-    private static async Task<NetworkStatusBody> SurveyAsync(IServiceProvider services)
+    private static async Task<SurveyResult> SurveyAsync(IServiceProvider services)
     {
         CancellationToken stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         for (int surveys = 1; ; surveys++)
         {
-            NetworkStatusBody status = await services.GetRequiredService<NetworkSurvey>().TakeAsync(CancellationToken.None);
-            bool isWhole = status.Outlook?.Any(static entry => entry is { Kind: OutlookBody.Redundancy, Level: OutlookBody.Ok }) == true;
-            if (isWhole || surveys == MaxSurveys || stopping.IsCancellationRequested)
-                return status;
+            SurveyResult result = await services.GetRequiredService<NetworkSurvey>().MeasureAsync(CancellationToken.None);
+            bool isSettled = result.Margin.IsWhole
+                && result.Margin.Members.All(static member => member is { ServesReads: true, HasRepairs: false });
+            if (isSettled || surveys == MaxSurveys || stopping.IsCancellationRequested)
+                return result;
             await Task.Delay(SurveyPause, TimeProvider.System);
         }
     }
 
-    private static Summary Summarize(ServerOptions options, IServiceProvider services, NetworkStatusBody status)
+    private static Summary Summarize(ServerOptions options, IServiceProvider services, NetworkStatusBody status, Margin margin)
     {
         ServedServer server = options.Served!;
         ListenerTls? tls = services.GetService<ListenerTls>();
@@ -81,10 +82,9 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
             ? $"{dashboard}/sign-in#{token.Token}"
             : null;
 
-        // A compact blob needs as many shards as a write. The status shows that only once such a blob is stored.
+        // The status counts with compact blobs only once one is stored.
         bool isCompact = options.S3Settings.Encoding == BucketEncoding.Compact;
-        ToleranceBody tolerance = status.DiskTolerance ?? status.Tolerance;
-        int mayFail = isCompact ? Math.Min(tolerance.Reads, tolerance.Writes) : tolerance.Reads;
+        int mayFail = (margin with { HasCompactBlobs = isCompact || margin.HasCompactBlobs }).OfDisks().Reads;
 
         // While a disk is missing, no compact blob fits, and S3 stores full ones.
         (string encoding, ulong bytes) = isCompact && status.Room?.CompactBytes is { Value: > 0 and var compact }
