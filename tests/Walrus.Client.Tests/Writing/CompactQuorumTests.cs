@@ -73,5 +73,5 @@ public sealed class CompactQuorumTests : IDisposable
     }
 
     private void Confirm(int member, BlsSecretKey key) =>
-        _quorum.Confirm(member, SignedMessage.Sign(key, _job.Epoch, new StorageConfirmation(_job.Metadata.BlobId, _job.Persistence)));
+        _quorum.Confirm(member, new NodeConfirmation(SignedMessage.Sign(key, _job.Epoch, new StorageConfirmation(_job.Metadata.BlobId, _job.Persistence))));
 }
