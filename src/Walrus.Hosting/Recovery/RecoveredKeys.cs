@@ -61,7 +61,8 @@ internal static class RecoveredKeys
             Candidate chosen = file.MaxBy(static candidate => candidate.LastUse)!;
             keys.Prefer(file.Key, chosen.Content);
             string choice = chosen.LastUse > 0 ? "the one that the ledger has used last" : "the newest one";
-            progress.Warn($"{file.Key} has had several contents. It gets {choice}, and {file.Key}{KeyFiles.ReplacedSuffix}… has the rest.");
+            string others = file.Key + KeyFiles.ReplacedSuffix;
+            progress.Warn($"{file.Key} has had several contents. It gets {choice}, and the files {others}* have the others.");
         }
     }
 

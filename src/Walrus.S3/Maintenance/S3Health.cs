@@ -13,7 +13,8 @@ namespace Walrus.S3.Maintenance;
 /// <summary>Measures the state of the buckets for metrics and for <c>/health</c>.</summary>
 internal sealed partial class S3Health(
     CatalogDatabase catalog, StoreBudget budget, BlobAccount account, S3Metrics metrics, NetworkClock clock,
-    HealthRegistry registry, S3Outlook outlook, AccountRefill refill, BlobRewriter rewriter, BucketMonitor buckets, ILogger<S3Health> logger)
+    HealthRegistry registry, S3Outlook outlook, AccountRefill refill, BlobRewriter rewriter, BucketMonitor buckets,
+    ILogger<S3Health> logger)
 {
     private static readonly Problem Lost = new("s3_objects_lost"), LowFunds = new("s3_funds_low"), Full = new("s3_network_full");
     private static readonly Problem Failing = new("s3_maintenance_failing");

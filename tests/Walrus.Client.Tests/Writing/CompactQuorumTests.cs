@@ -72,6 +72,9 @@ public sealed class CompactQuorumTests : IDisposable
             Confirm(member, _keys[member]);
     }
 
-    private void Confirm(int member, BlsSecretKey key) =>
-        _quorum.Confirm(member, new NodeConfirmation(SignedMessage.Sign(key, _job.Epoch, new StorageConfirmation(_job.Metadata.BlobId, _job.Persistence))));
+    private void Confirm(int member, BlsSecretKey key)
+    {
+        var signed = SignedMessage.Sign(key, _job.Epoch, new StorageConfirmation(_job.Metadata.BlobId, _job.Persistence));
+        _quorum.Confirm(member, new NodeConfirmation(signed));
+    }
 }
