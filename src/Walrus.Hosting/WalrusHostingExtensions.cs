@@ -11,6 +11,7 @@ using Walrus.Gateway.Collections;
 using Walrus.Gateway.Development;
 using Walrus.Gateway.Payments;
 using Walrus.Grains;
+using Walrus.Grains.Blobs;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Nodes;
@@ -108,8 +109,7 @@ public static class WalrusHostingExtensions
             silo.AddActivityPropagation();
         // Orleans allocates this cache up front and scans it on every membership change. The default is a million entries.
         silo.Configure<Orleans.Configuration.GrainDirectoryOptions>(static directory => directory.CacheSize = 20_000);
-        // Every store leaves an idle blob grain, and Orleans would look for those only once a minute.
-        silo.Configure<Orleans.Configuration.GrainCollectionOptions>(static idle => idle.CollectionQuantum = TimeSpan.FromSeconds(10));
+        silo.Configure<Orleans.Configuration.GrainCollectionOptions>(BlobGrains.CollectSoon);
         Dictionary<string, string> metadata =
             new() { [NodePinned.MetadataKey] = string.Join(',', nodes.Select(static hosted => hosted.Node.Name)) };
         metadata[ClusterRelease.MetadataKey] = Release.Current.ToString();

@@ -21,7 +21,6 @@ namespace Walrus.Grains.Blobs;
 /// second payment. The grain activates on the first gateway that stores the blob, so an uncontended store makes only local calls.
 /// </remarks>
 [PreferLocalPlacement]
-[CollectionAgeLimit(Minutes = 1)]
 internal sealed partial class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, NetworkClock clock)
     : Grain, IBlobStoreGrain, IBlobStepsGrain
 {

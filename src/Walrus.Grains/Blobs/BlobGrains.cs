@@ -27,6 +27,13 @@ internal sealed class BlobGrains(IGrainFactory grains, ILocalSiloDetails silo, I
         });
     }
 
+    /// <summary>Deactivates idle blob grains after a minute. Every store leaves one, and Orleans would keep it for 15 minutes.</summary>
+    public static void CollectSoon(GrainCollectionOptions options)
+    {
+        options.CollectionQuantum = TimeSpan.FromSeconds(10);
+        options.ClassSpecificCollectionAge[typeof(BlobGrain).FullName!] = TimeSpan.FromMinutes(1);
+    }
+
     public IBlobStoreGrain For(BlobId blob)
     {
         IBlobStoreGrain grain = grains.GetGrain<IBlobStoreGrain>(IBlobStoreGrain.KeyPrefix + blob);
