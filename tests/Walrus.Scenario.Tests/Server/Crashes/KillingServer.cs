@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 using Walrus.Storage.Journals;
@@ -29,7 +30,7 @@ internal static class KillingServer
     {
         public async Task Invoke(IIncomingGrainCallContext context)
         {
-            bool confirms = context.InterfaceMethod?.Name == nameof(INodeGrain.ConfirmAsync);
+            bool confirms = context.InterfaceMethod?.Name is nameof(INodeGrain.ConfirmAsync) or nameof(IOwnNode.ConfirmUnsignedAsync);
             if (confirms)
                 point.Pass(ServerKillPoint.AskedToConfirm);
             await context.Invoke();
