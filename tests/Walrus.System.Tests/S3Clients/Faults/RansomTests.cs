@@ -50,7 +50,10 @@ public sealed class RansomTests : IAsyncLifetime
         // The key alone is enough to read everything, although its account is empty.
         S3Host same = await _network.StartS3Async("same key", copy);
         JsonElement unpaid = Parse(await same.RunAsync("restore", "--locked", "--json"), exitCode: 1);
-        Assert.Equal([_locked.Count + 1, _locked.Count + 1, 0, _locked.Count], Counts(unpaid));
+        Assert.Equal([_locked.Count + 1, _locked.Count + 1, 0], Counts(unpaid)[..^1]);
+
+        // Maintenance and the request for a receipt may each have sealed a forged record.
+        Assert.InRange(Counts(unpaid)[^1], _locked.Count, 2 * _locked.Count);
         await AssertRestoredAsync(same, alsoListed: [Note]);
         await same.Process.KillAsync();
 
