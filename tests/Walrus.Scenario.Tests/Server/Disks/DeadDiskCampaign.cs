@@ -12,7 +12,8 @@ public sealed class DeadDiskCampaign : IAsyncLifetime
 
     private readonly Ext4Server _server = new() { Options = ["--epoch", "5s"] };
 
-    public async ValueTask InitializeAsync() => await _server.MountDisksAsync(bytes: 512 << 20);
+    // On smaller disks, the reserve for rewrites and snapshots would stop uploads before 85 %.
+    public async ValueTask InitializeAsync() => await _server.MountDisksAsync(bytes: 1 << 30);
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
