@@ -16,6 +16,12 @@ internal sealed class Relay
     public const int LeadBytes = 8 << 20;
 
     /// <summary>
+    /// A segment of up to this length, such as a compact blob, is fetched whole and then decoded. The next segment starts as soon as all
+    /// earlier ones have been sent, so that the disks keep working during the decoding.
+    /// </summary>
+    public const int ShortSegmentBytes = 12 << 20;
+
+    /// <summary>
     /// The maximum number of segments that start early. Each holds memory that the previous segment may still need, so too many could block
     /// all reads. With more downloads than this, the server is busy anyway.
     /// </summary>
@@ -38,9 +44,10 @@ internal sealed class Relay
             {
                 Task before = latest?.Done ?? Task.CompletedTask;
                 using Permit? permit = latest is not null && await latest.NearsEndAsync() ? TryTakePermit() : null;
+                bool isOverlapped = latest is not null && length <= ShortSegmentBytes;
                 if (permit is null)
                     await before;
-                latest = new Leg(length, copy, before, sink, stop.Token);
+                latest = new Leg(length, copy, before, sink, stop.Token) { IsOverlapped = isOverlapped };
                 await before;
             }
 
@@ -76,10 +83,14 @@ internal sealed class Relay
 
         public Task Done { get; }
 
-        /// <summary>Waits until the segment is near its end. Returns false if it has already completed.</summary>
+        /// <summary>Whether the next segment may load together with this one. The first segment loads alone, to arrive sooner.</summary>
+        public bool IsOverlapped { get; init; }
+
+        /// <summary>Waits until the next segment may start. Returns false if this segment has already completed.</summary>
         public async Task<bool> NearsEndAsync()
         {
-            await Task.WhenAny(_nearsEnd.Task, Done);
+            if (!IsOverlapped)
+                await Task.WhenAny(_nearsEnd.Task, Done);
             return !Done.IsCompleted;
         }
 

@@ -50,6 +50,34 @@ public sealed class CompactReadTests : ReadingNetwork
         Assert.All(Network.Ways, static way => Assert.Equal(Windows, way.Requests));
     }
 
+    [Fact]
+    public async Task The_following_window_is_fetched_while_one_waits_to_be_decoded()
+    {
+        await using BlobRead read = await OpenAsync(range: null);
+        using ManualResetEventSlim release = new();
+        Task[] busy = [.. Enumerable.Range(0, Network.Work.Slots).Select(_ => Network.Work.RunAsync(() => release.Wait(Test), Test))];
+        Task copy = AssertContentAsync(read);
+        try
+        {
+            await Until("the third window is requested", () => Network.Ways.TrueForAll(static way => way.Requests == 3));
+        }
+        finally
+        {
+            release.Set();
+        }
+
+        await Task.WhenAll([copy, .. busy]);
+    }
+
+    [Fact]
+    public async Task A_node_that_begins_to_lie_during_a_read_is_identified()
+    {
+        await using BlobRead read = await OpenAsync(range: null);
+        Network.Break(NodeFault.Lie, 1);
+        await AssertContentAsync(read);
+        Assert.Equal(["node-1"], Liars);
+    }
+
     [Theory, InlineData(0), InlineData(3)]
     public async Task A_range_costs_only_its_rows(int nodesDown)
     {

@@ -32,6 +32,7 @@ internal sealed class CompactRead : IAsyncDisposable
     private ByteRange _currentRange;
     private IRowWindow? _current;
     private Task<IRowWindow>? _next;
+    private Task<FetchedColumns>? _ahead;
 
     /// <summary>Prepares to read a range that is not empty.</summary>
     public CompactRead(VerifiedBlobMetadata metadata, CompactFetcher fetcher, BoundedWork work, ByteRange range, int windowBytes)
@@ -54,8 +55,8 @@ internal sealed class CompactRead : IAsyncDisposable
 
     public required ServedTally Served { get; init; }
 
-    /// <summary>The memory that the read needs: for the columns of a window, for decoding them, and for the preceding window.</summary>
-    public long MemoryBytes => WindowBytes + BufferBytes + (WindowFrom(_range.Offset) == _range ? 0 : WindowBytes);
+    /// <summary>The memory that the read needs: for the columns of a window, for decoding them, and for the windows on both sides.</summary>
+    public long MemoryBytes => WindowBytes + BufferBytes + (WindowFrom(_range.Offset) == _range ? 0 : 2 * WindowBytes);
 
     private long WindowBytes => (long)_rowsPerWindow * _geometry.RowLength;
 
@@ -95,12 +96,22 @@ internal sealed class CompactRead : IAsyncDisposable
         if (Interlocked.Exchange(ref _next, null) is { } next)
         {
             await _stop.CancelAsync().ConfigureAwait(false);
-            await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (next.IsCompletedSuccessfully)
-                (await next.ConfigureAwait(false)).Dispose();
+            await DiscardAsync(next).ConfigureAwait(false);
+            await DiscardAsync(Interlocked.Exchange(ref _ahead, null)).ConfigureAwait(false);
         }
 
         _stop.Dispose();
+    }
+
+    /// <summary>Waits for a load whose result is not needed, and releases that result. A failure of the load does not matter.</summary>
+    private static async Task DiscardAsync<T>(Task<T>? load)
+        where T : IDisposable
+    {
+        if (load is null)
+            return;
+        await ((Task)load).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (load.IsCompletedSuccessfully)
+            (await load.ConfigureAwait(false)).Dispose();
     }
 
     private long StartOfRow(long position) => position - position % _geometry.RowLength;
@@ -112,25 +123,47 @@ internal sealed class CompactRead : IAsyncDisposable
 
     private async Task<IRowWindow> LoadAsync(ByteRange window, CancellationToken cancellationToken)
     {
-        (int first, int count) = _geometry.RowsCovering(window.Offset, window.Length);
-        using FetchedColumns columns = new(new RowRange(first, count));
-        bool hasOwnColumns = SkipsVerification && window.Length < _geometry.RowLength
-            && await _fetcher.TryAddAsync(columns, ColumnsOf(window), cancellationToken).ConfigureAwait(false);
-        if (!hasOwnColumns)
-            await _fetcher.FillAsync(columns, cancellationToken).ConfigureAwait(false);
-
-        bool assemblesOnDemand = SkipsVerification && (hasOwnColumns || WindowBytes <= MaxOnDemandBytes);
+        Task<FetchedColumns> fetch = Interlocked.Exchange(ref _ahead, null) ?? FetchAsync(window, cancellationToken);
+        using FetchedColumns columns = await fetch.ConfigureAwait(false);
+        bool isPartOfRow = columns.ByIndex.Count < _geometry.SourceColumns;
+        bool assemblesOnDemand = SkipsVerification && (isPartOfRow || WindowBytes <= MaxOnDemandBytes);
         if (assemblesOnDemand && columns.ByIndex.Keys.All(column => column.Value < _geometry.SourceColumns))
         {
             Served.Add(columns.ByIndex.Values);
             return new SourceRows(_geometry, columns);
         }
 
+        // The disks fetch the following window while this one is decoded. The first window loads alone, to arrive sooner.
+        if (window.Offset > _range.Offset && window.End < _range.End)
+            _ahead = Task.Run(() => FetchAsync(WindowFrom(window.End), cancellationToken), cancellationToken);
         if (await TryDecodeAsync(columns, cancellationToken).ConfigureAwait(false) is { } rows)
             return rows;
+
+        // The fetcher makes one call at a time, and the following window may come from the same dishonest nodes.
+        await DiscardAsync(Interlocked.Exchange(ref _ahead, null)).ConfigureAwait(false);
         await _fetcher.ReplaceWithVerifiedAsync(columns, BufferBytes, cancellationToken).ConfigureAwait(false);
         return await TryDecodeAsync(columns, cancellationToken).ConfigureAwait(false)
             ?? throw new InconsistentBlobException(_metadata.BlobId);
+    }
+
+    /// <summary>Fetches k columns of a window, or only those that hold its bytes if it is shorter than a row and not verified.</summary>
+    private async Task<FetchedColumns> FetchAsync(ByteRange window, CancellationToken cancellationToken)
+    {
+        (int first, int count) = _geometry.RowsCovering(window.Offset, window.Length);
+        FetchedColumns columns = new(new RowRange(first, count));
+        try
+        {
+            bool hasOwnColumns = SkipsVerification && window.Length < _geometry.RowLength
+                && await _fetcher.TryAddAsync(columns, ColumnsOf(window), cancellationToken).ConfigureAwait(false);
+            if (!hasOwnColumns)
+                await _fetcher.FillAsync(columns, cancellationToken).ConfigureAwait(false);
+            return columns;
+        }
+        catch
+        {
+            columns.Dispose();
+            throw;
+        }
     }
 
     /// <summary>Returns the source columns that hold bytes of a range.</summary>

@@ -32,6 +32,26 @@ public sealed class RelayTests
         Assert.Equal([1, 1, 2, 2, 3, 3], _written);
     }
 
+    [Theory]
+    [InlineData(Relay.ShortSegmentBytes, true)]
+    [InlineData(Relay.ShortSegmentBytes + 1, false)]
+    public async Task Only_a_short_segment_loads_together_with_the_next_one(int length, bool overlaps)
+    {
+        TaskCompletionSource decoded = new();
+        Segment first = new(1), second = new(2, length) { Opens = decoded.Task }, third = new(3);
+        Array.ForEach([second, third], static segment => segment.End());
+        Task copy = RunAsync(first, second, third);
+        await Until("the second segment has started", () => second.Starts == 1);
+        first.End();
+        if (overlaps)
+            await Until("the third segment has started", () => third.Starts == 1);
+
+        decoded.SetResult();
+        await copy;
+        Assert.Equal(overlaps, third.WasEarly);
+        Assert.Equal([1, 1, 2, 2, 3, 3], _written);
+    }
+
     [Fact]
     public async Task The_number_of_prefetching_downloads_is_limited()
     {
