@@ -149,7 +149,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         (string Key, string? Value)[] values =
         [
             .. PolicyCondition.Headers.Select(known => (known.Key, request.Header(known.Value))),
-            ("s3:prefix", request.Key.Length == 0 ? OfListing("prefix") ?? "" : null),
+            ("s3:prefix", OfListing("prefix") ?? (IsListing(request) || request is { Key: "", Http.Request.Method: "HEAD" } ? "" : null)),
             ("s3:delimiter", OfListing("delimiter")),
             ("s3:max-keys", OfListing("max-keys")),
         ];

@@ -87,7 +87,7 @@ public sealed class AccessPropertyTests(Networks networks)
     private static IEnumerable<Probe> ProbesOf(string? user)
     {
         yield return new Probe("GET ?prefix=a/", "", new(user, ["ListBucket"], "", new() { ["s3:prefix"] = "a/" }));
-        yield return new Probe("GET ?acl&prefix=b", "", new(user, ["GetBucketAcl"], "", new() { ["s3:prefix"] = "b" }));
+        yield return new Probe("GET ?acl&prefix=b", "", new(user, ["GetBucketAcl"], "", []));
         foreach (string key in Keys)
         {
             Dictionary<string, string> referer = new() { ["aws:Referer"] = "www.example" };

@@ -12,13 +12,17 @@ public sealed class KeyConditionTests(Networks networks)
         TestBucket root = await networks.CreateBucketAsync();
         string statement = $$$"""
             {"Effect": "Allow", "Action": "s3:*", "Resource": "arn:aws:s3:::{{{root.Name}}}",
-             "Condition": {"StringLike": {"s3:prefix": "public/*"} } }
+             "Condition": {"StringLike": {"s3:prefix": ["", "public/*"]} } }
             """;
         TestBucket app = await root.WithKeyAsync(new(Policy: Policy(statement)));
 
         foreach (string listing in (string[])["GET ?prefix=public/", "GET ?versions&prefix=public/", "GET ?uploads&prefix=public/"])
             (await app.SendAsync(listing)).Is("200");
         foreach (string other in (string[])["GET ?walrus&prefix=public/", "DELETE ?policy&prefix=public/", "DELETE ?prefix=public/"])
+            (await app.SendAsync(other)).Is("403 AccessDenied");
+
+        (await app.SendAsync("GET ?list-type=2")).Is("200");
+        foreach (string other in (string[])["GET ?acl", "DELETE ?policy", "DELETE ?prefix="])
             (await app.SendAsync(other)).Is("403 AccessDenied");
     }
 
