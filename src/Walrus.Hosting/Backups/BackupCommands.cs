@@ -177,7 +177,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         ServerOptions options, IConfiguration configuration, ParseResult parsed, CancellationToken cancellationToken)
     {
         BackupParts? only = parsed.GetValue(_only) is { } part ? Enum.Parse<BackupParts>(part, ignoreCase: true) : null;
-        bool fromDisks = parsed.GetValue(_fromDisks);
+        bool fromDisks = parsed.GetValue(_fromDisks), isDrill = false;
         RestoreResult result = await WithProgressAsync(async progress =>
         {
             using BackupArchive? archive = await OpenArchiveAsync(parsed.GetValue(_file), progress, cancellationToken);
@@ -192,9 +192,18 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
             Restore restore = fromDisks
                 ? await DiskRestore.PrepareAsync(request, archive, cancellationToken)
                 : new ArchiveRestore(request, archive!);
-            return await RunForOwnerAsync(restore, options, cancellationToken);
+            RestoreResult restored = await RunForOwnerAsync(restore, options, cancellationToken);
+            isDrill = !fromDisks && only is null && ServedBackups.IsDrill(options, archive!.ReadKeys());
+            return restored;
         });
         await (fromDisks ? ReportRecoveryAsync(options, parsed, result) : ReportRestoreAsync(options, parsed, result, only));
+        if (isDrill)
+        {
+            await error.WriteLineAsync(
+                "This folder is only a drill, because it has no disks. To bring back the real server, delete the folder, and restore "
+                + "with --from-disks and --disks, or from this archive with --disks and --take-over.");
+        }
+
         return Done;
     }
 

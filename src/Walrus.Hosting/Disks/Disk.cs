@@ -182,10 +182,15 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     /// <summary>
     /// Returns the steps of a replacement. A service or a container that has its own mount of the folder keeps seeing the old disk there.
     /// </summary>
-    private string DescribeReplacement(string firstStep) => Mount is { IsSubfolder: true } own && own.Point == Folder
-        ? $"mount a blank disk in its place, create {Folder} on it, and restart the server, which cannot see a new mount there."
-        : $"{firstStep}mount a blank disk in its place, and create {Folder} on it. The server takes the new disk into service within a "
-            + "minute. If it does not, restart the server.";
+    private string DescribeReplacement(string firstStep)
+    {
+        if (Mount is { IsSubfolder: true } own && own.Point == Folder)
+            return $"mount a blank disk in its place, create {Folder} on it, and restart the server, which cannot see a new mount there.";
+        string steps = Known.MountPoint == Folder
+            ? $"mount a blank disk at {Folder}, and let the server's user write to it"
+            : $"mount a blank disk in its place, and create {Folder} on it";
+        return $"{firstStep}{steps}. The server takes the new disk into service within a minute. If it does not, restart the server.";
+    }
 
     private string? FindFirst(Func<DiskTenant, string?> find) => Tenants.Select(find).FirstOrDefault(static text => text is not null);
 }

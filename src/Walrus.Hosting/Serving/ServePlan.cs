@@ -33,7 +33,6 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         ["keys-on-disks"] = "true",
         ["event-log-size"] = "1GiB",
         ["s3-port"] = $"{ServerOptions.DefaultS3Port}",
-        ["s3-bucket-metrics"] = "100",
         ["dashboard-port"] = $"{ServerOptions.DefaultDashboardPort}",
         ["dashboard-sign-in"] = "true",
     };
@@ -199,6 +198,10 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
 
         // The caller sets the disks, because their paths may contain the commas that separate the values of --disks.
         configuration.AddInMemoryCollection(ToKeys([new("data", folder.Root), new("disks", folder.Root)]));
+
+        // The metrics contain the names of buckets, and are protected by sign-in only while the gateway is on loopback.
+        if (ServerOptions.From(configuration).HasPrivateGateway)
+            AddMissing([new("s3-bucket-metrics", "100")]);
         return ServerOptions.From(configuration);
     }
 

@@ -58,6 +58,10 @@ internal static class ServedBackups
             (settings with { Disks = [.. options.Disks ?? settings.Disks] }).Save(folder);
     }
 
+    /// <summary>Whether a restore has left out the archive's settings, so that <c>walrus serve</c> will not start the result.</summary>
+    public static bool IsDrill(ServerOptions options, KeyFiles keys) =>
+        keys.ContainsKey(ServedFolder.SettingsName) && FindStartCommand(options) is null;
+
     /// <summary>Returns the command that starts a restored server, or null if that is not <c>walrus serve</c>.</summary>
     public static string? FindStartCommand(ServerOptions options) =>
         options.DataFolder is { } data && new ServedFolder(data) is var folder && ServeSettings.Find(folder) is { } settings

@@ -100,6 +100,8 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
         yield return $"  {string.Join(' ', owned.Select(ServedServer.Quote))}";
         if (options.Tls is { } tls && Server.Settings.SelfSigned is null)
             yield return $"That user must also be able to read {tls.Certificate} and {tls.Key}.";
+        if (request.RemovesDisks)
+            yield return "After the first start, print the unit again without --remove-disks, which would apply to every start.";
         if (variables.Length > 0)
             yield return $"The service does not get this shell's {string.Join(", ", variables)}. Set them in {EnvironmentFile}.";
     }

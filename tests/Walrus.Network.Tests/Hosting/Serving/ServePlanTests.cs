@@ -41,6 +41,10 @@ public sealed class ServePlanTests : IDisposable
         Assert.Equal((IPAddress.Loopback, IPAddress.Loopback), (options.S3Address, options.DashboardAddress));
     }
 
+    [Theory, InlineData("127.0.0.1", 100), InlineData("0.0.0.0", 0)]
+    public void Buckets_have_metrics_by_default_only_if_strangers_cannot_read_them(string bind, int buckets) =>
+        Assert.Equal(buckets, _site.Plan(_site.Request(_site.Disks("a"), "bind", bind)).S3BucketMetrics);
+
     [Fact]
     public void A_later_start_has_the_disks_and_options_of_the_last_one_but_not_its_one_time_flags()
     {

@@ -72,6 +72,8 @@ public sealed class ServedBackupsTests : IDisposable
             Assert.Throws<BackupException>(() => ServedBackups.RequireDisks(ReadOptions(drill) with { TakesOver = true }, saved));
 
         Assert.False(drill.HasSettings);
+        Assert.True(ServedBackups.IsDrill(ReadOptions(drill), saved));
+        Assert.False(ServedBackups.IsDrill(ReadOptions(_site.Folder), saved));
         Assert.Contains($"had the disks {disks[0]},{disks[1]}", refusal.Message, StringComparison.Ordinal);
     }
 

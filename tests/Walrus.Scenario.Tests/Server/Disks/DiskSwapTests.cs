@@ -30,7 +30,7 @@ public sealed class DiskSwapTests : IAsyncLifetime
         if (isMissingAtStart)
             await _server.RestartAsync(_disks);
         await _server.StoreAsync(1);
-        await WaitForHealthAsync($"create {_disks[1].Folder} on it");
+        await WaitForHealthAsync($"mount a blank disk at {_disks[1].Folder}");
 
         _disks[1] = _server.Hardware.Add(_disks[1].Folder);
         Assert.Equal("disk-2", (await WaitForFullMarginAsync()).Disk(_disks[1].Folder).Name);
