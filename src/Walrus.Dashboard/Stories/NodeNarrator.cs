@@ -60,9 +60,13 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
     {
         // During an outage no node is to blame, and during a round the answers are still coming in.
         bool isJudged = IsNow ? view.Moment.Ledger.Round is null : view.Moment.History.Find(epoch)?.Challenge is { Applied: true };
-        if (!isJudged || view.ChallengeOf(epoch) is not { WasOpened: true } challenge)
+        if (!isJudged || view.ChallengeOf(epoch) is not { } challenge || (IsNow && !challenge.WasOpened))
             return null;
         if (challenge.Nodes.FirstOrDefault(result => result.Node == node.Id) is not { Reason: { } reason } proof)
+            return null;
+
+        // The dashboard reads only recent events, so on a busy server it may have missed the node's answer.
+        if (IsNow && proof.Round is null && view.Moment.Ledger.Challenge.Answered.ContainsKey(node.Id))
             return null;
 
         string shards = $"{proof.Proven} of its {Words.Count(proof.Shards, "shard")}";

@@ -92,7 +92,7 @@ public sealed record ChallengeView(
             return (Level.Unknown, "The challenge will be scheduled once the shards have moved.");
         if (rounds.FirstOrDefault(static round => round.IsRunning) is { } running)
             return (Level.Notice, $"Round {running.Number} is running: the nodes are proving that they still have their data.");
-        int answered = story.Answers.Count();
+        int answered = Math.Max(story.Answers.Count(), ledger.Challenge.Answered.Count);
         if (answered > 0)
         {
             string share = $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")}";

@@ -1,8 +1,10 @@
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Stories;
 using Walrus.Dashboard.Views;
+using Walrus.Dashboard.Watching;
 using Walrus.Grains.Health;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Events;
 using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests;
@@ -45,6 +47,20 @@ public sealed class EpochStoryTests
 
         Assert.Equal("is down", Assert.Single(EpochStory.Of(view, 2)!.Nodes).Headline);
         Assert.Empty(EpochStory.Of(view, 1)!.Nodes);
+    }
+
+    [Fact]
+    public void A_failure_is_told_even_if_the_events_of_its_round_were_missed()
+    {
+        Fail(epochs: 1);
+        HistoryWriter writer = new();
+        foreach (LedgerEvent item in _bench.Machine.Events(_bench.Machine.FirstRetainedEvent, int.MaxValue).Where(IsOutsideRound))
+            writer.Take(item, ended: null);
+        NetworkView view = new(Ledger.Take() with { History = writer.ToHistory(isWhole: false) });
+
+        Assert.Equal("failed the storage challenge", Assert.Single(EpochStory.Of(view, 1)!.Nodes).Headline);
+
+        static bool IsOutsideRound(LedgerEvent item) => item.Body is not ChallengeOpened;
     }
 
     [Fact]
