@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { batches, itemAt } from '../src/arrays.js';
+import { matchesContent, parseCompactMetadata } from '../src/blobs/compact-metadata.js';
 import { inMemory } from '../src/blobs/content.js';
 import { compactGeometry } from '../src/blobs/geometry.js';
 import { type Bytes, concat } from '../src/encoding/bytes.js';
@@ -46,6 +47,14 @@ test('the geometry of compact blobs matches the vectors', () => {
     const { rows, symbolSize } = compactGeometry(vector.size, vector.n_shards);
     assert.deepEqual([rows, symbolSize], [vector.rows, vector.symbol_size]);
   }
+});
+
+test('metadata with the right row hashes and the roots of other columns does not match the content', () => {
+  const [gateway, bytes] = [new MemoryGateway(), random.bytes(30_000)];
+  const blobId = add(gateway, bytes);
+  const metadata = parseCompactMetadata(gateway.metadata.get(blobId) ?? ZEROS, blobId, gateway.shards);
+  assert.ok(metadata);
+  assert.equal(matchesContent(metadata, bytes), false);
 });
 
 test('a range of a compact blob fetches only its rows', async () => {

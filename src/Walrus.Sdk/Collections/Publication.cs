@@ -179,11 +179,13 @@ internal sealed class Publication
 
     private async Task ReuseAsync(BlobId previous, Action<string> warn, CancellationToken cancellationToken)
     {
+        bool knowsEncoding = (_options.Encoding ?? _state.Encoding) is not null;
         try
         {
             ChunkSource source = new(_parts);
             Manifest earlier = await source.OpenAsync(previous, cancellationToken).ConfigureAwait(false);
             HashSet<BlobId> usable = await SelectPacksAsync(earlier.Root, cancellationToken).ConfigureAwait(false);
+            knowsEncoding = true;
             IAsyncEnumerable<Chunk> listed = earlier.ReadAllAsync(cancellationToken).SelectMany(static file => file.Chunks);
             List<Chunk> chunks = await listed.ToListAsync(cancellationToken).ConfigureAwait(false);
             Chunk[] reusable = _layout.FindReusable(earlier.Root, chunks, usable);
@@ -195,6 +197,12 @@ internal sealed class Publication
             _layout.Reuse(earlier.Root, reusable, usable);
             if (_options.AllowLeftovers && _need.IsPermanent)
                 warn("Leftovers of removed or changed files become permanent with this version.");
+        }
+        catch (WalrusException busy) when (busy is { IsTransient: true, LacksSlivers: false } && !knowsEncoding)
+        {
+            // Continuing would turn a compact collection into a full one, which costs three times as much.
+            string advice = "The previous version's encoding is unknown. Try again, or specify the encoding.";
+            throw new WalrusException(busy.Error, $"{advice} {busy.Message}", busy);
         }
         catch (Exception unreadable) when (unreadable is WalrusException or InvalidManifestException)
         {

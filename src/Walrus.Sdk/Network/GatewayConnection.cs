@@ -139,6 +139,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
             {
                 IsHeld = envelope?.Reason == HeldRead.Reason,
                 IsBlocked = answer.StatusCode == HttpStatusCode.UnavailableForLegalReasons,
+                LacksSlivers = envelope?.Reason == "BLOB_UNAVAILABLE",
                 RetryAfter = answer.Headers.RetryAfter?.Delta,
             };
         }
@@ -197,6 +198,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         BlobUnavailableException blob => new(WalrusError.Unavailable, blob.Message, blob)
         {
             IsHeld = HeldRead.Explains(blob),
+            LacksSlivers = !HeldRead.Explains(blob),
             IsBlocked = !blob.Failures.IsEmpty
                 && blob.Failures.All(static node => node is StorageNodeRefusedException { Reason: StorageNodeReason.ForbiddenBlob }),
         },

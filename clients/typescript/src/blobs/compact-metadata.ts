@@ -20,6 +20,7 @@ export interface CompactMetadata {
   readonly symbolSize: number;
   /** The number of the blob's bytes in a row. */
   readonly rowSize: number;
+  readonly columnRoots: readonly Uint8Array[];
   readonly rowHashes: readonly Uint8Array[];
 }
 
@@ -45,23 +46,34 @@ export function parseCompactMetadata(response: Uint8Array, blobId: string, shard
     // Appending the tree's padding keeps the root. A gateway that also overstated the shards could thus shift every row by one.
     demand(toHex(itemAt(rowHashes, rows - 1)) !== toHex(NO_SIBLING), 'its last row has no hash');
     demand(toBlobId(ledgerHash(typeAndSize, rootOf([...columnRoots, ...rowHashes]))) === blobId, 'it does not hash to the blob id');
-    return { size, symbolSize, rowSize, rowHashes };
+    return { size, symbolSize, rowSize, columnRoots, rowHashes };
   });
 }
 
-/** The last row may be short, and is then padded with zeros. */
-export function matchesRow({ symbolSize, rowSize, rowHashes }: CompactMetadata, index: number, bytes: Uint8Array): boolean {
+export function matchesRow(metadata: CompactMetadata, index: number, bytes: Uint8Array): boolean {
+  return matchesLeaves(metadata, index, leavesOf(metadata, bytes));
+}
+
+/** Checks the roots of the source columns too, because the nodes verify only roots, and would accept columns of other content. */
+export function matchesContent(metadata: CompactMetadata, content: Uint8Array): boolean {
+  const { size, symbolSize, rowSize, columnRoots, rowHashes } = metadata;
+  if (content.length !== size) return false;
+  const rows = rowHashes.map((_, index) => leavesOf(metadata, content.subarray(index * rowSize, (index + 1) * rowSize)));
+  const matchesColumn = (root: Uint8Array, column: number) => toHex(rootOf(rows.map((row) => itemAt(row, column)))) === toHex(root);
+  return rows.every((row, index) => matchesLeaves(metadata, index, row)) && columnRoots.slice(0, rowSize / symbolSize).every(matchesColumn);
+}
+
+function matchesLeaves({ rowHashes }: CompactMetadata, index: number, leaves: readonly Uint8Array[]): boolean {
+  return toHex(ledgerHash(LEAF, ...leaves)) === toHex(itemAt(rowHashes, index));
+}
+
+/** Hashes each symbol of a row. The last row may be short, and is then padded with zeros. */
+function leavesOf({ symbolSize, rowSize }: CompactMetadata, bytes: Uint8Array): Uint8Array[] {
   const row = new Uint8Array(rowSize);
   row.set(bytes);
   const leaves: Uint8Array[] = [];
   for (let offset = 0; offset < rowSize; offset += symbolSize) leaves.push(ledgerHash(LEAF, row.subarray(offset, offset + symbolSize)));
-  return toHex(ledgerHash(LEAF, ...leaves)) === toHex(itemAt(rowHashes, index));
-}
-
-export function matchesContent(metadata: CompactMetadata, content: Uint8Array): boolean {
-  const { size, rowSize, rowHashes } = metadata;
-  const rowAt = (index: number) => content.subarray(index * rowSize, (index + 1) * rowSize);
-  return content.length === size && rowHashes.every((_, index) => matchesRow(metadata, index, rowAt(index)));
+  return leaves;
 }
 
 function rootOf(nodes: readonly Uint8Array[]): Uint8Array {

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Headers;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
@@ -44,6 +45,23 @@ public sealed class CompactCollectionTests
         Assert.Contains("adopted compact blobs. Nothing was stored.", refused.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_update_stops_if_a_busy_gateway_hides_the_previous_encoding()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 7 });
+        PublishedCollection first = await network.Walrus.Collections.PublishAsync([CollectionFile.FromBytes("a", [1])], Compact);
+        using BusyFor busy = new($"{first.Id}", network.CreateGatewayHandler());
+        using HttpClient http = new(busy) { BaseAddress = network.Gateway.BaseAddress };
+        using WalrusClient walrus = new(http, new() { MaxAttempts = 1 });
+        CollectionFile[] update = [CollectionFile.FromBytes("a", [2])];
+
+        WalrusException stopped =
+            await Assert.ThrowsAsync<WalrusException>(() => walrus.Collections.PublishAsync(update, new() { Previous = first.Id }));
+
+        Assert.Contains("encoding is unknown", stopped.Message, StringComparison.Ordinal);
+        Assert.Equal(EncodingType.Compact, (await walrus.Collections.PublishAsync(update, Compact with { Previous = first.Id })).Encoding);
+    }
+
     private static async Task KeepSiteAsync(uint epochs)
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10 });
@@ -79,5 +97,13 @@ public sealed class CompactCollectionTests
             using HttpResponseMessage response = await network.Gateway.SendAsync(request);
             return await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync();
         }
+    }
+
+    private sealed class BusyFor(string blob, HttpMessageHandler inner) : DelegatingHandler(inner)
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            request.RequestUri!.AbsolutePath.Contains(blob, StringComparison.Ordinal)
+                ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.TooManyRequests))
+                : base.SendAsync(request, cancellationToken);
     }
 }
