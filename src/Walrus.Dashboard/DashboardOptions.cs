@@ -29,7 +29,9 @@ public sealed record DashboardOptions(int? GatewayPort)
     /// <summary>The sign-in options, or null if the pages are public.</summary>
     internal SignInOptions? SignIn { get; init; }
 
-    /// <summary>Whether sign-in also covers <c>/metrics</c>, because the process serves them on a private listener too.</summary>
+    /// <summary>
+    /// Whether <c>/metrics</c> also requires sign-in. This is set when the process serves the metrics on a private listener too.
+    /// </summary>
     internal bool GuardsMetrics { get; init; }
 
     /// <summary>Finds the origin of a collection or site, for a browser that reaches the gateway at this address.</summary>

@@ -100,10 +100,14 @@ internal sealed class S3Setup
     /// <summary>Whether to take a snapshot at shutdown. False if the catalog does not outlive the process anyway.</summary>
     public bool SavesAtStop { get; set; }
 
-    /// <summary>The number of buckets that have metrics. Those show the buckets' names to anyone who can read them.</summary>
+    /// <summary>
+    /// The maximum number of buckets that get their own metrics. Anyone who can read the metrics sees the names of these buckets.
+    /// </summary>
     public int BucketMetrics { get; init; }
 
-    /// <summary>Whether the sliver disks have copies of the names, which are newer than the last snapshot.</summary>
+    /// <summary>
+    /// Whether the sliver disks store recovery copies of the object names. These copies can be newer than the last snapshot.
+    /// </summary>
     public bool HasRecoveryCopies { get; set; }
 
     /// <summary>

@@ -14,7 +14,9 @@ internal static class EncodingWords
 
     public static string Other(string encoding) => encoding == Compact ? Full : Compact;
 
-    /// <summary>Says what an encoding costs and survives on this network, while all its nodes and disks work.</summary>
+    /// <summary>
+    /// Describes an encoding's storage overhead and fault tolerance on this network, assuming that all nodes and disks work.
+    /// </summary>
     public static string Describe(string encoding, NetworkMoment moment)
     {
         bool isCompact = encoding == Compact;

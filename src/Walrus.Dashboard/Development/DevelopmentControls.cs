@@ -32,7 +32,7 @@ public sealed class DevelopmentControls(IGrainFactory grains, ClockDriver clock)
     public Task<string?> AdvanceAsync(TimeSpan span, CancellationToken cancellation) =>
         TryAsync(() => clock.AdvanceAsync(span, cancellation));
 
-    /// <summary>Returns whether a node runs. A node whose process cannot be reached does not.</summary>
+    /// <summary>Returns whether a node is running. Returns false if the node's process cannot be reached.</summary>
     internal async Task<bool> IsRunningAsync(string node)
     {
         bool isRunning = false;

@@ -15,7 +15,7 @@ public abstract class StatusComponent : ComponentBase
     [CascadingParameter]
     public NetworkView View { get; set; } = null!;
 
-    /// <summary>The status, or null until the cluster has been queried. It has folders only for the server's owner.</summary>
+    /// <summary>The status, or null until the cluster has been queried. Folder paths are included only for the server's owner.</summary>
     private protected NetworkStatusBody? Status => _isOwner ? View.Moment.StatusForOwner : View.Moment.Status;
 
     [Inject]

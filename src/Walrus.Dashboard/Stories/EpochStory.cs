@@ -4,9 +4,9 @@ using Walrus.Dashboard.Views;
 namespace Walrus.Dashboard.Stories;
 
 /// <summary>What happened in an epoch: who failed, who left or joined, why, and what to do.</summary>
-/// <param name="Committee">Says whether the committee changed when the epoch began.</param>
+/// <param name="Committee">A sentence that states whether the committee changed when the epoch began.</param>
 /// <param name="Challenge">The result of the storage challenge.</param>
-/// <param name="Nodes">The nodes to which something happened, the worst first.</param>
+/// <param name="Nodes">The nodes that had an incident, with the most severe first.</param>
 internal sealed record EpochStory(string Committee, string Challenge, NodeStory[] Nodes)
 {
     /// <summary>Returns the story of a past epoch or of the current one so far. Returns null if the epoch is not known.</summary>

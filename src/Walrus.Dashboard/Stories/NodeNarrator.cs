@@ -8,7 +8,7 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
 {
     private bool IsNow => epoch == view.Clock.Epoch;
 
-    /// <summary>Returns null if nothing worth telling happened.</summary>
+    /// <summary>Returns the node's story, or null if the node had no incidents in the epoch.</summary>
     public NodeStory? Tell()
     {
         Incident?[] candidates = [TellStart(), TellOutage(), TellChallenge(), TellExclusion(), IsNow ? TellProspect() : TellEnd()];
@@ -31,7 +31,7 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
         _ => $", because {CommitteeStanding.Explain(cause.Value)}",
     };
 
-    /// <summary>Returns null if that epoch's committee is not known.</summary>
+    /// <summary>Returns whether the node was a member in an epoch, or null if that epoch's committee is not known.</summary>
     private bool? WasMember(uint number) => membership.Find(number)?.Contains(node.Id);
 
     private Incident? TellStart()
@@ -58,7 +58,7 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
 
     private Incident? TellChallenge()
     {
-        // During an outage no node is to blame, and during a round the answers are still coming in.
+        // Report no failure for a challenge that was not applied because of an outage, or while a round is still collecting answers.
         bool isJudged = IsNow ? view.Moment.Ledger.Round is null : view.Moment.History.Find(epoch)?.Challenge is { Applied: true };
         if (!isJudged || view.ChallengeOf(epoch) is not { WasOpened: true } challenge)
             return null;
@@ -79,7 +79,7 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
 
     private Incident? TellExclusion() => membership.FindExclusion(node.Id, epoch) switch
     {
-        // A node that is already leaving has nothing more to lose.
+        // The exclusion is not reported if the node leaves the committee in the next epoch anyway.
         _ when WasMember(epoch + 1) == false => null,
         Exclusion.Expelled => new Incident(
             Level.Warning, "failed the storage challenge again", $"It had also failed in epoch {epoch - 1}, so {DescribeExclusion()}."),

@@ -53,7 +53,7 @@ public sealed record NodeProof(
         int? RoundOf(ObjectId node) => rounds.TryGetValue(node, out int round) ? round : null;
     }
 
-    // A node that answers leaves out the shards in which it lacks data.
+    // If a node answered, its silent shards are those for which it lacked data.
     private string DescribeSilence() => (Round, Silent.Length == Shards) switch
     {
         (null, true) => "did not answer",

@@ -73,10 +73,10 @@ public sealed record NodeView
         _ => NextShards > Shards ? $"+{NextShards - Shards} shards" : $"−{Shards - NextShards} shards",
     };
 
-    /// <summary>Whether the node keeps, loses or lacks shards.</summary>
+    /// <summary>Whether the node keeps its shards, is about to lose them, or has none.</summary>
     internal CommitteeStanding? Standing { get; init; }
 
-    /// <summary>Says how the node gets paid shards again. It is null if nothing has to be done.</summary>
+    /// <summary>Advice on how the node can get shards and rewards again, or null if no action is needed.</summary>
     internal string? Advice { get; init; }
 
     /// <summary>Returns all nodes ordered by name, with committee members first.</summary>

@@ -72,7 +72,7 @@ public static class Notices
         Notice Warn(string predicate) => new(Level.Warning, $"{name} {predicate}", link);
     }
 
-    /// <summary>Returns the notice for a node that loses or lacks shards, or null if it does not.</summary>
+    /// <summary>Returns a notice if the node is about to lose its shards or has none. Otherwise returns null.</summary>
     internal static Notice? OfStanding(LedgerFacts ledger, ObjectId node) =>
         ledger.Standings.GetValueOrDefault(node) is { } standing && standing.Describe() is { } text
             ? new Notice(standing.IsAtFault ? Level.Warning : Level.Notice, $"{ledger.NameOf(node)} {text}", LinkOf(node))

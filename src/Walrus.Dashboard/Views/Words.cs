@@ -86,7 +86,8 @@ public static class Words
     public static DateTimeOffset At(ulong milliseconds) =>
         DateTimeOffset.FromUnixTimeMilliseconds((long)Math.Min(milliseconds, (ulong)DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
 
-    // A small rate must not look like zero, and a large balance must not be rounded up.
+    // Small values keep more decimals, so that a rate does not appear as zero.
+    // Large values are rounded down, so that a balance is not overstated.
     private static string Short(double value) => value is > 0 and < 0.1
         ? value.ToString("0.######", CultureInfo.InvariantCulture)
         : HumanText.RoundNumber(value >= 100 ? Math.Floor(value) : value);

@@ -16,7 +16,7 @@ internal sealed class HistoryWriter
 
     private ImmutableDictionary<ObjectId, uint> _retirements = ImmutableDictionary<ObjectId, uint>.Empty;
 
-    // The block that ended the last epoch. It also has the events of the nodes that the ledger excluded then.
+    // The height of the block that ended the last epoch. That block also contains the exclusion events of the epoch.
     private ulong? _lastChange;
 
     /// <summary>Processes the next event.</summary>

@@ -70,10 +70,10 @@ public sealed record LedgerFacts
 
     internal bool HasCompactBlobs { get; init; }
 
-    /// <summary>Whether a failing member keeps its shards while moving them would do harm.</summary>
+    /// <summary>Whether the ledger lets a failing member keep its shards for as long as moving them would do harm.</summary>
     internal bool KeepsShards { get; init; }
 
-    /// <summary>Whether each registered node keeps, loses or lacks shards.</summary>
+    /// <summary>For each registered node, whether it keeps its shards, is about to lose them, or has none.</summary>
     internal IReadOnlyDictionary<ObjectId, CommitteeStanding> Standings { get; init; } =
         ImmutableDictionary<ObjectId, CommitteeStanding>.Empty;
 

@@ -61,13 +61,15 @@ public sealed record NetworkMoment
     /// <summary>The disks of the cluster's nodes.</summary>
     internal DiskLayout Layout { get; init; } = DiskLayout.Unknown;
 
-    /// <summary>The status without its reasons and folders, or null until the cluster has been queried.</summary>
+    /// <summary>The status without problem details and folder paths, or null until the cluster has been queried.</summary>
     internal NetworkStatusBody? Status { get; init; }
 
     /// <summary>The whole status, which only the server's owner may see.</summary>
     internal NetworkStatusBody? StatusForOwner { get; init; }
 
-    /// <summary>Whether the server has both S3 and <c>--disks</c>. Its overview then shows those instead of the epoch.</summary>
+    /// <summary>
+    /// Whether the server has both S3 and <c>--disks</c>. If so, the overview shows disks and buckets instead of the epoch.
+    /// </summary>
     internal bool IsStorageServer { get; init; }
 
     /// <summary>The disks that have failed or are being rebuilt, without their folders.</summary>

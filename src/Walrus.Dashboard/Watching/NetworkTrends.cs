@@ -108,7 +108,7 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
             : point;
     }
 
-    /// <summary>The job that adds the points.</summary>
+    /// <summary>The job that periodically adds a point to the trends.</summary>
     internal sealed class Sampler(NetworkTrends trends, NetworkClock clock, IMeterFactory meters) : IJob, IDisposable
     {
         private readonly TrafficMeter _traffic = new(meters, clock.Underlying);
@@ -120,7 +120,7 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
 
         public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
         {
-            // A busy machine may skip steps.
+            // Measure the elapsed time in whole steps, because a busy machine may skip steps.
             TimeSpan length = Step * Math.Max(1, Math.Round(clock.Underlying.GetElapsedTime(_sampled) / Step));
             _sampled = clock.Underlying.GetTimestamp();
             TrendPoint point = await trends.SampleAsync(_traffic, length, cancellationToken);

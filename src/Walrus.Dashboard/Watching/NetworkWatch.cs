@@ -62,7 +62,9 @@ public sealed partial class NetworkWatch(
 
     internal bool HasS3 { get; set; }
 
-    /// <summary>Whether a process with <c>--disks</c> has been seen. It stays set, so that an outage does not change the layout.</summary>
+    /// <summary>
+    /// Whether a process with <c>--disks</c> has been seen. It is never reset, so that an outage does not change the page layout.
+    /// </summary>
     internal bool HasDisks { get; set; }
 
     /// <summary>The number of open pages.</summary>

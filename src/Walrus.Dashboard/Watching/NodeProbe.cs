@@ -18,7 +18,8 @@ public interface INodeProbe
 }
 
 /// <summary>
-/// Probes the committee's storage nodes as the status does. It adds response times, and detailed reports from the nodes in this cluster.
+/// Probes the committee's storage nodes with the same probe as the network status. Also records response times, and collects detailed
+/// reports from the nodes in this cluster.
 /// </summary>
 public sealed class NodeProbe(
     CommitteeDirectory committees, ClusterNodes nodes, StorageNodeClients clients, IGrainFactory grains, NetworkClock clock) : INodeProbe

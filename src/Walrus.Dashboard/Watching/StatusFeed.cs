@@ -15,7 +15,10 @@ internal sealed class StatusFeed(NetworkSurvey survey, TimeProvider time)
     private SurveyResult? _last;
     private long? _started;
 
-    /// <summary>Returns the latest status, or null if there is none yet. Not every viewer may see its reasons and folders.</summary>
+    /// <summary>
+    /// Returns the latest status, or null if there is none yet. It includes problem details and folder paths, which not every viewer may
+    /// see.
+    /// </summary>
     public async Task<SurveyResult?> ReadAsync()
     {
         if (_running is null && (_started is not { } started || time.GetElapsedTime(started) >= Period))

@@ -8,8 +8,8 @@ using Walrus.Gateway.Http;
 namespace Walrus.Gateway.Aggregating;
 
 /// <summary>
-/// <c>GET /v1/blobs/{blob_id}/metadata</c>: returns the hashes with which a client verifies a blob (HTTP API 4.3). It is free, as it is at
-/// the storage nodes.
+/// <c>GET /v1/blobs/{blob_id}/metadata</c>: returns the hashes that a client needs to verify a blob (HTTP API 4.3). The request is free of
+/// charge, as it is on the storage nodes.
 /// </summary>
 internal sealed class MetadataEndpoint(Aggregator aggregator)
 {

@@ -11,8 +11,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Finds certified blobs that too few nodes hold. A restored ledger may list blobs that the nodes have deleted. Anyone can ask, so each
-/// node only looks up one sliver in its index, and signs nothing.
+/// Finds certified blobs that too few nodes store. This can happen when a restored ledger lists blobs that the nodes have deleted. Any
+/// client can trigger the check, so it is kept cheap: each node looks up one sliver in its index and signs nothing.
 /// </summary>
 internal sealed class UnreadableBlobs(LedgerReplica replica, ReadingCommittees committees, StorageNodeClients clients, NetworkClock clock)
 {
@@ -42,7 +42,9 @@ internal sealed class UnreadableBlobs(LedgerReplica replica, ReadingCommittees c
             || (committee.Fallback is { } other && await HoldsAsync(other, blob, needed, cancellationToken));
     }
 
-    /// <summary>Returns as soon as the responses decide whether the members hold the needed number of shards.</summary>
+    /// <summary>
+    /// Returns whether the members hold the needed number of shards, without waiting for responses that cannot change the result.
+    /// </summary>
     private async Task<bool> HoldsAsync(CommitteeSnapshot committee, BlobId blob, int needed, CancellationToken cancellationToken)
     {
         using CancellationTokenSource timeout = new(MaxWait, clock.Underlying);

@@ -8,15 +8,17 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Access;
 
 /// <summary>
-/// Creates access keys and decrypts their secrets. The root key and the declared keys are not stored in the catalog, so a restore neither
-/// needs nor revives them. Any other key is read from the catalog for each request, so a deleted key stops working immediately.
+/// Creates access keys and decrypts their secrets. The root key and the keys declared in the configuration are not stored in the catalog,
+/// so restoring the catalog does not affect them. Other keys are read from the catalog for each request, so a deleted key stops working
+/// immediately.
 /// </summary>
 internal sealed class AccessKeys(S3Setup setup)
 {
     private readonly Dictionary<string, (S3KeyBody Key, string Secret)> _declared = setup.Settings.Keys.ToDictionary(
         static order => order.AccessKey!, static order => (Describe(order, created: null) with { IsDeclared = true }, order.SecretKey!));
 
-    // Saves decrypting and parsing a policy for each request. An entry counts only while the catalog has the same sealed value.
+    // Caches extended keys, to avoid decrypting them and parsing their policies for each request. An entry is valid only while the catalog
+    // has the same sealed value.
     private readonly ConcurrentDictionary<string, (byte[] Sealed, S3KeyBody Key, string Secret)> _opened = new();
 
     public S3KeyBody Root { get; } =
@@ -40,7 +42,7 @@ internal sealed class AccessKeys(S3Setup setup)
         return (Describe(stored), Encoding.UTF8.GetString(setup.Key.Open(PurposeOf(id, isExtended: false), stored.Sealed)));
     }
 
-    /// <summary>Builds the catalog's row for a valid order, and generates the id and the secret unless the order has them.</summary>
+    /// <summary>Builds the catalog row for a validated order. Generates the id and the secret if the order does not specify them.</summary>
     public (StoredKey Key, string Secret) Create(S3KeyOrder order, string user, DateTimeOffset now)
     {
         var generated = S3Credentials.FromRandom(RandomNumberGenerator.GetBytes(32));
@@ -56,7 +58,7 @@ internal sealed class AccessKeys(S3Setup setup)
         ? Describe(Decrypt(key), key.Created)
         : new(key.Id, SecretKey: null, key.User, key.Bucket, key.ReadOnly, IsRoot: false, key.Created);
 
-    /// <summary>Frees the memory of a key that has been deleted.</summary>
+    /// <summary>Removes a deleted key from the cache.</summary>
     public void Forget(string id) => _opened.TryRemove(id, out _);
 
     private static S3KeyBody Describe(S3KeyOrder order, DateTimeOffset? created) =>
@@ -68,7 +70,8 @@ internal sealed class AccessKeys(S3Setup setup)
             Expires = order.Expires,
         };
 
-    // Releases before 1.4 know only the second purpose, so they cannot decrypt the secret of a key whose limits they would ignore.
+    // Extended keys are sealed with a different purpose string, so that releases before 1.4 cannot decrypt them. Those releases would
+    // ignore the restrictions of an extended key.
     private static string PurposeOf(string id, bool isExtended) => isExtended ? $"extended access key {id}" : $"access key {id}";
 
     private (S3KeyBody Key, string Secret) OpenExtended(StoredKey stored)

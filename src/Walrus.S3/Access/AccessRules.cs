@@ -35,18 +35,20 @@ internal static class AccessRules
         return isAllowed ? null : DescribeRefusal(request);
     }
 
-    /// <summary>Returns the reason why the key's own policy denies the request, or null if it has no objection.</summary>
+    /// <summary>Returns the reason why the key's own policy denies the request, or null if that policy does not deny it.</summary>
     public static string? FindKeyPolicyRefusal(AccessRequest request)
     {
         if (KeyPolicy.Of(request.Caller) is not { } policy)
             return null;
 
-        // SelectVisible decides about the list of buckets. Many clients send a private ACL with every upload, which MinIO ignores.
+        // ListBuckets is checked by SelectVisible instead. A private ACL on an upload is not checked, because many clients always send one
+        // and MinIO ignores it.
         if (request is { Action: S3Action.ListAllMyBuckets, MinioAction: null }
             or { Action: S3Action.PutObjectAcl, Purpose: Purpose.GrantsNothing })
             return null;
 
-        // A listener on the whole server is checked for each bucket. As in MinIO, a key that may store an object may also give it tags.
+        // These requests need no Allow statement, but a Deny still applies. A server-wide listener is checked later, for each bucket. As in
+        // MinIO, a key that may upload an object may also tag it in the same request.
         bool needsNoAllow = request is { Purpose: Purpose.GrantsNothing } or { Action: S3Action.ListAllMyBuckets }
             or { Purpose: Purpose.SetsUpObject, Action: S3Action.PutObjectTagging };
         Effect? effect = policy.Evaluate(request);
@@ -54,8 +56,8 @@ internal static class AccessRules
     }
 
     /// <summary>
-    /// Selects the buckets that a list of all buckets shows. As in MinIO, a key whose policy does not allow that list still sees the
-    /// buckets that it may list or locate.
+    /// Selects the buckets that ListBuckets returns. As in MinIO, if the key's policy does not allow ListAllMyBuckets, the key still sees
+    /// the buckets for which it has ListBucket or GetBucketLocation.
     /// </summary>
     /// <exception cref="S3Exception">The key's policy allows neither the list nor any of the buckets.</exception>
     public static Bucket[] SelectVisible(AccessRequest request, IEnumerable<Bucket> buckets)
@@ -141,8 +143,8 @@ internal static class AccessRules
     }
 
     /// <summary>
-    /// Returns whether a key for certain buckets is trying to remove an object lock. The bucket's policy must allow that, because a lock
-    /// must also protect against the application that writes to the bucket.
+    /// Returns whether a key that is limited to certain buckets is trying to remove an object lock. Such a request needs permission from
+    /// the bucket's policy, because a lock must also protect objects from the application that writes them.
     /// </summary>
     private static bool LiftsLock(AccessRequest request) => request.Caller.Key?.Bucket is not null && request
         is { Action: S3Action.BypassGovernanceRetention }

@@ -5,7 +5,7 @@ using static Walrus.S3.Access.PolicyDocument;
 
 namespace Walrus.S3.Access;
 
-/// <summary>The policy of a bucket, which can admit other users and restrict everyone.</summary>
+/// <summary>The policy of a bucket. It can grant access to other users, and deny access to any user.</summary>
 internal sealed class BucketPolicy
 {
     public const string ArnPrefix = "arn:aws:s3:::";

@@ -4,7 +4,7 @@ using Walrus.Client.S3;
 
 namespace Walrus.S3.Access;
 
-/// <summary>Logs the parts of the declared keys' policies that have no effect, when the process starts.</summary>
+/// <summary>Logs a warning at startup for each part of a declared key's policy that has no effect.</summary>
 internal sealed partial class DeclaredKeyWarnings(S3Setup setup, ILogger<DeclaredKeyWarnings> logger) : IHostedService
 {
     public Task StartAsync(CancellationToken cancellationToken)

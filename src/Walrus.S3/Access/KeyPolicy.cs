@@ -11,7 +11,9 @@ namespace Walrus.S3.Access;
 /// </summary>
 internal sealed class KeyPolicy
 {
-    /// <summary>MinIO's actions for requests that need a more general action here. See <see cref="AccessRequest.MinioAction"/>.</summary>
+    /// <summary>
+    /// Actions that exist only in MinIO. This server maps them to more general actions; see <see cref="AccessRequest.MinioAction"/>.
+    /// </summary>
     public const string HeadBucket = "HeadBucket", DeleteCors = "DeleteBucketCors", ListenToBucket = "ListenBucketNotification",
         ListenToAll = "ListenNotification";
 
@@ -35,7 +37,7 @@ internal sealed class KeyPolicy
     {
         public bool HasPrincipal { get; init; }
 
-        /// <summary>The actions that the statement names, directly or by the name that MinIO checks instead.</summary>
+        /// <summary>The actions that the statement applies to. It may name an action directly, or name MinIO's substitute for it.</summary>
         public HashSet<S3Action> Covered { get; } =
         [
             .. from action in Enum.GetValues<S3Action>()
@@ -72,7 +74,8 @@ internal sealed class KeyPolicy
     /// <summary>Returns the effect for a request, or null if no statement applies. A denial takes precedence.</summary>
     public Effect? Evaluate(AccessRequest request)
     {
-        // A MinIO user's name is its access key. The key's user would be wrong here, because most keys belong to the same one.
+        // Policy variables use the access key as the user name, as in MinIO. The key's user would not tell keys apart, because most keys
+        // belong to the same user.
         string user = request.Caller.Key!.AccessKey, bucket = BucketPolicy.ArnPrefix + request.BucketName;
 
         // In MinIO, the resource "photos/*" also covers the bucket itself.
@@ -115,7 +118,8 @@ internal sealed class KeyPolicy
 
     private static Statement ReadStatement(Dictionary<string, JsonElement> fields)
     {
-        // MinIO ignores a principal. One that names users was meant to limit the statement, so ignoring it would grant too much.
+        // MinIO ignores the Principal element. A principal that names users is rejected here, because its author meant to limit the
+        // statement, and ignoring the principal would grant too much.
         bool hasPrincipal = fields.TryGetValue("Principal", out JsonElement principal);
         if (fields.ContainsKey("NotPrincipal") || (hasPrincipal && BucketPolicy.ReadUsers(principal).Any(static user => user != "*")))
             throw Malformed("A key's policy applies only to that key, so it cannot name users. Remove the Principal.");

@@ -9,14 +9,14 @@ internal static class KeyRequirements
 {
     private const int MaxNameLength = 128, MinIdLength = 3, MinSecretLength = 8, MaxSecretLength = 1024, MaxBuckets = 1000;
 
-    /// <summary>Returns the warnings about the key's policy.</summary>
+    /// <summary>Validates the order, and returns the warnings about the key's policy.</summary>
     /// <exception cref="S3Exception">A property is invalid. The message never contains the secret.</exception>
     public static string[] Check(S3KeyOrder order)
     {
         RequireName("name", order.Name);
         RequireName("user", order.User);
 
-        // The id is not shown, because the id and the secret may have been swapped.
+        // The error message omits the id, because the user may have passed the secret in its place.
         if (order.AccessKey is { } id && !IsId(id))
         {
             throw S3Exception.InvalidArgument(
@@ -26,7 +26,7 @@ internal static class KeyRequirements
         if (order.SecretKey is { } secret && (secret.Length is < MinSecretLength or > MaxSecretLength || secret.Any(char.IsControl)))
             throw S3Exception.InvalidArgument($"A secret key must be one line of {MinSecretLength} to {MaxSecretLength} characters.");
 
-        // An empty list must not create a key for all buckets.
+        // An empty list is rejected, so that it cannot create a key for all buckets by accident.
         if (order.Buckets is { Length: 0 or > MaxBuckets })
             throw S3Exception.InvalidArgument($"A key's list of buckets must have 1 to {MaxBuckets} names.");
         foreach (string? bucket in order.Buckets ?? [])

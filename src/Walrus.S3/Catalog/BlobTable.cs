@@ -132,7 +132,10 @@ internal static class BlobTable
         }
     }
 
-    /// <summary>Releases the blobs of a failed write without hiding its error. If the database is down, the sweep finds them.</summary>
+    /// <summary>
+    /// Releases the blobs of a failed write. Errors are suppressed, so that they do not hide the error of the write. If the database is
+    /// down, the periodic sweep finds the blobs later.
+    /// </summary>
     public static async Task AbandonAsync(this CatalogDatabase catalog, IEnumerable<Placement> blobs) =>
         await catalog.WriteAsync(db => db.ReleaseStraysAsync(blobs), CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -27,7 +27,7 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
     public static async Task<bool> HasCompactBucketAsync(SqlSession db) =>
         await db.NumberAsync($"SELECT b.id FROM bucket_setting s JOIN bucket b ON b.id = s.bucket WHERE {IsCompact} LIMIT 1") != 0;
 
-    /// <summary>Throws if a copy can no longer share its source's bytes, because a bucket has changed since it started.</summary>
+    /// <summary>Throws if a copy can no longer share its source's bytes, because a bucket's settings changed during the copy.</summary>
     public static async Task RequireSameAsync(SqlSession db, long source, long target)
     {
         if (source == target)
@@ -38,7 +38,8 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
         if (compact.Count == 1)
             throw S3Exception.SlowDown("The encoding of a bucket changed during the copy.");
 
-        // A lock moves compact bytes, and backups expect that only in buckets that have locks.
+        // Locking an object moves its compact bytes to a full blob. Backups expect such a move only if the bucket that owns the bytes has
+        // Object Lock, so a bucket with Object Lock must not share the compact bytes of a bucket without it.
         if (compact.Contains((target, true)) && compact.Contains((source, false)))
             throw S3Exception.SlowDown("Object Lock was enabled during the copy.");
     }

@@ -7,10 +7,10 @@ namespace Walrus.S3.Catalog;
 /// <param name="Used">The bytes that count against the quota, which also include open uploads.</param>
 internal sealed record BucketSize(string Name, long Objects, long Bytes, long? Quota, long Used)
 {
-    /// <summary>The used share of the quota, or 0 if there is none.</summary>
+    /// <summary>The fraction of the quota that is used, or 0 if the bucket has no quota.</summary>
     public double Fullness => Quota is { } quota ? (double)Used / quota : 0;
 
-    /// <summary>Reads the counters of the largest buckets, and of all that have a quota.</summary>
+    /// <summary>Reads the sizes of the largest buckets and of all buckets that have a quota.</summary>
     public static async Task<List<BucketSize>> ListAsync(SqlSession db, int largest)
     {
         const string Bytes = "coalesce(o.total, 0) + coalesce(v.total, 0)";

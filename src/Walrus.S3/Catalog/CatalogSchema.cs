@@ -4,7 +4,7 @@ namespace Walrus.S3.Catalog;
 /// <remarks>
 /// <para>The tables have one row for each:</para>
 /// <code>
-/// bucket, access_key   bucket; key that is not in the configuration, with its sealed secret and any newer properties
+/// bucket, access_key   bucket; access key that is not in the configuration, with its sealed secret and any extended properties
 /// bucket_setting       bucket with settings, as one JSON document
 /// object               key, with its headers and parts. A part is a list of ranges of extents.
 /// object_version       noncurrent version or delete marker

@@ -4,8 +4,8 @@ using Walrus.Http;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// Keeps a step from starting between the recording of a snapshot and the deletion of its changes. SQLite numbers the changes from 1 again
-/// once their table is empty. A cursor from that interval would therefore skip the next changes.
+/// Prevents a step of the name log from starting after a snapshot is recorded but before the snapshot's change rows are deleted. SQLite
+/// restarts the change ids at 1 when the table is empty, so a change id read in that interval would make the log skip later changes.
 /// </summary>
 internal sealed class ChangeGate
 {

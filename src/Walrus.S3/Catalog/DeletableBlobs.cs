@@ -3,10 +3,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>What depends on a blob object whose row says that it is unused.</summary>
-/// <param name="HasFiles">Whether an extent is in it. Versions, uploaded parts and the records of locks all consist of extents.</param>
-/// <param name="IsNeededByBlobId">Whether files, a hold or the last snapshot need the same bytes under another blob object.</param>
-/// <param name="Keeper">A blob object with the same bytes that the catalog keeps, or null.</param>
+/// <summary>Describes what still depends on a blob object that the catalog lists as unused.</summary>
+/// <param name="HasFiles">Whether the blob contains an extent of a version, of an uploaded part or of a lock record.</param>
+/// <param name="IsNeededByBlobId">Whether files, a hold or the last snapshot need another blob object with the same blob id.</param>
+/// <param name="Keeper">Another blob object with the same blob id that the catalog keeps, or null.</param>
 internal sealed record BlobUses(long Id, ObjectId Object, bool HasFiles, bool IsHeld, bool IsNeededByBlobId, ObjectId? Keeper);
 
 /// <summary>The queries of <c>BlobDeleter</c>. They find candidates, report what still depends on them, and mark them.</summary>
@@ -17,7 +17,8 @@ internal static class DeletableBlobs
     public const string CreateIndex = $"CREATE INDEX {Index} ON blob (blob_id) WHERE {MayNeedBytes}";
 
     /// <summary>
-    /// Earlier releases did not mark the source of every move. If any file of the last snapshot has moved, this marks all possible sources.
+    /// Sets <c>moved</c> on unreferenced blobs that files may have been moved out of, because earlier releases did not always set it. The
+    /// statement has an effect only if a file of the last snapshot has moved.
     /// </summary>
     public const string MarkUnknownMoves = $"""
         UPDATE blob SET moved = 1 WHERE {BlobTable.IsDead} AND id IN (SELECT row_id FROM change) AND EXISTS (
@@ -31,7 +32,7 @@ internal static class DeletableBlobs
 
     private const string Twins = $"FROM blob t WHERE t.blob_id = l.blob_id AND t.id <> l.id AND {MayNeedBytes}";
 
-    // The files of a lost blob object have been stored again, but the last snapshot still has them in the old place.
+    // Matches a lost blob object whose files have been stored again, while the last snapshot still refers to their old location.
     private const string IsJustRescued = $"t.state = {Gone} AND t.purge_at IS NOT NULL AND t.id IN (SELECT row_id FROM change)";
 
     /// <summary>Whether any blob has lost its last reference, even if the last snapshot still needs it.</summary>
@@ -42,7 +43,10 @@ internal static class DeletableBlobs
     public static Task<List<long>> FindDeadBlobsAsync(this SqlSession db, long bucket, TimeSpan grace, int limit) =>
         db.FindOutsideSnapshotAsync("bucket = $2 AND touched <= $3", limit, bucket, db.Now - grace);
 
-    /// <summary>Finds unreferenced blobs in any bucket. The grace period applies only to those that an upload may still claim.</summary>
+    /// <summary>
+    /// Finds unreferenced blobs in any bucket. Released blobs are returned immediately. Other blobs are returned only after the grace
+    /// period, because an upload may still claim them.
+    /// </summary>
     public static Task<List<long>> FindReleasedBlobsAsync(this SqlSession db, TimeSpan grace, int limit) =>
         db.FindOutsideSnapshotAsync("(released = 1 OR touched <= $2)", limit, db.Now - grace);
 
@@ -63,11 +67,14 @@ internal static class DeletableBlobs
             row.GetBoolean("is_needed"), row.IsDBNull("keeper") ? null : row.GetObjectId("keeper")),
         blobs.ToArray());
 
-    /// <summary>Marks blobs, so that no upload can claim them.</summary>
+    /// <summary>Marks blobs as being deleted, so that no upload can claim them.</summary>
     public static void MarkDeleting(this SqlSession db, long[] blobs) =>
         db.Execute($"UPDATE blob SET state = {Deleting} WHERE id {db.InList}", blobs);
 
-    /// <summary>Corrects the rows of blobs that are still needed. They are renewed, and checked again after another grace period.</summary>
+    /// <summary>
+    /// Corrects the rows of blobs that turned out to be needed. The blobs continue to be renewed, and are checked again after another grace
+    /// period.
+    /// </summary>
     public static void KeepNeeded(this SqlSession db, long[] blobs)
     {
         db.Execute(
@@ -78,7 +85,8 @@ internal static class DeletableBlobs
             """,
             blobs, db.Now);
 
-        // Snapshots skip rows without a bucket. Otherwise each later check would cause a snapshot.
+        // Detach empty blobs from their bucket, because snapshots skip rows without a bucket. If the rows kept their bucket, each later
+        // check would count as a change and cause a snapshot.
         db.Execute($"UPDATE blob SET bucket = {BlobTable.NoBucket} WHERE id {db.InList} AND live = 0", blobs);
     }
 

@@ -151,7 +151,7 @@ internal sealed class EventBatch(DateTimeOffset now, S3Settings settings)
             RequestId = origin.RequestId,
         };
 
-        // Reading the metadata of such an object takes the customer's key.
+        // Omit the metadata of an object that is encrypted with a customer-provided key, because reading it requires that key.
         return version.Attributes.CustomerKeyCheck is null ? described : described.WithoutMetadata();
     }
 }

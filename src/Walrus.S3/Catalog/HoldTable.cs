@@ -69,7 +69,7 @@ internal static class HoldTable
     /// </summary>
     public static Task<long> FindLastHoldAsync(this SqlSession db) => db.NumberAsync($"SELECT {LastHold}");
 
-    /// <summary>Returns the condition under which an active hold covers the blob with this alias.</summary>
+    /// <summary>Returns an SQL condition that is true if an active hold covers a blob. The argument is the blob table's alias.</summary>
     public static string IsHeld(string blob) => $"""
         EXISTS (SELECT 1 FROM held_blob q JOIN backup_hold h ON h.ended = 0 AND h.number >= q.first_hold
             WHERE q.object_id = {blob}.object_id AND h.number <= coalesce(q.last_hold, h.number))
@@ -80,8 +80,8 @@ internal static class HoldTable
         db.NumberAsync("SELECT min(number) FROM backup_hold WHERE ended = 0 AND id > (SELECT snapshot_last_id FROM state)");
 
     /// <summary>
-    /// Holds the blobs that a restored catalog does not know, no longer uses, or may empty. Backups copy public files, so the known blobs
-    /// of public buckets are left out. Call <see cref="ApplyHolds"/> afterwards.
+    /// Adds blobs to the holds if the restored catalog does not know them, no longer uses them, or may move their files. Known blobs of
+    /// public buckets are skipped, because backups contain copies of public files. Call <see cref="ApplyHolds"/> afterwards.
     /// </summary>
     public static async Task HoldUnlessKeptAsync(this SqlSession db, IEnumerable<Placement> blobs, long firstHold)
     {

@@ -2,7 +2,10 @@ using Walrus.Core.Files;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>The file in which a restore leaves a log of names for the next start. It is empty if no disk had a log.</summary>
+/// <summary>
+/// The file in which a restore from the disks saves the log of object names, so that the next start can load it. The file is empty if no
+/// disk had a log.
+/// </summary>
 /// <param name="folder">S3's folder.</param>
 internal sealed class RecoveredNames(string folder)
 {
@@ -24,7 +27,9 @@ internal sealed class RecoveredNames(string folder)
         SnapshotState.RecordKnownIds(db);
     }
 
-    /// <summary>Whether the names must be loaded before this catalog is used. They never replace a catalog that has been used.</summary>
+    /// <summary>
+    /// Returns whether the recovered names must be loaded into this catalog. They are loaded only into an unused catalog.
+    /// </summary>
     public bool AreDueFor(SnapshotState state) => state is { Number: 0, IsRestored: false, HasChanges: false } && Exists;
 
     public async Task WriteAsync(Func<Stream, Task> write)
@@ -47,7 +52,7 @@ internal sealed class RecoveredNames(string folder)
         DurableFile.SyncFolder(folder);
     }
 
-    /// <summary>Keeps the file under another name, and returns that name.</summary>
+    /// <summary>Renames the file so that it is not loaded, and returns the new path.</summary>
     public string SetAside()
     {
         string aside = $"{FileName}.unused";

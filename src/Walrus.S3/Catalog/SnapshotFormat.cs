@@ -31,8 +31,8 @@ internal static class SnapshotFormat
         WriteAsync(db, new GZipStream(destination, CompressionLevel.Fastest, leaveOpen: true), tables, onlyChanges ? 0 : null, progress);
 
     /// <summary>
-    /// Saves the rows that have changed after a given change, or all rows if it is null. Changes are not compressed, because most of their
-    /// bytes are encrypted files.
+    /// Saves the rows that changed after <c>afterChange</c>, or all rows if that is null. Only a full save is compressed, because changed
+    /// rows consist mostly of encrypted files.
     /// </summary>
     public static Task SaveStepAsync(SqlSession db, Stream destination, long? afterChange, CancellationToken cancellationToken)
     {
@@ -135,7 +135,7 @@ internal static class SnapshotFormat
         writer.Write((byte)version);
         writer.Write(await db.NumberAsync("SELECT last_id FROM state"));
 
-        // A changed row is deleted, and inserted again if it still exists.
+        // Write the ids of the changed rows first. The loader deletes these rows, and then inserts those that still exist.
         string limit = afterChange is null ? " LIMIT 0" : "";
         await WriteRowsAsync(db, $"SELECT DISTINCT row_id FROM {changes}{limit}", values, writer, new RowCounter(null));
         writer.Write(tables.Count);
@@ -145,7 +145,8 @@ internal static class SnapshotFormat
             writer.Write(table);
             string changed = afterChange is null ? "" : $" AND id IN (SELECT row_id FROM {changes})";
 
-            // The version is part of the text, because a prepared statement fails after its table has gained a column.
+            // The table alias contains the schema version, so that the statement is prepared again after a migration. A prepared SELECT *
+            // fails once its table has gained a column.
             await WriteRowsAsync(db, $"SELECT * FROM {table} v{version} WHERE {filter} <> 0{changed}", values, writer, rows);
         }
 

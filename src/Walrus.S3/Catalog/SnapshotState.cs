@@ -53,11 +53,11 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
         """,
         static row => (row.GetInt64("snapshot_number"), row.GetString("snapshot_token")), newest, token);
 
-    /// <summary>Ends an attempt that has stored nothing, unless another attempt shares its token.</summary>
+    /// <summary>Cancels a snapshot attempt that has stored nothing. Does nothing if another attempt shares the token.</summary>
     public static void CancelAttempt(SqlSession db, long number, string token) =>
         db.Execute("UPDATE state SET snapshot_token = NULL WHERE snapshot_number = $1 AND snapshot_token = $2", number, token);
 
-    /// <summary>Separates the rows that a restored catalog has so far from those that it gets later.</summary>
+    /// <summary>Records the last row id of a restored catalog, so that rows added later can be told from the restored rows.</summary>
     public static void RecordKnownIds(SqlSession db) =>
         db.Execute("UPDATE state SET snapshot_last_id = last_id WHERE snapshot_token = $1", RestoredToken);
 

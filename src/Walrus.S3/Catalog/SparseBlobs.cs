@@ -6,19 +6,22 @@ namespace Walrus.S3.Catalog;
 /// <summary>A blob that may be rewritten. <c>Live</c> is the size of its remaining files.</summary>
 internal sealed record SparseBlob(long Id, long Bucket, long Live, BucketEncoding Encoding, bool IsHeld);
 
-/// <summary>Finds the blobs that maintenance rewrites. A random order keeps unreadable blobs from blocking the rest.</summary>
+/// <summary>
+/// Finds the blobs that maintenance rewrites. Some lists are in random order, so that unreadable blobs cannot block the other blobs.
+/// </summary>
 internal static class SparseBlobs
 {
     public const string CreateIndex = $"CREATE INDEX blob_wasteful ON blob (({LivePercent})) WHERE {IsWasteful}";
 
     private const string LivePercent = "live * 100 / size";
 
-    // To free one byte of a blob with less waste, over 99 bytes would have to be written.
+    // Blobs with less than 1% of deleted bytes are excluded, because freeing one byte would require writing more than 99 bytes.
     private const string IsWasteful = "size * 99 - live * 100 >= 0 AND live > 0 AND state = 0 AND locked_epoch IS NULL";
 
     private static readonly string IsHeld = HoldTable.IsHeld("blob");
 
-    // A hold's number is its start in seconds. Later holds need none of the deleted files, and each new one would keep the blob again.
+    // Matches a held blob whose last change came after the oldest active hold began. (A hold's number is its start time in seconds.) If all
+    // holds began later, the blob is worth rewriting: no hold needs its deleted files, and each new hold would keep the blob longer.
     private static readonly string HasHeldDeletions =
         $"({IsHeld} AND (SELECT min(number) FROM backup_hold WHERE ended = 0) * 1000 <= touched)";
 
@@ -42,7 +45,7 @@ internal static class SparseBlobs
             """,
         except, untouchedSince, limit);
 
-    /// <summary>Runs a query. Its condition receives the expression for the column <c>compact</c>, which older schemas lack.</summary>
+    /// <summary>Queries blobs. The callback receives an SQL expression for the column <c>compact</c>, which older schemas lack.</summary>
     private static async Task<List<SparseBlob>> ListAsync(this SqlSession db, Func<string, string> condition, params object?[] values)
     {
         string compact = await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion ? "compact" : "0";

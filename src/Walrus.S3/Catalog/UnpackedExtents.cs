@@ -4,12 +4,12 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// The table <c>unpacked</c>, which remembers where the files were that a restore has copied into the database. Only a restored catalog has
-/// it, and snapshots leave it out.
+/// The table <c>unpacked</c>. When a restore copies files into the database, this table records their former locations in blobs. The table
+/// exists only in a restored catalog, and is not part of snapshots.
 /// </summary>
 internal static class UnpackedExtents
 {
-    /// <summary>Notes the places of the extents in the temporary table <c>saved</c>.</summary>
+    /// <summary>Records the current location of each extent that is listed in the temporary table <c>saved</c>.</summary>
     public const string Remember = """
         INSERT INTO unpacked SELECT e.id, e.created, l.object_id, e.first_column, e.end_column
         FROM saved JOIN extent e ON e.id = saved.id JOIN blob l ON l.id = e.blob
@@ -22,13 +22,13 @@ internal static class UnpackedExtents
         CREATE INDEX unpacked_by_blob ON unpacked (object_id)
         """;
 
-    /// <summary>Returns a blob whose files are still noted, or null.</summary>
+    /// <summary>Returns any blob that still has rows in <c>unpacked</c>, or null if there is none.</summary>
     public static async Task<ObjectId?> FindFormerBlobAsync(this SqlSession db, ISqlEngine engine) =>
         await db.NumberAsync(engine.CountTables, "unpacked") == 0
             ? null
             : await db.FindAsync("SELECT object_id FROM unpacked LIMIT 1", static row => (ObjectId?)row.GetObjectId(0));
 
-    /// <summary>Lists the waiting files that were in a blob, each with its former location.</summary>
+    /// <summary>Lists the files that were copied out of a blob and are still in the database, with their former locations.</summary>
     public static Task<List<Extent>> ListFormerExtentsAsync(this SqlSession db, ObjectId blob) => db.QueryAsync(
         $"""
         SELECT {ExtentTable.Columns} FROM (
@@ -38,7 +38,10 @@ internal static class UnpackedExtents
         """,
         ExtentTable.Reader.Read, blob);
 
-    /// <summary>Points files back to their former blob, unless it is being deleted. Either way, the blob's notes are removed.</summary>
+    /// <summary>
+    /// Points files back to their former blob, unless that blob is being deleted. In both cases, removes the blob's rows from
+    /// <c>unpacked</c>.
+    /// </summary>
     public static async Task ReturnToBlobAsync(this SqlSession db, ObjectId blob, long[] extents)
     {
         if (await db.FindBlobAsync(blob) is { State: BlobState.Kept } row && extents is not [])

@@ -3,12 +3,12 @@ using Walrus.Ledger.Releases;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>Holds a feature back until every process that uses the catalog has the release that introduced it.</summary>
+/// <summary>Blocks a feature until every process that uses the catalog runs a release that supports the feature.</summary>
 internal sealed class UpgradeGate(ISqlEngine engine, ISiloStatusOracle silos, ClusterRelease release)
 {
     private static readonly Release OfSchema = new(1, 3), OfExtendedKeys = new(1, 4);
 
-    /// <summary>Whether the catalog may get the schema of release 1.3, which would stop the writes of any older process.</summary>
+    /// <summary>Whether the catalog may be upgraded to the schema of release 1.3. Older processes cannot write to that schema.</summary>
     public bool IsOpen => AllRun(OfSchema);
 
     public static S3Exception Refuse(string feature) => Refuse(feature, OfSchema);

@@ -24,7 +24,7 @@ internal static class WebhookTable
         CREATE TABLE webhook_error (target text PRIMARY KEY, cause text NOT NULL, failed bigint NOT NULL, is_current bigint NOT NULL)
         """;
 
-    // A row of webhook_error with this prefix before the target's name records a restore. Release 1.3 ignores it, as an unknown target.
+    // A restore is recorded as a row in webhook_error whose target has this prefix. Release 1.3 ignores the row as an unknown target.
     private const string RestoreMark = "restored:";
 
     /// <summary>Queues an event unless its backlog is full. Call <see cref="CountQueued"/> after the last event of the commit.</summary>
@@ -72,8 +72,8 @@ internal static class WebhookTable
         static row => new Backlog(row.GetString(0), row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), row.GetInt64(4)));
 
     /// <summary>
-    /// Discards the undelivered events after a restore, because they describe objects that have been replaced. They are counted as lost.
-    /// A lost database leaves nothing to count, so every webhook that a bucket uses is marked as well.
+    /// Discards the undelivered events after a restore and counts them as lost, because they describe objects that have been replaced. Also
+    /// records the restore for every webhook in use, because there are no events to count if the database was lost.
     /// </summary>
     public static async Task RecordRestoreAsync(this SqlSession db)
     {

@@ -16,7 +16,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
-/// <summary>Stores and reads the blobs of S3. Every store comes from a <see cref="BlobWriter"/>, which has admitted it.</summary>
+/// <summary>Stores and reads the blobs of S3. Store blobs only through a <see cref="BlobWriter"/>, which checks for room first.</summary>
 internal sealed class BlobNetwork(
     S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, BlobSizes sizes, CatalogDatabase catalog, CompactStores compact,
     BlobServices blobs)
@@ -38,7 +38,7 @@ internal sealed class BlobNetwork(
 
     public long MaxBlobBytes => sizes.Parameters.MaxBlobSize;
 
-    /// <summary>Makes a blob of one file, or a pack or a quilt of several.</summary>
+    /// <summary>Prepares a new blob. A single file becomes a plain blob, and several files become a pack or a quilt.</summary>
     public NewBlob Combine(IReadOnlyList<IBlobSource> files, StorePlan plan)
     {
         if (files is [var only])
@@ -52,13 +52,17 @@ internal sealed class BlobNetwork(
 
     public NewBlob BuildQuilt(QuiltInput[] files, StorePlan plan) => new(Quilt.Build(sizes.Parameters, files), plan) { QuiltFiles = files };
 
-    /// <summary>Makes one attempt to store a blob, and returns the places of its files. Returns null if a compact store gave up.</summary>
+    /// <summary>
+    /// Makes one attempt to store a blob, and returns the locations of its files. Returns null if the blob could not be stored in the
+    /// compact encoding.
+    /// </summary>
     public async Task<Placement[]?> TryStoreAsync(NewBlob blob, bool isRetry, CancellationToken cancellationToken)
     {
         uint lifetime = terms.LifetimeFor(blob.Plan.LockedEpoch);
         Epoch end = account.Epoch.Plus(lifetime);
 
-        // Spare space is reserved for the maximum lifetime, which a permanent blob may not need. On a full network it has no choice.
+        // Spare space is reserved for the maximum lifetime, which a permanent blob may not need. A permanent blob therefore uses spare
+        // space only on a retry, when the network is full.
         bool usesSpare = blob.Plan.LockedEpoch is null || isRetry;
         StoreRequest request = new()
         {
@@ -153,7 +157,7 @@ internal sealed class BlobNetwork(
     {
         long bytes = blob.QuiltFiles?.Sum(static file => file.Contents.Length) ?? blob.Source.Length;
 
-        // People link to the blob of an unencrypted file.
+        // Blobs of unencrypted files are never merged, because users may have links to them.
         bool mayMerge = blob.Plan.IsEncrypted && blob.Source is not FilePack { Offsets.Length: >= MaxMergedFiles };
         Placement whole = Describe(stored, bytes, blob.Plan, mayMerge);
         return blob.Source switch

@@ -14,7 +14,7 @@ internal sealed class BlobSizes
     // A file in a quilt starts with a header and its name.
     private const int FileOverhead = 32;
 
-    // The column names and the rows of a few buckets.
+    // Enough for a snapshot that contains only the column names and the rows of a few buckets.
     private const int SmallSnapshotBytes = 2048;
 
     // Up to this size, the columns of a compact blob are short enough for a node to read a range from all of them with one seek.
@@ -58,7 +58,7 @@ internal sealed class BlobSizes
 
     public long EncodedLength(long length, BucketEncoding encoding) => Parameters.EncodedLength(length, TypeOf(encoding));
 
-    /// <summary>Returns the capacity that bytes take when they are split into blobs of the given size.</summary>
+    /// <summary>Returns the capacity that content of this length uses when it is split into blobs of the given size.</summary>
     public long EncodedTotal(long length, long blobBytes, BucketEncoding encoding)
     {
         long whole = Math.Max(length - 1, 0) / blobBytes;

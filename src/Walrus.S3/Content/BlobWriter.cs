@@ -9,8 +9,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// Admits each new blob and makes room for it. Making room can store blobs too, so uploads, moves and snapshots each have their own writer.
-/// An upload may cause a move, and a move may cause a snapshot. A snapshot causes only deletions.
+/// Checks that a new blob fits, makes room if necessary, and stores the blob. Uploads, moves and snapshots each have their own writer,
+/// because making room can itself store blobs: an upload may cause a move, a move may cause a snapshot, and a snapshot only deletes.
 /// </summary>
 internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, CompactStores compact)
 {
@@ -43,7 +43,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
         return (await TryStoreAsync(blob with { Plan = fallback }, cancellationToken))!;
     }
 
-    /// <summary>Frees space until a write fits. Returns what the write still lacks if that is not possible.</summary>
+    /// <summary>Frees space until a write fits. Returns null on success, or the remaining shortage if not enough can be freed.</summary>
     public async Task<Shortage?> MakeRoomAsync(Demand demand, CancellationToken cancellationToken)
     {
         if (budget.FindShortage(demand) is not { } shortage)
@@ -66,7 +66,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
     /// <summary>Makes room before the first attempt to store a blob.</summary>
     protected virtual Task PrepareAsync(Demand demand, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Explains why deleted objects still take space, or returns null.</summary>
+    /// <summary>Returns advice for the user on why deleted objects still take space, or null if there is no advice.</summary>
     protected virtual Task<string?> AdviseAsync(Shortage shortage, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
 
     protected virtual async Task<Shortage?> ReclaimUntilItFitsAsync(
@@ -77,7 +77,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
             await budget.MeasureAsync();
             Shortage? shortage = budget.FindShortage(demand);
 
-            // Nodes erase a deleted blob a little later, so deleting cannot help a write that needs the disk space now.
+            // Give up if the disks are full and the write cannot wait. Deleting would not help, because nodes erase blobs with a delay.
             if (shortage is null || !mayFreeMore || (shortage.IsOnDisks && !demand.Plan.CanWait))
                 return shortage;
         }

@@ -7,23 +7,24 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// Reads extents from the network for one audit, and verifies them against their blob ids. The nodes notice any damage that the reads meet.
+/// Reads extents from the network during one audit, and verifies them against their blob ids. As a side effect, the nodes detect any damage
+/// in the slivers that are read.
 /// </summary>
 internal sealed class ContentCheck(CatalogDatabase catalog, ContentReader reader, TimeProvider time, long bytesPerSecond)
 {
     private const int MaxResults = 100_000;
 
-    // The value is the cause of the failure, or null if the extent was read. Copies of an object share its extents.
+    // Maps each extent to the cause of its failure, or to null if it was read. This avoids rereading extents that objects share.
     private readonly Dictionary<long, string?> _results = [];
     private long _readBytes;
 
     /// <summary>The total size of the extents that have been tried so far.</summary>
     public long ReadBytes => Volatile.Read(ref _readBytes);
 
-    /// <summary>Returns the reason why an extent of the last call could not be read, or null.</summary>
+    /// <summary>Returns the reason why the last <c>ReadAsync</c> call could not read an extent, or null if there was no failure.</summary>
     public string? FindFailure(long extent) => _results.GetValueOrDefault(extent);
 
-    /// <summary>Reads one extent at a time, and rests after each to keep the rate.</summary>
+    /// <summary>Reads the extents one at a time, and pauses after each read to stay within the rate limit.</summary>
     public async Task ReadAsync(IEnumerable<long> extents, CancellationToken cancellationToken)
     {
         if (_results.Count > MaxResults)

@@ -57,7 +57,7 @@ internal sealed class ContentStore(
         return new Upload(this, target, blobBytes: Math.Max((length + blobs - 1) / blobs, 1), admission, slot, cancellationToken);
     }
 
-    /// <summary>Admits an object that stores no new bytes. Its name still takes room in snapshots.</summary>
+    /// <summary>Checks that there is room for an object that stores no new bytes. Its catalog row still needs room in snapshots.</summary>
     public Task AdmitNameAsync(CancellationToken cancellationToken) =>
         writer.RequireRoomAsync(new Demand(Bytes: 0, DiskBytes: 0, new StorePlan(StorePurpose.Upload)), cancellationToken);
 
@@ -104,7 +104,7 @@ internal sealed class ContentStore(
             : (await writer.StoreAsync([buffer.Bytes], target.Plan, cancellationToken))[0]);
     }
 
-    /// <summary>Lets other writes take the space of a failed upload at once.</summary>
+    /// <summary>Releases the blobs of a failed upload, so that other writes can reuse their space immediately.</summary>
     private async Task AbandonAsync(IEnumerable<Task<NewExtent>> stores)
     {
         Placement[] blobs = [.. from store in stores where store.IsCompletedSuccessfully select store.Result.Placement];

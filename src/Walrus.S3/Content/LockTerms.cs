@@ -23,7 +23,9 @@ internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
     /// </summary>
     public long EpochAfter(DateTimeOffset until) => account.Epoch.Value + EpochsIn(until - clock.Underlying.GetUtcNow()) + 1;
 
-    /// <summary>Returns the epochs to buy now for a blob whose locks end in the given epoch. An unlocked blob gets the maximum.</summary>
+    /// <summary>
+    /// Returns the number of epochs to buy for a blob whose locks end in the given epoch. A blob without locks gets the maximum lifetime.
+    /// </summary>
     public uint LifetimeFor(long? lockedEpoch) =>
         lockedEpoch is { } epoch ? (uint)Math.Min(Math.Max(epoch - account.Epoch.Value, 2 * Margin), account.MaxEpochs) : account.MaxEpochs;
 

@@ -8,7 +8,8 @@ using Walrus.Grains.Epochs;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// Counts the slivers of blobs for one audit. A node answers from its index, so it omits the damage that a read or a scrub has found.
+/// Counts the slivers of blobs during one audit. Nodes report the slivers in their index, so a damaged sliver counts as missing only after
+/// a read or a scrub has detected the damage.
 /// </summary>
 internal sealed class SliverCensus(BlobAccount account, ReadingCommittees committees, StorageNodeClients nodes)
 {
@@ -31,7 +32,7 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
                 held += committee.PairsOf(member, blob).Count(pair => subject.Axes.All(axis => answer.Contains(pair, axis)));
         }
 
-        // A compact blob needs about a quorum just to be read, so every missing column puts it at risk.
+        // A compact blob is healthy only if all its columns exist, because reading it already requires about a quorum of them.
         if (subject.IsCompact ? held == shards : ShardWeights.IsQuorum(held, shards))
             return null;
 
@@ -44,7 +45,7 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
     private Task<SliverInventory?[]> ListAsync(Subject subject, IEnumerable<CommitteeMember> members, CancellationToken stop) =>
         Task.WhenAll(members.Select(member => TryListAsync(subject, member, stop)));
 
-    /// <summary>Returns null if the node does not respond.</summary>
+    /// <summary>Lists the slivers of the blob that a node stores. Returns null if the node does not respond.</summary>
     private async Task<SliverInventory?> TryListAsync(Subject subject, CommitteeMember member, CancellationToken cancellationToken)
     {
         if (_unreachable.ContainsKey(member.NodeId))
@@ -80,15 +81,15 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
 
     private sealed record Subject(BlobId Blob, CommitteeSnapshot Committee, bool IsCompact)
     {
-        /// <summary>The columns of a compact blob are its primary slivers, and it has no others.</summary>
+        /// <summary>The axes to check. A compact blob has only primary slivers, which are its columns.</summary>
         public Axis[] Axes { get; } = IsCompact ? [Axis.Primary] : [Axis.Primary, Axis.Secondary];
 
-        /// <summary>The nodes outside the committee that a read also asks.</summary>
+        /// <summary>The nodes outside the current committee that may still have slivers. Reads also query these nodes.</summary>
         public IEnumerable<CommitteeMember> FormerHolders =>
             (Committee.Fallback?.Members ?? []).Concat(IsCompact ? Committee.FormerMembers : [])
             .DistinctBy(static node => node.NodeId).Where(node => Committee.Find(node.NodeId) is null);
 
-        /// <summary>Returns whether the slivers of one axis would be enough for a read if the unknown pairs turned out to exist.</summary>
+        /// <summary>Returns whether either axis has enough slivers for a read, assuming that all unknown pairs exist.</summary>
         public bool MayBeReadable(SliverInventory?[] answers, List<SliverPairIndex> unknown)
         {
             RedStuffParameters parameters = Committee.Parameters;

@@ -7,21 +7,21 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
-/// <summary>The reason for a store, which decides how much room <see cref="StoreBudget"/> makes it leave.</summary>
+/// <summary>The reason for storing a blob. It determines how much room <see cref="StoreBudget"/> requires to remain free.</summary>
 internal enum StorePurpose
 {
     Upload,
 
-    /// <summary>A version that is already locked gets its permanent blobs and its record.</summary>
+    /// <summary>Stores the permanent blobs and the lock record of a version that is already locked.</summary>
     Lock,
 
-    /// <summary>Small files leave the database.</summary>
+    /// <summary>Moves small files from the database to the network.</summary>
     Packing,
 
-    /// <summary>Files must leave their blob, for example because it exposes a deleted public file.</summary>
+    /// <summary>Moves files out of a blob that must not be kept, for example because it exposes a deleted public file.</summary>
     Purge,
 
-    /// <summary>Files leave a blob so that the space of its deleted files is freed.</summary>
+    /// <summary>Moves the remaining files out of a blob, to free the space of its deleted files.</summary>
     Rewrite,
 
     Merge,
@@ -46,7 +46,10 @@ internal sealed record StorePlan(StorePurpose Purpose, BucketEncoding Encoding =
     /// <summary>Whether several files are concatenated into a pack. Otherwise they form a quilt, which must be full.</summary>
     public bool MakesPack { get => field || Encoding == BucketEncoding.Compact; init; }
 
-    /// <summary>Whether a move takes more space than it frees, because the files become full or a backup holds their old blob.</summary>
+    /// <summary>
+    /// Whether a move uses more space than it frees. This happens if the files change to the full encoding, or if a backup holds their old
+    /// blob.
+    /// </summary>
     public bool Grows { get; init; }
 
     /// <summary>Whether the store can be postponed. A compact store then fails instead of falling back to a full blob.</summary>
@@ -63,7 +66,7 @@ internal sealed record NewBlob(IBlobSource Source, StorePlan Plan)
 
     public BlobAttributes Attributes { get; init; } = BlobAttributes.Empty;
 
-    /// <summary>Whether more blobs follow. If so, this blob's slivers are freed before the next blob starts.</summary>
+    /// <summary>Whether the blob is one of several in an upload. If so, its slivers are freed before the next blob is started.</summary>
     public bool IsInSeries { get; init; }
 
     /// <summary>The metadata of a blob that is registered again. The source is then read only if some nodes lack the blob.</summary>

@@ -45,7 +45,7 @@ internal sealed class AuditPages(CatalogDatabase catalog)
         AuditPage page = await LoadAsync(db => ReadUploadsAsync(db, bucket, key, token));
         HashSet<string?> listed = [.. page.Entries.Select(static entry => entry.Upload)];
 
-        // Once an upload has ended, the same query also returns uploads of the next page.
+        // Keep only this page's uploads. If some of them have ended, the repeated query also returns uploads of the next page.
         return page with { ReloadAsync = async () => (await page.ReloadAsync()).FindAll(entry => listed.Contains(entry.Upload)) };
     }
 

@@ -10,8 +10,9 @@ using Walrus.S3.Content;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Decides whether a blob may be deleted, and deletes it. A row only proposes its blob, because a restore can leave rows that disagree with
-/// the ledger. The transaction that marks the blob checks what depends on it. Each method returns the number of blobs that it has handled.
+/// Deletes blobs that are no longer needed. A blob's row only makes it a candidate, because rows can disagree with the ledger after a
+/// restore. The transaction that marks a blob for deletion first checks that nothing depends on the blob. Each method returns the number of
+/// candidates that it deleted or decided to keep.
 /// </summary>
 internal sealed class BlobDeleter(
     CatalogDatabase catalog, BlobAccount account, SnapshotIndex snapshots, HoldRecovery holds, BlobReuse reuse)
@@ -25,7 +26,7 @@ internal sealed class BlobDeleter(
     /// <summary>Deletes blobs that have been unreferenced for the grace period and are not referenced by the last snapshot.</summary>
     public async Task<int> DeleteAsync(long bucket, CancellationToken cancellationToken)
     {
-        // After a restore, the rows do not show what the network's last snapshot needs. A new one is due.
+        // Delete nothing until a new snapshot is taken. After a restore, the rows do not show which blobs the last snapshot needs.
         SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
         if (state.IsRestored || (state.Head is { } head && !account.Holds(head)))
             return 0;
@@ -36,13 +37,16 @@ internal sealed class BlobDeleter(
         return deleted;
     }
 
-    /// <summary>Deletes such blobs without a grace period, because their space is needed now.</summary>
+    /// <summary>
+    /// Deletes unreferenced blobs of any bucket that the last snapshot does not need. Released blobs are deleted immediately. Blobs that an
+    /// upload may still claim are deleted only after the grace period.
+    /// </summary>
     public Task<int> DeleteReleasedAsync(CancellationToken cancellationToken) =>
         DeleteAsync(static db => db.FindReleasedBlobsAsync(BlobNetwork.GracePeriod, BlobsPerBatch), cancellationToken);
 
     /// <summary>
-    /// Deletes the blobs of objects that users have deleted, even if the last snapshot names them. This is the last resort for a snapshot
-    /// that does not fit. The older schema cannot tell those blobs from the sources of moves.
+    /// Deletes the blobs of objects that users have deleted, even if the last snapshot refers to them. This is the last resort when a new
+    /// snapshot does not fit. Does nothing with the older schema, which cannot distinguish these blobs from blobs whose files were moved.
     /// </summary>
     public async Task<int> GiveUpDeletedObjectsAsync(CancellationToken cancellationToken) =>
         catalog.IsUpgraded ? await DeleteAsync(static db => db.FindBlobsOfDeletedFilesAsync(BlobsPerBatch), cancellationToken) : 0;
@@ -89,7 +93,8 @@ internal sealed class BlobDeleter(
         if (blob.HasFiles || blob.IsHeld || snapshot.Contains(blob.Object))
             return true;
 
-        // Nodes keep bytes by blob id. A restored ledger may have only this object for bytes that the catalog knows under another one.
+        // Nodes store bytes by blob id. After a ledger restore, this may be the only blob object for bytes that the catalog lists under
+        // another object. Keep the object in that case.
         bool isKeptByAnother = blob.Keeper is { } keeper && account.Holds(keeper);
         return blob.IsNeededByBlobId && account.Holds(blob.Object) && !isKeptByAnother;
     }

@@ -10,15 +10,15 @@ using Walrus.Storage.Spooling;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Returns the files that a restore has copied into the database to their former blobs, if those still exist. Storing the files again would
-/// need their space twice, so a full server would have to delete blobs that its last snapshot names.
+/// A restore copies files into the database. This class points those files back to their former blobs, if the blobs still exist. Storing
+/// the files again would need twice the space, so a full server would have to delete blobs that its last snapshot refers to.
 /// </summary>
 internal sealed class BlobReuse(
     CatalogDatabase catalog, ISqlEngine engine, BlobAccount account, ContentReader reader, SpoolSpace space, Func<SliverCensus> startCensus)
 {
     private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
 
-    // A restore needs all servers to be stopped, so no more files can appear.
+    // The work is needed only once per process, because a restore requires all servers to be stopped.
     private volatile bool _isDone;
 
     /// <summary>Does nothing unless the catalog was just restored. Call this before packing files or deleting a blob.</summary>
@@ -38,7 +38,10 @@ internal sealed class BlobReuse(
         _isDone = true;
     }
 
-    /// <summary>Lists the files that can do without their copy. The nodes may have erased a blob that a restored ledger lists.</summary>
+    /// <summary>
+    /// Lists the files that can still be read from their former blob, and therefore need no copy in the database. The nodes are checked
+    /// too, because they may have erased a blob that a restored ledger lists.
+    /// </summary>
     private async Task<long[]> ListIntactAsync(ObjectId blob, SliverCensus census, CancellationToken cancellationToken)
     {
         if (!account.Holds(blob))
@@ -58,7 +61,8 @@ internal sealed class BlobReuse(
         }
         catch (SpoolFullException)
         {
-            // Deletions wait for this check, and they may be the only way to free space. The files keep their copies.
+            // Keep the copies in the database instead of waiting for spool space. Deletions wait for this check, and they may be the only
+            // way to free space.
             return false;
         }
     }

@@ -39,7 +39,7 @@ internal sealed class CatalogSnapshots(
         + "back. Otherwise run 'walrus s3 restore --locked' to recover the versions in compliance mode. If there are none, run "
         + "'walrus s3 restore --discard-snapshot' to give up the objects and start with empty buckets.";
 
-    // This names no amount, because /health reports how much uploads need, and that includes a snapshot.
+    // The message gives no amount, because /health already reports the space that uploads need, which includes a snapshot.
     private const string NoRoom = "A snapshot of the S3 database does not fit.";
 
     // Half the grace period, so that a snapshot records a blob's release before the blob is due to be deleted.
@@ -54,7 +54,7 @@ internal sealed class CatalogSnapshots(
     private Misfit? _misfit;
     private long _smallestChain;
 
-    /// <summary>The forms that a snapshot may take, from the one that needs the most room to the one that needs the least.</summary>
+    /// <summary>The kinds of snapshot that may be taken, in descending order of the room that they need.</summary>
     private enum Scope { Full, Any, Incremental, OnlyNewChanges }
 
     /// <summary>A snapshot that did not fit. It is not written again until there is room for it, or the catalog changes.</summary>
@@ -101,8 +101,8 @@ internal sealed class CatalogSnapshots(
         cancellationToken);
 
     /// <summary>
-    /// Replaces the chain with a full snapshot if that frees space, and returns whether it did. A chain still has the rows and the waiting
-    /// files that have been deleted or packed since.
+    /// Replaces the snapshot chain with a full snapshot if that frees space, and returns whether it did. A chain can be larger, because it
+    /// still contains deleted rows and the contents of files that have since been packed.
     /// </summary>
     public async Task<bool> ShrinkAsync(CancellationToken cancellationToken)
     {
@@ -110,7 +110,7 @@ internal sealed class CatalogSnapshots(
         if (!await TakeIfAsync(IsOversized, Scope.Full, cancellationToken))
             return false;
 
-        // If the estimate was too low, the next attempt waits until the chain has grown.
+        // If the new snapshot saved little space, remember its size, so that the next attempt waits until the chain has grown.
         long after = SizeOfChain(await catalog.QueryAsync(SnapshotState.ReadAsync));
         _smallestChain = before > WithMargin(after) ? 0 : after;
         return true;
@@ -164,18 +164,18 @@ internal sealed class CatalogSnapshots(
     {
         await RequireCurrentAsync(cancellationToken);
 
-        // Blobs are normally deleted only after a snapshot, so a snapshot that waited for space would wait forever.
+        // Delete blobs without taking a snapshot first. Normal deletion waits for a snapshot, which is itself waiting for this space.
         return await DeleteUnneededAsync(cancellationToken) || await deleter.GiveUpDeletedObjectsAsync(cancellationToken) > 0;
     }
 
     /// <summary>Deletes some blobs that neither an object nor the last snapshot needs. Returns false if there are none.</summary>
     public async Task<bool> DeleteUnneededAsync(CancellationToken cancellationToken)
     {
-        // Only the first page of reservations counts as room, so they are joined too.
+        // Also merge the spare reservations, because only the first page of them is counted as free space.
         if (await deleter.DeleteReleasedAsync(cancellationToken) > 0 || await spare.TidyAsync(cancellationToken) > 0)
             return true;
 
-        // Objects take precedence over superseded snapshots.
+        // Delete superseded snapshots early, because room for objects is more important.
         await KeepAsync(retention: TimeSpan.Zero, cancellationToken);
         return await deleter.DeleteReleasedAsync(cancellationToken) > 0;
     }
@@ -349,7 +349,8 @@ internal sealed class CatalogSnapshots(
 
     private Scope ChooseScope()
     {
-        // The increment of a small catalog takes about as much room as a full snapshot, but it cannot replace the chain.
+        // Prefer a full snapshot if the catalog is small and room is limited. It is about as large as an incremental snapshot, and it
+        // allows the old chain to be deleted.
         Demand full = Budget.FullSnapshot;
         if (full.Bytes < 2 * sizes.SnapshotRoom && !Budget.IsPlentiful)
             return Scope.Full;
@@ -470,7 +471,7 @@ internal sealed class CatalogSnapshots(
             throw;
         }
 
-        // If this fails, the label may still reach the ledger, so the parts must stay.
+        // The parts are not released if this call fails, because the label may still reach the ledger.
         return await index.AddAsync(parts[^1].Location.Object, label, cancellationToken);
     }
 

@@ -133,8 +133,8 @@ internal sealed class DiskRelief(
     }
 
     /// <summary>
-    /// Deletes superseded snapshots and other blobs that the last snapshot does not reference. The blobs of deleted objects that it
-    /// does reference come last, one batch per attempt.
+    /// Deletes superseded snapshots and other blobs that the last snapshot does not reference. If there are none, deletes one batch of
+    /// blobs that belong to deleted objects, even though the last snapshot references them.
     /// </summary>
     private async Task<int> MakeRoomForSnapshotAsync(CancellationToken cancellationToken)
     {

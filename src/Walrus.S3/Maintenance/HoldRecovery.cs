@@ -7,7 +7,9 @@ using Walrus.S3.Content;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Keeps the promises of later backups with holds, after the catalog has been restored from an earlier backup.</summary>
+/// <summary>
+/// Recovers the holds of newer backups after the catalog is restored from an older backup, so that the newer backups remain usable.
+/// </summary>
 internal sealed partial class HoldRecovery(
     CatalogDatabase catalog, BlobAccount account, SnapshotIndex index, SnapshotReader reader, NetworkClock clock,
     ILogger<CatalogSnapshots> logger)
@@ -24,7 +26,7 @@ internal sealed partial class HoldRecovery(
             await WidenAsync(hold, cancellationToken);
     }
 
-    /// <summary>Finds the holds of later backups. If the database was lost, only snapshots have them.</summary>
+    /// <summary>Copies the holds of newer backups from a snapshot. If the database was lost, no other record of them exists.</summary>
     private async Task MergeFromSnapshotAsync(CancellationToken cancellationToken)
     {
         List<SnapshotLink> heads = await index.ListHeadsAsync(cancellationToken);
@@ -36,7 +38,7 @@ internal sealed partial class HoldRecovery(
         await using FileStream file = reader.CreateTemporaryFile();
         if (!await reader.TryAppendAsync(index.ChainOf(newest.Blob.Id), file, cancellationToken))
         {
-            // A permanently lost snapshot must not prevent all later snapshots.
+            // Give up after the retention period, so that a permanently lost snapshot does not block all later snapshots.
             if (clock.GetUtcNow() - newest.Label.Taken < CatalogSnapshots.Retention)
                 throw S3Exception.ServiceUnavailable("A snapshot has the holds of later backups, but the nodes cannot deliver it.");
             LogHoldsLost(newest.Label.Taken);
@@ -55,8 +57,8 @@ internal sealed partial class HoldRecovery(
     }
 
     /// <summary>
-    /// A hold covers only blobs whose files may move, and relies on the catalog to keep the others. The restored catalog may not know those
-    /// blobs, so the later holds now cover every blob that it would not keep.
+    /// Extends the recovered holds to every blob that the restored catalog would not keep. A hold normally covers only blobs whose files
+    /// may move, and relies on the catalog to keep the other blobs. The restored catalog may not know those other blobs.
     /// </summary>
     private async Task WidenAsync(long firstHold, CancellationToken cancellationToken)
     {

@@ -7,7 +7,7 @@ using Walrus.S3.Maintenance.Moving;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Does at once what maintenance would do later, because an upload needs the space. The cheapest steps come first.</summary>
+/// <summary>Frees space for a waiting upload by running maintenance work early. The cheapest steps are tried first.</summary>
 internal sealed partial class RoomMaker(
     CatalogDatabase catalog, BlobAccount account, BlobDeleter deleter, FilePacker packer, MoveWriter moves, BlobRewriter rewriter,
     BlobMerger merger, CatalogSnapshots snapshots, IHostApplicationLifetime lifetime, ILogger<RoomMaker> logger)
@@ -16,12 +16,12 @@ internal sealed partial class RoomMaker(
     private volatile Task<bool>? _step;
 
     /// <summary>
-    /// Takes the first step that makes progress, and returns false if there is none. Concurrent uploads share a step. A client cannot
-    /// cancel it, because half a rewrite would occupy the reserve.
+    /// Runs the first step that makes progress, and returns false if no step does. Concurrent uploads share a step. A client cannot cancel
+    /// the step, because an unfinished rewrite would occupy the reserve.
     /// </summary>
     public async Task<bool> StepAsync()
     {
-        // A step that began earlier may have missed the client's deletions.
+        // If a step that was already running frees nothing, run a new step. The earlier step may have missed the client's deletions.
         if (_step is { IsCompleted: false } earlier && await earlier)
             return true;
 
@@ -40,7 +40,7 @@ internal sealed partial class RoomMaker(
         }
         catch (Exception failure) when (failure is S3Exception || ContentReader.IsUnreadable(failure))
         {
-            // The upload may still fit. Maintenance repeats the merge, and reports it if it fails again.
+            // Only log the failure, because the upload may still fit. Maintenance retries the merge, and reports any further failure.
             LogNotMoved(failure.Message);
         }
     }
@@ -56,7 +56,7 @@ internal sealed partial class RoomMaker(
             || await TryMoveAsync(rewriter.RewriteNowAsync(cancellationToken))
             || await TryMoveAsync(merger.MergeNowAsync(cancellationToken))
 
-            // The steps above wait for running moves, whose sources can be deleted by now.
+            // Reclaim once more. The steps above waited for running moves, and the old blobs of those moves can now be deleted.
             || (await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync) && await moves.ReclaimAsync(cancellationToken));
     }
 
@@ -68,7 +68,7 @@ internal sealed partial class RoomMaker(
         }
         catch (S3Exception refusal) when (refusal.IsOutOfRoom)
         {
-            // A later step may need less room.
+            // Continue with the next step, which may need less room.
             LogNotMoved(refusal.Message);
             return false;
         }

@@ -72,7 +72,7 @@ internal sealed partial class S3Health(
     {
         Shortage? shortage = budget.Refusal ?? budget.MissingReserve;
 
-        // An upload can take the space of released blobs at once, if the snapshot that frees them fits.
+        // Report no shortage if there are released blobs and a snapshot fits, because an upload can then reclaim their space at once.
         if (shortage is null || (budget.CanSave && await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync)))
             return null;
         return budget.Explain(shortage, await rewriter.ExplainWasteAsync(shortage, CancellationToken.None));

@@ -10,7 +10,7 @@ internal sealed class UploadWriter(
     BlobNetwork network, StoreBudget budget, CompactStores compact, RoomMaker room, BlobRewriter rewriter, NetworkClock clock)
     : BlobWriter(network, budget, compact)
 {
-    // S3 clients usually wait 60 seconds for a response.
+    // How long an upload waits for room. S3 clients usually time out after 60 seconds.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     public override Task<bool> ReclaimAsync(CancellationToken cancellationToken) => room.StepAsync().WaitAsync(cancellationToken);

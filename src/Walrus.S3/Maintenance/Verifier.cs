@@ -22,7 +22,9 @@ internal sealed class Verifier(CatalogDatabase catalog, ContentAudit audit, Cont
     private readonly ConcurrentDictionary<ObjectId, BlobTrouble?> _verdicts = [];
     private ContentCheck? _content;
 
-    /// <summary>Yields a line for each page of keys, so that a long run shows progress. With a rate, it also reads the content.</summary>
+    /// <summary>
+    /// Yields a result for each page of keys, so that a long run shows progress. If <c>readRate</c> is set, also reads the content.
+    /// </summary>
     public async IAsyncEnumerable<S3VerifiedBody> VerifyAsync(
         string? onlyBucket, long? readRate, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -81,11 +83,11 @@ internal sealed class Verifier(CatalogDatabase catalog, ContentAudit audit, Cont
         if (_content is not null)
         {
             await _content.ReadAsync(entries.SelectMany(static entry => entry.AllExtents).Select(static of => of.Id), cancellationToken);
-            // Reading can take hours, during which objects move or are deleted.
+            // Reload the page, because reading can take hours and objects may have been moved or deleted in that time.
             entries = await page.ReloadAsync();
         }
 
-        // A read may have found damage in a blob that an earlier page has counted.
+        // Discard the cached results after reading content, because a read may have revealed damage in a blob that was checked earlier.
         if (_content is not null || _verdicts.Count > MaxVerdicts)
             _verdicts.Clear();
         IEnumerable<BlobLocation> unseen = entries.SelectMany(static entry => entry.AllExtents)
@@ -115,7 +117,8 @@ internal sealed class Verifier(CatalogDatabase catalog, ContentAudit audit, Cont
     }
 
     /// <summary>
-    /// A file that is still pending in the database is safe. A failed read alone does not make a key lost, because its cause may pass.
+    /// Returns the problem with an extent, or null if it is healthy or still stored in the database. A failed read alone does not count as
+    /// a loss, because the failure may be temporary.
     /// </summary>
     private BlobTrouble? FindTrouble(Extent? extent) => extent switch
     {

@@ -21,7 +21,10 @@ internal sealed record EventFilter(string[] Types, string Prefix, string Suffix)
         (HasPrefix(key) || key.StartsWith(WebUtility.UrlDecode(Prefix), StringComparison.Ordinal))
         && (HasSuffix(key) || key.EndsWith(WebUtility.UrlDecode(Suffix), StringComparison.Ordinal));
 
-    /// <summary>Returns the text with which every key starts that <see cref="MatchesKey"/> accepts.</summary>
+    /// <summary>
+    /// Returns the part of the prefix before the first asterisk. Every key that <see cref="MatchesKey"/> accepts starts with this text.
+    /// That is not true of <c>MatchesKeyInRule</c>, which also accepts the URL-decoded prefix.
+    /// </summary>
     public string FindCommonPrefix() => Prefix.Split('*')[0];
 
     private static bool ContainsInOrder(ReadOnlySpan<char> text, ReadOnlySpan<char> pattern)
@@ -56,7 +59,7 @@ internal sealed record NotificationRule(string Id, string Arn, string Target, Ev
     public static string ArnOf(string target) => $"arn:walrus:sqs::{target}:webhook";
 }
 
-/// <summary>Whose event names and key encoding a webhook gets. The events have the same fields in both formats.</summary>
+/// <summary>Determines the event names and the key encoding that a webhook receives. Both formats have the same fields.</summary>
 internal enum WebhookFormat { Amazon, Minio }
 
 /// <summary>A target that the operator has named. Its URL and token may be secret, so they are never stored, logged or returned.</summary>

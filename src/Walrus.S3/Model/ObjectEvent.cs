@@ -35,7 +35,7 @@ internal sealed record ObjectEvent(string Name, DateTimeOffset Time, string Buck
     /// <summary>The owner, ACL and tags of a new object, which decide whether a listener may see its metadata.</summary>
     public ObjectAttributes? Access { get; init; }
 
-    /// <summary>For listeners, the older version that a deletion has made current again.</summary>
+    /// <summary>The older version that became current because of this deletion. Only listeners use it.</summary>
     public ObjectEvent? Revealed { get; init; }
 
     /// <summary>The id of the notification rule that selected the event, or null for a listener.</summary>
@@ -49,7 +49,9 @@ internal sealed record ObjectEvent(string Name, DateTimeOffset Time, string Buck
 
     public string? RequestId { get; init; }
 
-    /// <summary>Removes the metadata, except for the marker without which two mirrors would copy the object back and forth.</summary>
+    /// <summary>
+    /// Removes all metadata except the mirror marker. Without the marker, two mirrors would copy the object back and forth.
+    /// </summary>
     public ObjectEvent WithoutMetadata() =>
         this with { Metadata = Metadata?.GetValueOrDefault(MirrorMarker) is { } marker ? new() { [MirrorMarker] = marker } : null };
 }

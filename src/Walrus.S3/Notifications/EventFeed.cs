@@ -8,7 +8,8 @@ namespace Walrus.S3.Notifications;
 /// <summary>Admits the listeners of this process, and deletes old events from the catalog's feed.</summary>
 internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : IJob
 {
-    // A busy process still admits a few listeners of each user. Only the operator can add users.
+    // Once the process has BusyListeners listeners, each user is limited to MinListenersPerUser. The total is still bounded, because only
+    // the operator can add users.
     public const int MaxListenersPerUser = 100, MinListenersPerUser = 10, BusyListeners = 200;
 
     /// <summary>The minimum time for which an event stays in the feed.</summary>

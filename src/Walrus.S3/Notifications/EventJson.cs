@@ -110,7 +110,9 @@ internal static class EventJson
         WriteStrings(json, "userMetadata", [.. metadata.Select(static header => (SpellAsInMinio(header.Key), header.Value))]);
     }
 
-    /// <summary>MinIO writes standard headers in lower case, and the user's own like <c>X-Amz-Meta-Owner</c>.</summary>
+    /// <summary>
+    /// Returns a header name as MinIO spells it: standard headers in lowercase, and user metadata as in <c>X-Amz-Meta-Owner</c>.
+    /// </summary>
     private static string SpellAsInMinio(string header) => header.StartsWith(MetadataPrefix, StringComparison.Ordinal)
         ? string.Concat(header.Select((letter, index) => index == 0 || header[index - 1] == '-' ? char.ToUpperInvariant(letter) : letter))
         : header;

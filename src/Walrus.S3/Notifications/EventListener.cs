@@ -8,15 +8,15 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
 {
     private const int TicksPerRenewal = 4;
 
-    // Access is checked once in each tick, even without events. All listeners have the same ticks, so they share their queries.
+    // Access is rechecked once per tick, even without events. The ticks of all listeners are aligned, so that they can share queries.
     private static readonly TimeSpan TickTime = TimeSpan.FromSeconds(5);
 
-    // The subscription is much longer than its renewal period, because other processes compare its end with their own clocks.
+    // A subscription lasts much longer than its renewal period, because other processes check its expiry against their own clocks.
     private static readonly TimeSpan SubscriptionTime = TimeSpan.FromMinutes(3);
 
     private readonly ListenerAccess _access = new(subscription, time);
 
-    // The last events of a deleted bucket are checked against its last known rules. An owner's access depends only on the policy.
+    // The last known state of each bucket, which is used to check access to the final events of a deleted bucket.
     private readonly Dictionary<long, Bucket> _lastKnown = [];
     private long _position, _caughtUpAt, _tick;
     private long? _finalPosition;
@@ -69,7 +69,7 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
 
     private long TickOf(long timestamp) => time.GetElapsedTime(0, timestamp).Ticks / TickTime.Ticks;
 
-    /// <summary>Returns whether the page is the first one of a tick. Renews the subscription if that is due.</summary>
+    /// <summary>Returns whether the page is the first one read in the current tick. Also renews the subscription when it is due.</summary>
     private async ValueTask<bool> TryStartTickAsync(FeedPage page, CancellationToken cancellationToken)
     {
         long tick = TickOf(page.ReadAt);
@@ -96,7 +96,7 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
         if (subscription.Bucket is not { Id: var id })
             return await _access.FindRefusalAsync(bucket: null) is null;
 
-        // The last events of a deleted bucket may be newer than this page.
+        // If the bucket was deleted, keep reading up to the current end of the feed, because its last events may follow this page.
         if (await page.FindBucketAsync(id) is { } bucket)
             Remember(bucket);
         else

@@ -5,8 +5,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Notifications;
 
 /// <summary>
-/// Consecutive events of the feed, which the listeners of a process share. They also share the buckets and access keys that they look up
-/// here. Those are read after the events, so a revoked permission applies to the very next event.
+/// A page of consecutive events that all listeners of a process share. The page also caches the buckets and access keys that listeners look
+/// up. These are read after the events, so a revoked permission applies to the very next event.
 /// </summary>
 internal sealed class FeedPage(CatalogDatabase catalog)
 {
@@ -15,7 +15,7 @@ internal sealed class FeedPage(CatalogDatabase catalog)
 
     public required List<StoredEvent> Events { get; init; }
 
-    /// <summary>The sequence number up to which the page has all events.</summary>
+    /// <summary>The page contains all events up to this sequence number.</summary>
     public required long Last { get; init; }
 
     /// <summary>Whether the feed had no further events when the page was read.</summary>
@@ -32,8 +32,8 @@ internal sealed class FeedPage(CatalogDatabase catalog)
 }
 
 /// <summary>
-/// Reads the feed once for all listeners of a process, and keeps the last few pages. A listener that falls further behind gets pages of its
-/// own, so it holds little memory and delays nobody.
+/// Reads the feed once for all listeners of a process, and caches the last few pages. A listener that falls behind the cache reads its own
+/// pages, so it uses little memory and does not delay other listeners.
 /// </summary>
 internal sealed class FeedReader(CatalogDatabase catalog, TimeProvider time)
 {
@@ -53,7 +53,9 @@ internal sealed class FeedReader(CatalogDatabase catalog, TimeProvider time)
             After <= position && (!Page.IsCompleted || (Page.IsCompletedSuccessfully && position < Page.Result.Last));
     }
 
-    /// <summary>Returns a page that leaves out no event after a position. It may also have earlier events, or none at all.</summary>
+    /// <summary>
+    /// Returns a page that continues from a position without a gap. The page may also contain earlier events, or be empty.
+    /// </summary>
     public Task<FeedPage> ReadAsync(long position)
     {
         lock (_lock)

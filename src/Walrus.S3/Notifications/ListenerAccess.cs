@@ -6,14 +6,14 @@ namespace Walrus.S3.Notifications;
 internal enum Visibility { Nothing, CurrentObjects, AllVersions }
 
 /// <summary>
-/// Asks the access check what a listener may see. It sees the keys that a listing with its prefix would show, and the metadata of the
-/// objects that it may read.
+/// Decides what a listener may see. A listener sees the keys that a listing with its prefix would return, and the metadata of the objects
+/// that it may read.
 /// </summary>
 internal sealed class ListenerAccess(Subscription subscription, TimeProvider time)
 {
     private Caller Caller => subscription.Question.Caller;
 
-    // A listener gets neither a delimiter nor a limit, so a permission that needs one does not apply.
+    // A listener has no delimiter and no key limit, so policy conditions on those parameters are evaluated as if they were absent.
     private AccessContext Context =>
         subscription.Question.Context.With("s3:prefix", null).With("s3:delimiter", null).With("s3:max-keys", null) with
         {
@@ -29,7 +29,9 @@ internal sealed class ListenerAccess(Subscription subscription, TimeProvider tim
         return subscription.FindRefusalAsync(subscription.Question with { Action = action, Bucket = bucket, Context = ListingContext });
     }
 
-    /// <summary>Returns whether the access key has been deleted. A key from the server's configuration has no time of creation.</summary>
+    /// <summary>
+    /// Returns whether the access key has been deleted. Always returns false for keys from the configuration, which have no creation time.
+    /// </summary>
     public async Task<bool> IsKeyDeletedAsync(FeedPage page) =>
         subscription.Key.Created is { } created && (await page.FindKeyAsync(subscription.Key.AccessKey))?.Created != created;
 
@@ -43,7 +45,10 @@ internal sealed class ListenerAccess(Subscription subscription, TimeProvider tim
         return await subscription.FindRefusalAsync(versions) is null ? Visibility.AllVersions : Visibility.CurrentObjects;
     }
 
-    /// <summary>Removes the metadata unless the key may read the object, and the writer unless the key belongs to the owner.</summary>
+    /// <summary>
+    /// Removes the metadata if the access key may not read the object. Removes the writer's name and address unless the access key is the
+    /// root key or belongs to the bucket's owner.
+    /// </summary>
     public async ValueTask<ObjectEvent> RedactAsync(ObjectEvent change, Bucket bucket)
     {
         if (change.Metadata is not null && !await MayReadAsync(change, bucket))

@@ -1,14 +1,14 @@
 namespace Walrus.S3.Notifications;
 
 /// <summary>
-/// The number of requests that a webhook may get at once. A target with one worker queues them, and still handles those that have timed
-/// out. The limit therefore drops to one after a timeout, and grows only as far as such a target would respond in time.
+/// Limits the number of concurrent requests to a webhook. A target with a single worker queues requests, and processes them even after they
+/// have timed out. The limit therefore drops to one after a timeout, and grows only while such a target would respond in time.
 /// </summary>
 internal sealed class RequestLimit(TimeSpan timeout)
 {
     public const int Max = 8;
 
-    // A slow target may have many workers, so a higher limit is tried after this many successes in any case.
+    // After this many successes, a higher limit is tried even if responses are slow, because the target may have many workers.
     private const int SuccessesPerTrial = 16;
 
     private int _successes;
@@ -17,7 +17,9 @@ internal sealed class RequestLimit(TimeSpan timeout)
 
     public void RecordTimeout() => ChangeTo(1);
 
-    /// <summary>Records an accepted request. <paramref name="load"/> counts it and the requests that it may have waited for.</summary>
+    /// <summary>
+    /// Records an accepted request. <paramref name="load"/> is the number of requests that it may have waited for, plus one.
+    /// </summary>
     public void RecordSuccess(int load, TimeSpan duration)
     {
         TimeSpan withOneMore = duration / load * (Value + 1);

@@ -26,7 +26,7 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
     /// <summary>The time until the target may be called again.</summary>
     public TimeSpan Pause => TimeLeft(_ofTarget);
 
-    /// <summary>The time until any event that has failed may be sent again.</summary>
+    /// <summary>The remaining pause before failed events may be retried.</summary>
     public TimeSpan RetryPause => TimeLeft(_ofRetries);
 
     private TimeSpan Now => time.GetElapsedTime(_created);
@@ -54,13 +54,13 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
     }
 
     /// <summary>Records a failed attempt, and returns whether the event must be set aside.</summary>
-    /// <param name="isTargetWorking">Whether the target has shown meanwhile that it handles other events.</param>
+    /// <param name="isTargetWorking">Whether the target was seen to accept other events during this attempt.</param>
     public bool RecordFailure(long sequence, Attempt attempt, bool isTargetWorking)
     {
         Failure last = _failures.GetValueOrDefault(sequence) ?? new(Attempts: 0, Rejections: 0, _accepted, RetriesAt: default, false);
         if (!isTargetWorking && !attempt.RejectsEvent)
         {
-            // An event that fails again says nothing new about the target, so it does not delay new events.
+            // Only an event's first failure delays new events. A repeated failure reveals nothing new about the target.
             _ofRetries = Extend(_ofRetries, attempt);
             _ofTarget = last.Attempts == 0 ? Extend(_ofTarget, attempt) : _ofTarget;
         }
@@ -80,7 +80,8 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
     }
 
     /// <summary>
-    /// Starts the next pause. Requests that fail together count once. Timeouts each count, because the target may still be working on them.
+    /// Starts the next, longer pause. A failure during a pause does not extend it, so concurrent failures count once. A timeout always
+    /// extends the pause, because the target may still be processing that request.
     /// </summary>
     private Backoff Extend(Backoff last, Attempt attempt) => last.EndsAt > Now && !attempt.IsTimeout
         ? last

@@ -11,19 +11,19 @@ internal sealed record Subscription(S3KeyBody Key, Bucket? Bucket, EventFilter F
     public FeedScope Scope { get; } =
         new(Bucket?.Id ?? FeedScope.AnyBucket, Bucket is null && !Key.IsRoot ? Key.User : FeedScope.AnyOwner);
 
-    /// <summary>The access check of the request, from which all later checks take their conditions.</summary>
+    /// <summary>The access request of the original HTTP request. Later access checks reuse its caller and its condition values.</summary>
     public AccessRequest Question { get; init; } = new(new Caller(Key), S3Action.ListAllMyBuckets, Bucket: null);
 
     /// <summary>Runs an access check, and returns the reason if access is denied.</summary>
     public Func<AccessRequest, ValueTask<string?>> FindRefusalAsync { get; init; } = static asked => new(AccessRules.FindRefusal(asked));
 
-    /// <summary>Whether the client ignores version ids, and deletes its copy of a key after any removal.</summary>
+    /// <summary>Whether the client is a mirror. A mirror ignores version ids, and deletes its copy of a key on any removal event.</summary>
     public bool IsMirror { get; init; }
 
-    /// <summary>Returns an event as this client gets it, or null if the client does not want it.</summary>
+    /// <summary>Returns the event in the form that this client receives, or null if the client's filter excludes it.</summary>
     public ObjectEvent? Select(ObjectEvent change)
     {
-        // A mirror hears only what has happened to the current object.
+        // A mirror receives events only for the current version of an object.
         if (IsMirror)
             change = change.Revealed ?? change;
         if ((IsMirror && change.IsNoncurrent) || !Filter.MatchesKey(change.Key))

@@ -80,7 +80,8 @@ internal sealed class WebhookClient(S3Setup setup, NetworkClock clock) : IDispos
         }
         catch (ProxiedRequestException page) when (page.StatusCode is { } status && target.Url.Scheme == Uri.UriSchemeHttp)
         {
-            // The handler takes an HTML error for the proxy's, but web frameworks send such pages too.
+            // Treat the status as the webhook's own. The handler attributes HTML error pages to the proxy, but web frameworks send them
+            // too.
             return Attempt.Of((int)status);
         }
         catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))

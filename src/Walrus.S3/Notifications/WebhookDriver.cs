@@ -9,8 +9,9 @@ using Walrus.S3.Catalog;
 namespace Walrus.S3.Notifications;
 
 /// <summary>
-/// Calls the grain of each webhook that has events, until none are left. A step only starts the calls, so a slow webhook delays no other.
-/// A commit wakes the job at once, and <see cref="WebhookMonitor"/> wakes it for events that another process has left behind.
+/// Calls the grain of each webhook until all its events are delivered. A step starts the calls without awaiting them, so a slow webhook
+/// does not delay other webhooks. The job is woken when events are committed, and by <see cref="WebhookMonitor"/> when another process has
+/// left events undelivered.
 /// </summary>
 internal sealed partial class WebhookDriver(
     CatalogDatabase catalog, WebhookClient client, IGrainFactory grains, NetworkClock clock, ILogger<WebhookDriver> logger)
@@ -22,7 +23,8 @@ internal sealed partial class WebhookDriver(
     private readonly WakeUpSignal _changes = new();
     private readonly ConcurrentDictionary<string, string> _failures = [];
 
-    // The targets that have been woken since their last call began, and the targets that are in a call or in the pause after it.
+    // _woken holds the targets that were woken since their last call began. _busy holds the targets that are in a call or in the pause
+    // after a call.
     private readonly ConcurrentDictionary<string, bool> _woken = [], _busy = [];
 
     public JobOptions Options { get; } = new("s3_webhook_delivery") { Problem = Stalled, NeedsLedger = false, RetriesOnWakeUp = true };
@@ -35,7 +37,7 @@ internal sealed partial class WebhookDriver(
         return Task.CompletedTask;
     }
 
-    // The runner has canceled the calls. Their events stay in the catalog.
+    // There is nothing to stop. The job runner has canceled the calls, and undelivered events stay in the catalog.
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public void Wake(string target)

@@ -30,12 +30,13 @@ internal sealed class WebhookGrain(
     // Only the oldest events are in memory, however long the backlog is.
     private const int WindowSize = 1000;
 
-    // A call ends after about this time, so that newer events are read and a crash repeats little. Its requests stay open.
+    // A grain call returns after about this time, so that newer events are read and few events are resent after a crash. Open HTTP requests
+    // continue after the call returns.
     private static readonly TimeSpan CallTime = TimeSpan.FromSeconds(2);
 
     private readonly WebhookSender _sender = new(setup.Settings.Notifications, clock.Underlying);
 
-    /// <summary>The time after which new events are looked for while older ones are slow or failing.</summary>
+    /// <summary>How often to check for new events while older events are slow or failing.</summary>
     private TimeSpan PollPeriod => setup.Settings.Notifications.FirstRetry;
 
     public async Task<TimeSpan?> DeliverAsync()
@@ -50,13 +51,13 @@ internal sealed class WebhookGrain(
         }
         catch
         {
-            // Moving forgets the pauses, so the grain stays as long as it can work without the ledger.
+            // The grain moves to another process only after a failure, because moving it loses the retry pauses.
             this.MoveIfCutOff(replica);
             throw;
         }
     }
 
-    // The next activation must not send a key's event while a request for that key is still open.
+    // Wait for the open requests, so that the next activation cannot send an event for a key that still has a request open.
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
         _sender.WaitForAllAsync(cancellationToken);
 
@@ -81,7 +82,7 @@ internal sealed class WebhookGrain(
         if (waiting is [])
             return hasMore ? TimeSpan.Zero : null;
 
-        // The window is read less often during an outage.
+        // Poll less often while the target is down.
         return _sender.Retries.RetryPause > 4 * PollPeriod ? 4 * PollPeriod : PollPeriod;
     }
 

@@ -56,7 +56,9 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
         return StepResult.Done;
     }
 
-    /// <summary>Describes every webhook that has a URL or events. It covers only the events and rules of the included buckets.</summary>
+    /// <summary>
+    /// Describes every webhook that has a URL or events. Counts only the events and rules of buckets that <c>includes</c> accepts.
+    /// </summary>
     public async Task<S3WebhookBody[]> ReadAsync(SqlSession db, Func<long, bool> includes)
     {
         IEnumerable<(string Target, string Type)> selected =

@@ -16,27 +16,30 @@ internal sealed class DeliveryResults
 }
 
 /// <summary>
-/// Keeps the open requests of one webhook, and decides which event goes next. Each request ends on its own, so a slow one delays only its
-/// key. The class is not thread-safe.
+/// Tracks the open requests of one webhook, and chooses the next event to send. Requests complete independently, so a slow request delays
+/// only the events of the same key. This class is not thread-safe.
 /// </summary>
 internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time)
 {
-    // Events that hang again and again must leave room for the others.
+    // Retries of timed-out events may use only half of the requests, so that other events can still be sent.
     private const int MaxRepeats = RequestLimit.Max / 2;
 
     private readonly long _created = time.GetTimestamp();
     private readonly List<Request> _open = [];
 
-    // Requests that repeat a timeout have their own limit, so that an event which always hangs does not slow down new events.
+    // Retries after a timeout have their own limit, so that an event that always times out does not slow down new events.
     private readonly RequestLimit _limit = new(limits.RequestTimeout), _repeatLimit = new(limits.RequestTimeout);
 
-    /// <param name="Load">The number of requests that were open at its start, including itself.</param>
-    /// <param name="IsRepeat">Whether it repeats a request that timed out.</param>
+    /// <param name="Load">The number of requests that counted against the limit when this request started, including itself.</param>
+    /// <param name="IsRepeat">Whether this request retries an event whose last request timed out.</param>
     private sealed record Request(StoredEvent Stored, Task<Attempt> Response, TimeSpan Started, int Load, bool IsRepeat)
     {
         public int LaterSuccesses { get; set; }
 
-        /// <summary>Whether later requests have shown that this one is slow because of its event, and not because of a queue.</summary>
+        /// <summary>
+        /// Whether later requests have succeeded first, which shows that this request is slow because of its event and is not waiting in
+        /// the target's queue.
+        /// </summary>
         public bool IsOvertaken { get; set; }
 
         /// <summary>Whether the request counts against the limit.</summary>
@@ -47,7 +50,10 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
 
     public bool IsBusy => _open.Count > 0;
 
-    /// <summary>Whether a new event could be sent now. It need not wait for repeats, because they are likely to hang again.</summary>
+    /// <summary>
+    /// Whether a new event can be sent now. Retries after a timeout do not count against the adaptive limit here, because they are likely
+    /// to time out again.
+    /// </summary>
     public bool HasRoom => _open.Count < RequestLimit.Max && Load - Repeats < _limit.Value;
 
     private bool HasRoomForRepeat =>
@@ -59,7 +65,10 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
 
     private TimeSpan Now => time.GetElapsedTime(_created);
 
-    /// <summary>Returns each key's oldest event, if it is due. Those that keep failing come last, so they block no others.</summary>
+    /// <summary>
+    /// Returns the oldest event of each key, if it is due and the key has no open request. Events that have failed come last, so that they
+    /// do not block other events.
+    /// </summary>
     public Queue<StoredEvent> ChooseDue(List<StoredEvent> waiting) => new(
         from stored in waiting.ExceptBy(_open.Select(static request => KeyOf(request.Stored)), KeyOf)
         where Retries.IsDue(stored.Sequence)
@@ -95,7 +104,9 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         await all.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Adds the requests that have ended to the results. Save those before the next call of <see cref="ChooseDue"/>.</summary>
+    /// <summary>
+    /// Adds the outcomes of completed requests to the results. Save the results before calling <see cref="ChooseDue"/> again.
+    /// </summary>
     public async Task CollectAsync(DeliveryResults results)
     {
         List<(Request Request, Attempt Attempt)> ended = [];
@@ -105,7 +116,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
             ended.Add((request, await request.Response));
         }
 
-        // Successes come last, so that they end a pause which the failures have begun.
+        // Record successes last, so that they end any pause that the failures have started.
         foreach ((Request request, Attempt attempt) in ended.OrderBy(static one => one.Attempt.IsAccepted))
         {
             if (attempt.IsAccepted)
@@ -123,7 +134,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         List<Request> passed = _open.FindAll(other => other.Started <= request.Started);
         int load = Math.Max(request.Load - passed.Count(static earlier => earlier.IsLoad), 1);
 
-        // A busy worker may take its queue in any order, so one slow success says nothing about the earlier requests.
+        // An earlier request counts as overtaken only after a fast success or many successes. One slow success proves nothing, because a
+        // busy worker may process its queue in any order.
         foreach (Request earlier in passed)
             earlier.IsOvertaken |= duration < limits.RequestTimeout / 10 || ++earlier.LaterSuccesses == RequestLimit.Max;
 

@@ -18,15 +18,15 @@ internal sealed record NameLogEnd(string Log, long Length, uint Checksum);
 internal sealed record NameLogSummary(ObjectId? Base, long LastSnapshot);
 
 /// <summary>
-/// A temporary file with the sealed steps since one snapshot. Each step is sealed once, and every disk copies the file at its own pace.
-/// The format is described in <c>docs/reference/storage-format.md</c>.
+/// A temporary file with the encrypted catalog changes since a snapshot, appended in steps. Each step is encrypted once, and every disk
+/// copies the file at its own pace. The format is described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
 internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapshot) : IDisposable
 {
     // Frames of this size stay off the large object heap.
     private const int FrameBytes = 64 << 10, MaxSealedBytes = 2 * FrameBytes;
 
-    // The ledger and the catalog need the last free space of their disk more than this log does.
+    // The log leaves this much disk space free, because the ledger and the catalog need the space more urgently.
     private const long MinFreeBytes = 64 << 20;
 
     private readonly FileStream _file = TemporaryFile.Create(folder);
@@ -54,7 +54,7 @@ internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapsh
         return summary;
     }
 
-    /// <summary>Appends a step. After a failure, the log ends where it did before.</summary>
+    /// <summary>Appends a step. If this fails, <c>End</c> is unchanged.</summary>
     public async Task AppendAsync(long lastSnapshot, Func<Stream, Task> writeStep)
     {
         NameLogEnd end = End;
@@ -65,10 +65,10 @@ internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapsh
         End = end;
     }
 
-    /// <summary>Reads sealed bytes of complete steps, and returns their number. Any thread may call this.</summary>
+    /// <summary>Reads encrypted bytes of completed steps, and returns the number of bytes read. This method is thread-safe.</summary>
     public int Read(long offset, Span<byte> buffer) => RandomAccess.Read(_file.SafeFileHandle, buffer, offset);
 
-    /// <summary>Keeps the file open until the caller has also disposed the log.</summary>
+    /// <summary>Adds a reference to the log. The file stays open until every reference has been disposed.</summary>
     public NameLog Share()
     {
         Interlocked.Increment(ref _users);
@@ -110,7 +110,7 @@ internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapsh
         return new NameLogEnd(end.Log, end.Length + prefix.Length + box.Length, Checksum.Of(box, Checksum.Of(prefix, end.Checksum)));
     }
 
-    /// <summary>Passes the bytes that are written to it on in frames.</summary>
+    /// <summary>A write-only stream that splits its input into frames and passes each frame to a callback.</summary>
     private sealed class FrameStream(Action<ReadOnlySpan<byte>> writeFrame) : Stream
     {
         public override bool CanRead => false;

@@ -8,8 +8,8 @@ using Walrus.S3.Maintenance;
 namespace Walrus.S3.Recovery;
 
 /// <summary>
-/// Rebuilds the catalog after a restore from the disks. The steps build on a snapshot that only running nodes can deliver, so the restore
-/// leaves this work to the next start. S3 refuses requests until it is done, and then takes a full snapshot.
+/// Rebuilds the catalog at the first start after a restore from the disks. The restore cannot do this itself, because the name log builds
+/// on a snapshot that only running nodes can deliver. S3 refuses requests until the catalog is rebuilt, and then takes a full snapshot.
 /// </summary>
 internal sealed partial class NameRecovery(
     S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, SnapshotIndex index, SnapshotReader reader, NetworkClock clock,
@@ -42,7 +42,7 @@ internal sealed partial class NameRecovery(
         return StepResult.Finished;
     }
 
-    /// <summary>Waits briefly, so that a small server has its names when it reports that it is ready.</summary>
+    /// <summary>Waits briefly for the recovery, so that a small server finishes it before reporting that it is ready.</summary>
     public async Task StartedAsync(CancellationToken cancellationToken) => await _finished.Task
         .WaitAsync(StartWait, clock.Underlying, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
@@ -68,7 +68,9 @@ internal sealed partial class NameRecovery(
         _names.Delete();
     }
 
-    /// <summary>Writes the base snapshot and the steps. If a snapshot is newer than the steps, it writes only that one.</summary>
+    /// <summary>
+    /// Writes the base snapshot and the log's steps to a file. If a snapshot is newer than the steps, writes only that snapshot.
+    /// </summary>
     private async Task CollectAsync(FileStream rows, CancellationToken cancellationToken)
     {
         await using FileStream log = File.OpenRead(_names.FileName);

@@ -7,9 +7,9 @@ using Walrus.S3.Maintenance;
 namespace Walrus.S3.Recovery;
 
 /// <summary>
-/// Writes the catalog's changes into a <see cref="NameLog"/>, and starts a new log after each snapshot. Each step shows the catalog as it
-/// was at an exact place in the ledger. Newer names could refer to blobs that this ledger lacks, and older ones to blobs that it deleted.
-/// Only one step may run at a time, and no other process may use the catalog.
+/// Writes the catalog's changes into a <see cref="NameLog"/>, and starts a new log after each snapshot. Each step captures the catalog at
+/// an exact ledger position. A newer catalog could refer to blobs that the ledger does not have yet, and an older catalog to blobs that the
+/// ledger has deleted. Only one step may run at a time, and no other process may use the catalog.
 /// </summary>
 internal sealed class NameSteps(
     S3Setup setup, CatalogDatabase catalog, ISqlEngine engine, CatalogSnapshots snapshots, SnapshotIndex index, ChangeGate gate,
@@ -41,7 +41,9 @@ internal sealed class NameSteps(
 
     public void Dispose() => Interlocked.Exchange(ref _log, null)?.Dispose();
 
-    /// <summary>Returns null if a block arrived while the transaction began.</summary>
+    /// <summary>
+    /// Takes a step, and returns its ledger position. Returns null if a block arrived while the transaction was starting.
+    /// </summary>
     private async Task<LedgerPlace?> TryTakeAsync(SqlSession db, string folder, CancellationToken cancellationToken)
     {
         long newest = (await index.FindNewestAsync(cancellationToken))?.Label.Number ?? 0;
@@ -50,7 +52,7 @@ internal sealed class NameSteps(
 
         db.AllowLongStatements();
         long lastSnapshot = Math.Max(newest, state.Number);
-        // A failover may have replaced a remote database.
+        // Start a new log after any failure of a remote database, because a failover may have replaced the database.
         Numbering numbering = new(state.Head, await db.ReadLoadStampAsync(engine), engine.IsRemote ? catalog.Failures : 0);
         if (numbering != _numbering)
             await StartLogAsync(db, folder, state.Head, lastSnapshot, cancellationToken);
@@ -60,7 +62,7 @@ internal sealed class NameSteps(
         return place;
     }
 
-    /// <summary>Sends the transaction's first query, which decides what the later ones see.</summary>
+    /// <summary>Runs the transaction's first query, which fixes the state of the catalog that its later queries see.</summary>
     private async Task<(LedgerPlace, SnapshotState)?> TryBeginAsync(SqlSession db, CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await gate.EnterAsync(cancellationToken);

@@ -3,16 +3,18 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Content.Room;
 
-/// <summary>What the database still has to put on the network: small files that wait to be packed, and rows that no snapshot has.</summary>
+/// <summary>
+/// The data that still has to be stored on the network: small files that wait to be packed, and rows that are not yet in a snapshot.
+/// </summary>
 /// <param name="Usage">The totals of all buckets.</param>
 /// <param name="PackingBytes">The capacity that the waiting files will take.</param>
 /// <param name="Entries">The number of versions and blobs, which determines the size of a full snapshot.</param>
-/// <param name="UnsavedEntries">An estimate of how many of them have changed since the last snapshot.</param>
+/// <param name="UnsavedEntries">The estimated number of entries that have changed since the last snapshot.</param>
 internal sealed record Backlog(BucketUsage Usage, long PackingBytes, long Entries, long UnsavedEntries)
 {
     public static readonly Backlog None = new(new BucketUsage(), 0, 0, 0);
 
-    /// <summary>A version has its own row and that of its extent.</summary>
+    /// <summary>Each version has two rows: one for the version and one for its extent.</summary>
     public const int RowsPerEntry = 2;
 
     public static async Task<Backlog> ReadAsync(SqlSession db, BlobSizes sizes)

@@ -5,12 +5,12 @@ using Walrus.Grains.Time;
 namespace Walrus.S3.Content.Room;
 
 /// <summary>
-/// Tells <see cref="StoreBudget"/> how much a write may put on the disks of this process's nodes. Nodes refuse all blobs when only
-/// a disk's reserve is left. Uploads stop earlier, so that a rewrite and a snapshot still fit.
+/// Tells <see cref="StoreBudget"/> how many bytes a write may add to the disks of this process's nodes. A node refuses all blobs once only
+/// the disk's reserve is free. Uploads are refused earlier than that, so that a rewrite and a snapshot still fit.
 /// </summary>
 internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
 {
-    // The disks are measured once a second, and a conversion can fill them faster than that.
+    // Moves are counted separately for this long, because the disks are measured only once a second and a conversion can fill them faster.
     private static readonly TimeSpan MeasurementDelay = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
@@ -25,7 +25,8 @@ internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
             _ => 1.0 / 16,
         };
 
-        // A store that cannot wait falls back to a full blob, which needs room on only a quorum of the nodes.
+        // A store that cannot wait is measured as a full blob, because it can fall back to that encoding. A full blob needs room on only a
+        // quorum of the nodes.
         return plan.CanWait
             ? meter.MeasureRoom(BlobSizes.TypeOf(plan.Encoding), margin) - CountRecentBytes()
             : meter.MeasureRoom(EncodingType.RS2, margin);

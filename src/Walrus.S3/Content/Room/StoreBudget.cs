@@ -6,16 +6,16 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Content.Room;
 
 /// <summary>
-/// Decides whether a write fits in the capacity, on the disks and in the funds. Freeing the space of a deleted file takes a rewrite and a
-/// snapshot, so uploads leave a reserve for one of each. They also leave enough WAL to keep all data for 14 more days. Usage is measured
-/// every few seconds, and this process's writes are counted immediately.
+/// Decides whether there is enough capacity, disk space and WAL for a write. Uploads must leave a reserve for one rewrite and one snapshot,
+/// because both are needed to free the space of a deleted file. Uploads must also leave enough WAL to keep all data for 14 more days. Usage
+/// is measured every few seconds, and this process's writes are counted immediately.
 /// </summary>
 internal sealed class StoreBudget(
     S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, LockTerms terms, DiskRoom disks, SpaceMeter meter)
 {
     public static readonly TimeSpan FundedTime = TimeSpan.FromDays(14);
 
-    // These are shares of the capacity. A move that grows leaves the second one for uploads.
+    // Fractions of the capacity. A move that increases usage must leave UploadShare free for uploads.
     private const double MaxReserveShare = 0.1, UploadShare = 0.03, PlentifulShare = 0.2;
 
     // The approximate size of a small file's rows, in the database and in a snapshot.
@@ -34,19 +34,23 @@ internal sealed class StoreBudget(
     /// <summary>The capacity that uploads leave for one rewrite and one snapshot.</summary>
     public long Reserve => Math.Min(sizes.LargestBlob + sizes.SnapshotRoom + RoomForEntries(_backlog.Entries), Share(MaxReserveShare));
 
-    /// <summary>What the last refused upload would still lack, or null.</summary>
+    /// <summary>The current shortage for the last refused upload, or null if none was refused or it would fit now.</summary>
     public Shortage? Refusal => _refused is { } demand ? FindShortage(demand) : null;
 
-    /// <summary>What uploads lack if most of the reserve is gone, as on a server that an earlier release has filled.</summary>
+    /// <summary>
+    /// The shortage for uploads if most of the reserve is used up, or null. This can happen on a server that an earlier release has filled.
+    /// </summary>
     public Shortage? MissingReserve => CanSave && account.HasSpaceFor(Reserve / 4) ? null : FindShortage(DemandOfBlob(0, Uploading));
 
     /// <summary>The encoded bytes that uploads may still put on the disks.</summary>
     public double RoomOnDisks => Math.Max(disks.MeasureFor(Uploading), 0);
 
-    /// <summary>Whether the disks refuse every upload, or would refuse the last one again.</summary>
+    /// <summary>Whether the disks have no room for any upload, or too little room for the last refused upload.</summary>
     public bool AreDisksFull => RoomOnDisks < (_refused?.DiskBytes ?? 1);
 
-    /// <summary>Whether there is room to copy files out of blobs that a backup holds. That frees nothing until the hold ends.</summary>
+    /// <summary>
+    /// Whether there is enough room to rewrite blobs that a backup holds. Such a rewrite frees no space until the hold ends.
+    /// </summary>
     public bool IsPlentiful =>
         Fits(new Demand(Share(PlentifulShare), (long)(PlentifulShare * _backlog.Usage.Units * BlobSizes.UnitBytes), Uploading));
 
@@ -75,11 +79,11 @@ internal sealed class StoreBudget(
     private long RoomForBacklog => _backlog.PackingBytes + Math.Min(RoomForWaitingFiles, Reserve)
         + Math.Max(RoomForEntries(_backlog.UnsavedEntries) - RoomForChanges, 0);
 
-    // The snapshot after a move also has the rows of the moved files.
+    // RoomForChanges is added because the snapshot after a move also contains the rows of the moved files.
     private long RoomForNextSnapshot => sizes.SnapshotRoom + RoomForWaitingFiles
         + Math.Min(RoomForEntries(_backlog.UnsavedEntries) + RoomForChanges, RoomForEntries(_backlog.Entries));
 
-    // A rewrite is never larger than what is stored.
+    // The cost is capped at the current usage, because a rewrite cannot be larger than the stored data.
     private ulong CostOfReserve => account.CostOfStoring(Math.Min(Reserve / BlobSizes.UnitBytes, _backlog.Usage.Units) + sizes.UnitsFor(0));
 
     public async Task<BucketUsage> MeasureAsync()
@@ -93,16 +97,16 @@ internal sealed class StoreBudget(
         return backlog.Usage;
     }
 
-    /// <summary>Corrects the estimate for later snapshots, because keys and metadata vary in length.</summary>
+    /// <summary>Updates the estimated size of an entry from an actual snapshot, because keys and metadata vary in length.</summary>
     public void RecordFullSnapshot(long length, long rows)
     {
-        // A snapshot says little about its rows if it consists mostly of column names or of waiting files.
+        // Ignore a snapshot that consists mostly of column names or waiting files, because it would give a wrong row size.
         long rowBytes = length - _backlog.Usage.PendingBytes;
         if (rows >= 200 && rowBytes > length / 2)
             _bytesPerEntry = Backlog.RowsPerEntry * rowBytes / rows + 1;
     }
 
-    /// <summary>Returns the maximum total size of the files that share a blob. Its rewrite must fit in the reserve.</summary>
+    /// <summary>Returns the maximum total size of the files in one blob. The limit ensures that a rewrite fits in the reserve.</summary>
     public long PackBytes(BucketEncoding encoding)
     {
         long slivers = Math.Min(Share(MaxReserveShare / 2), Share(MaxReserveShare) - RoomForChanges - sizes.SnapshotRoom);
@@ -112,7 +116,7 @@ internal sealed class StoreBudget(
     public Demand DemandOfBlob(long length, StorePlan plan) =>
         new(sizes.EncodedLength(length, plan.Encoding), sizes.DiskBytes(length, blobs: 1, plan.Encoding, account.CommitteeSize), plan);
 
-    /// <summary>Returns the demand of bytes that may need several blobs.</summary>
+    /// <summary>Returns the room that is needed to store this many bytes, which may be split into several blobs.</summary>
     public Demand DemandOfFiles(long length, StorePlan plan)
     {
         long blobBytes = plan.Purpose == StorePurpose.Snapshot ? sizes.ExtentBytes(plan.Encoding) : PackBytes(plan.Encoding);
@@ -122,13 +126,13 @@ internal sealed class StoreBudget(
 
     public bool Fits(Demand demand) => FindShortage(demand) is null;
 
-    /// <summary>Returns what a write lacks, or null if it fits. Stores that the ledger has not seen yet are ignored.</summary>
+    /// <summary>Returns the shortage for a write, or null if the write fits. Ignores stores that have not reached the ledger yet.</summary>
     public Shortage? FindShortage(Demand demand)
     {
         long needed = demand.Bytes + RoomToLeave(demand.Plan);
         if (!account.HasSpaceFor(needed))
         {
-            // If renewals have oversold the epoch, the account's reservations do not show how much is missing.
+            // If renewals have oversold the epoch, the difference may not be positive. Report the whole amount as missing in that case.
             long missing = needed - account.UnsoldBytes - account.SpareBytes;
             return new Shortage(missing > 0 ? missing : needed, IsOnDisks: false);
         }
@@ -141,7 +145,9 @@ internal sealed class StoreBudget(
     public bool IsShort(long freeing = 0) =>
         !Fits(new Demand(Math.Max(Share(UploadShare), _refused?.Bytes ?? 0) - freeing, (_refused?.DiskBytes ?? 1) - freeing, Uploading));
 
-    /// <summary>Sets room aside for a blob until the result is disposed. Returns null if it does not fit beside the other claims.</summary>
+    /// <summary>
+    /// Reserves room for a blob until the result is disposed. Returns null if the blob does not fit in addition to the existing claims.
+    /// </summary>
     public IDisposable? TryClaim(Demand demand)
     {
         lock (_lock)
@@ -158,7 +164,7 @@ internal sealed class StoreBudget(
         }
     }
 
-    /// <summary>Waits for the running stores. Until they end, their room may be counted both here and on the ledger.</summary>
+    /// <summary>Waits for the running stores to finish. Until then, their room may be counted both as a claim and on the ledger.</summary>
     public Task WaitForClaimsAsync(CancellationToken cancellationToken)
     {
         lock (_lock)
@@ -204,7 +210,9 @@ internal sealed class StoreBudget(
         }
     }
 
-    /// <summary>Throws unless the account can pay for a write. A move that can wait does not spend the funds for renewals.</summary>
+    /// <summary>
+    /// Throws if the account cannot pay for a write. A move that can be postponed must also leave enough WAL for renewals.
+    /// </summary>
     public async ValueTask RequireFundsAsync(Demand demand)
     {
         if (!IsMeasured || demand.Plan.CanWait)
@@ -237,7 +245,9 @@ internal sealed class StoreBudget(
         }
     }
 
-    /// <summary>Returns the capacity that must still be free after a write. This is the order of precedence on a full network.</summary>
+    /// <summary>
+    /// Returns the capacity that must remain free after a write. On a full network, writes that must leave less take precedence.
+    /// </summary>
     private long RoomToLeave(StorePlan plan) => plan switch
     {
         { Purpose: StorePurpose.Snapshot } => 0,
@@ -262,7 +272,7 @@ internal sealed class StoreBudget(
         {
             bool isInline = length <= setup.Settings.InlineBytes && CanWaitInDatabase(length);
 
-            // A lock cannot be undone, so the funds for its record are checked first.
+            // Include the cost of the lock record, because a lock cannot be undone if its record turns out to be unaffordable.
             long units = (isInline ? 0 : sizes.UnitsFor(length, plan.Encoding)) + (plan.LockedEpoch is null ? 0 : sizes.UnitsFor(0));
             Admission admission = new(this, isInline ? length : 0, isInline, units);
             _unitsInFlight += units;
@@ -275,7 +285,9 @@ internal sealed class StoreBudget(
         _backlog.Usage.PendingBytes + _backlog.Usage.PendingFiles * RowBytes < setup.MaxPendingBytes
         && HasRoomToWait(_inlineBytesInFlight + length);
 
-    /// <summary>A waiting file needs room twice, because a snapshot may copy it before it is packed.</summary>
+    /// <summary>
+    /// Returns whether a file may wait in the database. Its size counts twice, because a snapshot may copy the file before it is packed.
+    /// </summary>
     private bool HasRoomToWait(long length)
     {
         long room = sizes.EncodedLength(0, BucketEncoding.Full) + 2 * sizes.SliverBytes(length, BucketEncoding.Full);

@@ -43,7 +43,7 @@ internal sealed class BlobMerger(
         return moved;
     }
 
-    /// <summary>Merges one batch of any bucket for an upload that is waiting, and returns the number of files that moved.</summary>
+    /// <summary>Merges one batch of blobs from any bucket to make room for a waiting upload. Returns the number of files moved.</summary>
     public async Task<int> MergeNowAsync(CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
@@ -56,7 +56,10 @@ internal sealed class BlobMerger(
         return 0;
     }
 
-    /// <summary>Merges before an upload takes the room that merging needs. The reserve of a tiny network is too small for that.</summary>
+    /// <summary>
+    /// Merges blobs before an upload if the upload would leave too little room for a merge. This is needed only on a very small network,
+    /// where a merge does not fit in the reserve.
+    /// </summary>
     public async Task MergeBeforeAsync(Demand upload, CancellationToken cancellationToken)
     {
         Demand merge = SmallestMerge(upload.Plan.Encoding);
@@ -70,7 +73,7 @@ internal sealed class BlobMerger(
 
     private bool IsSpaceShort(BucketEncoding encoding) => budget.FindShortage(SmallestMerge(encoding)) is { IsOnDisks: false };
 
-    /// <summary>Returns the room in which any two small blobs can be merged.</summary>
+    /// <summary>Returns the room that is needed to merge any two small blobs.</summary>
     private Demand SmallestMerge(BucketEncoding encoding) =>
         budget.DemandOfBlob(2 * sizes.SmallBytes(encoding), new StorePlan(StorePurpose.Merge, encoding));
 

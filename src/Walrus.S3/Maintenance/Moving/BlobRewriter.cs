@@ -10,8 +10,9 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Maintenance.Moving;
 
 /// <summary>
-/// Frees the space of deleted files by moving the other files out of their blob. With enough room, it waits until most of a blob is dead.
-/// When room is short, it also takes fuller blobs, the emptiest first. Each method returns the number of files that it moved.
+/// Frees the space of deleted files by moving the remaining files out of their blob. Normally a blob is rewritten only when most of its
+/// bytes are deleted. When room is short, fuller blobs are rewritten too, the emptiest first. Each method returns the number of files
+/// moved.
 /// </summary>
 internal sealed class BlobRewriter(
     CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, MoveWriter writer, CompactStores compact,
@@ -23,7 +24,7 @@ internal sealed class BlobRewriter(
 
     private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
 
-    // Blobs that are unreadable or blocked are skipped until these times, so that they do not hold up the rest.
+    // Maps each unreadable or blocked blob to the time of its next attempt, so that it does not delay the other blobs.
     private readonly Dictionary<long, DateTimeOffset> _skipped = [];
 
     /// <summary>Empties public blobs that still expose a deleted file, and blobs that the account no longer owns.</summary>
@@ -33,7 +34,7 @@ internal sealed class BlobRewriter(
         if (due is [])
             return 0;
 
-        // If the files of several blobs were mixed, the room could run out before any of those blobs is empty.
+        // Purge only one blob if room is short. With several blobs at once, the room could run out before any of them is empty.
         StorePlan plan = new(StorePurpose.Purge);
         List<SparseBlob> batch = budget.Fits(budget.DemandOfFiles(2 * due.Sum(static blob => blob.Live), plan)) ? due : due[..1];
         plan = plan with { Grows = batch.Exists(static blob => blob.IsHeld) };
@@ -81,11 +82,11 @@ internal sealed class BlobRewriter(
         if (blobs.MinBy(blob => DemandOf([blob]).Bytes) is not { } smallest)
             return onlyHolds;
 
-        // The advice covers every listed blob, and a snapshot that may take some of the new room first.
+        // Compute the advice from the largest listed blob, and add a full snapshot, which may use some of the new room first.
         SparseBlob largest = blobs.MaxBy(blob => DemandOf([blob]).Bytes)!;
         if (!budget.Fits(DemandOf([smallest])) && budget.FindShortage(DemandOf([largest]).Plus(budget.FullSnapshot)) is { } shortage)
         {
-            // The first and the last of the deleted objects may share their blobs with others.
+            // Add the size of two blobs, because the first and the last object that the user deletes may share blobs with other objects.
             string size = HumanText.Size(sizes.ContentBytes(shortage.Bytes, largest.Encoding) + 2 * largest.Live);
             return $"Deleted objects share blobs with others, and freeing them needs {shortage} over all nodes. Add that much, or delete "
                 + $"{size} of objects that were uploaded one after another. {holds}".TrimEnd();
@@ -131,7 +132,7 @@ internal sealed class BlobRewriter(
         void Skip() => batch.ForEach(blob => _skipped[blob.Id] = clock.GetUtcNow() + RetryPause);
     }
 
-    /// <summary>Returns the first blob whose files fit, and those of its kind that fit in the same new blob.</summary>
+    /// <summary>Chooses a batch: the first blob whose files fit, plus compatible blobs whose files fit in the same new blob.</summary>
     private async Task<List<SparseBlob>> ChooseAsync(List<SparseBlob> candidates, CancellationToken cancellationToken)
     {
         if (candidates.Exists(IsCompact) && await compact.FindObstacleAsync(cancellationToken) is not null)

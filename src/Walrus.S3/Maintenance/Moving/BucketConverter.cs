@@ -51,8 +51,8 @@ internal sealed class BucketConverter(
     }
 
     /// <summary>
-    /// Makes room to convert the first blob, by deleting those that were converted earlier. A conversion leaves room for uploads if it can.
-    /// Only one that frees space may use the reserve.
+    /// Makes room to convert the first blob by deleting the old blobs of earlier conversions, and returns the plan. A conversion leaves
+    /// room for uploads if possible. It may use the reserve only if it frees space.
     /// </summary>
     private async Task<StorePlan> PlanAsync(List<MovableBlob> blobs, BucketEncoding wanted, CancellationToken cancellationToken)
     {

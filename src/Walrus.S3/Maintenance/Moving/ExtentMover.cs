@@ -19,7 +19,7 @@ internal sealed class ExtentMover(
     // Uploads wait for at most this many rows.
     private const int FilesPerWrite = 250;
 
-    // A quilt pads its files to whole columns, so a pack takes less space.
+    // Packs are preferred when room is limited, because a quilt pads each file to whole columns.
     private bool AvoidsQuilts => catalog.IsUpgraded && !budget.IsPlentiful;
 
     /// <summary>
@@ -74,7 +74,9 @@ internal sealed class ExtentMover(
         return pending.Count;
     }
 
-    /// <summary>Moves files into full, permanent blobs. A lock is a promise to the user, so it ignores the pause.</summary>
+    /// <summary>
+    /// Moves files into full, permanent blobs. This runs even while moves are paused, because the lock was promised to the user.
+    /// </summary>
     public async Task LockAsync(long bucket, IEnumerable<Extent> files, long lockedEpoch, CancellationToken cancellationToken)
     {
         List<Exception> failures = [];
@@ -102,7 +104,7 @@ internal sealed class ExtentMover(
         bool isMerge = plan.Purpose == StorePurpose.Merge;
         BucketEncoding encoding = isMerge || plan.Purpose == StorePurpose.Rewrite ? plan.Encoding : ChooseEncoding(encodings, files.Key);
 
-        // A pack may have more files than a quilt can hold.
+        // Files from a pack go into a pack again, because there may be too many of them for a quilt.
         bool wasPack = files.Any(static file => file.Location!.Offset is not null);
         return new StorePlan(plan.Purpose, encoding)
         {
@@ -146,7 +148,8 @@ internal sealed class ExtentMover(
         foreach ((Extent, Placement)[] copies in download.Extents.Zip(placements).Chunk(FilesPerWrite))
             await catalog.WriteAsync(db => SwitchAsync(db, bucket, copies, plan), cancellationToken);
 
-        // If the files were deleted or moved meanwhile, the copy must not occupy the reserve for the grace period.
+        // If the files were deleted or moved in the meantime, release the new blob now, so that it does not occupy the reserve for the
+        // whole grace period.
         if (await catalog.QueryAsync(db => db.FindBlobAsync(placements[0].Location.Object)) is not { Live: > 0 })
             await catalog.WriteAsync(db => db.ReleaseStraysAsync(placements[..1]), cancellationToken);
         return placements.Length;

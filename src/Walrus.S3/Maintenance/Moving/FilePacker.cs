@@ -4,7 +4,9 @@ using Walrus.S3.Content.Room;
 
 namespace Walrus.S3.Maintenance.Moving;
 
-/// <summary>Moves small files from the database to the network. Each method packs one bounded batch, and returns its size.</summary>
+/// <summary>
+/// Moves small files from the database to the network. Each method packs one limited batch, and returns the number of files packed.
+/// </summary>
 internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, BlobReuse reuse)
 {
     private const int QuiltsPerBatch = 10;
@@ -22,7 +24,7 @@ internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, Bl
         return await mover.PackAsync(bucket, files[..count], cancellationToken);
     }
 
-    /// <summary>Packs files of any bucket and age if they would make the next snapshot too large.</summary>
+    /// <summary>Packs waiting files of any bucket, regardless of their age, if they would make the next snapshot too large.</summary>
     public async Task<int> PackBeforeSnapshotAsync(CancellationToken cancellationToken)
     {
         await reuse.RunAsync(cancellationToken);
@@ -30,7 +32,7 @@ internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, Bl
         return budget.MustPack ? await PackNowAsync(cancellationToken) : 0;
     }
 
-    /// <summary>Packs files of any bucket and age.</summary>
+    /// <summary>Packs one blob of waiting files from any bucket, regardless of their age.</summary>
     public async Task<int> PackNowAsync(CancellationToken cancellationToken)
     {
         await reuse.RunAsync(cancellationToken);
@@ -46,12 +48,15 @@ internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, Bl
 
     private async Task<List<ExtentSummary>> ListAsync(SqlSession db, long bucket, DateTimeOffset createdBy)
     {
-        // Maintenance will encrypt the files of a bucket that became private. They must not reach the network before that.
+        // If the bucket has become private, skip its unencrypted files. They must not reach the network before maintenance encrypts them.
         bool onlyEncrypted = await db.FindBucketAsync(bucket) is { IsOpen: false, Settings.HasExposedObjects: true };
         return await db.ListPendingAsync(bucket, createdBy, onlyEncrypted, limit: QuiltsPerBatch * sizes.FilesPerQuilt);
     }
 
-    /// <summary>Returns the files for one blob. An upload may be waiting, and the files that a restore leaves can be large.</summary>
+    /// <summary>
+    /// Returns only as many files as fit in one blob. This limits the delay for a waiting upload, because a restore can leave large files
+    /// in the database.
+    /// </summary>
     private List<ExtentSummary> TakeFirstBlob(List<ExtentSummary> files)
     {
         StorePlan pack = new(StorePurpose.Packing) { MakesPack = true };

@@ -28,7 +28,8 @@ internal sealed class MoveWriter(
         }
         catch (S3Exception refusal) when (refusal.IsOutOfRoom)
         {
-            // The caller's write may be smaller than the snapshot. Otherwise it is refused with its own shortage.
+            // Ignore the refusal, because the caller's write may be smaller than the snapshot. If that write does not fit either, it fails
+            // with its own error.
             return false;
         }
     }

@@ -40,14 +40,17 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     // many.
     private const int MostQuestions = 5;
 
-    /// <summary>Builds the access check of a long request. It has all headers, because a later policy may test them.</summary>
+    /// <summary>
+    /// Builds an access request that a long-running request can check again later. It includes all condition values, because the policy may
+    /// change and then test any of them.
+    /// </summary>
     public static AccessRequest AskForLater(S3Request request)
     {
         AccessRequest question = Ask(request);
         return question with { Context = question.Context with { Values = ReadValues(request) } };
     }
 
-    /// <summary>Runs a further check during a long request, and returns the reason if access is denied.</summary>
+    /// <summary>Checks access again during a long-running request. Returns the reason if access is denied, or null.</summary>
     public async ValueTask<string?> FindRefusalAsync(S3Request request, AccessRequest question)
     {
         await PayAsync(request, question);
@@ -80,7 +83,9 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
             RequireKeyPolicy(DescribeNewBucketAccess(request).Select(question.For));
     }
 
-    /// <summary>Refuses the settings of a new bucket that the key's policy denies. They need no permission of their own.</summary>
+    /// <summary>
+    /// Throws if the key's policy explicitly denies a setting of a new bucket. The settings do not need an Allow statement.
+    /// </summary>
     public static void RefuseDeniedSettings(S3Request request, Bucket created)
     {
         AccessRequest question = Ask(request) with { Purpose = Purpose.GrantsNothing };
@@ -90,7 +95,10 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
             RequireKeyPolicy([question with { Action = S3Action.PutBucketOwnershipControls }]);
     }
 
-    /// <summary>Returns the request's bucket. As in MinIO, a key's policy refuses a request before a missing bucket does.</summary>
+    /// <summary>
+    /// Returns the request's bucket. If the bucket does not exist and the key's policy denies the request, the denial is reported instead
+    /// of the missing bucket, as in MinIO.
+    /// </summary>
     public static Bucket RequireBucket(S3Request request, S3Action action)
     {
         if (request.Found.Bucket is null)
@@ -156,7 +164,8 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         return values.Where(static pair => pair.Value is not null)
             .ToImmutableDictionary(static pair => pair.Key, static pair => pair.Value!);
 
-        // Other operations ignore these parameters, so a client could add them just to satisfy a condition.
+        // Only listings expose these parameters to conditions. Other operations ignore the parameters, so a client could add them just to
+        // satisfy a condition.
         string? OfListing(string name) => request.Parameter(name) is { } value && IsListing(request) ? value : null;
     }
 
@@ -250,7 +259,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         await PayAsync(request, read);
         Permit.Require(read, implied: [], optional: []);
 
-        // A key's policy never makes a copy lose its tags silently. If it denies reading them, the copy fails.
+        // If the key's policy denies reading the source's tags, the copy fails instead of silently losing the tags.
         AccessRequest tagRead = read.For(S3Action.GetObjectTagging);
         Tag[]? tags = AccessRules.Allows(tagRead with { Caller = tagRead.Caller.WithoutPolicy() }) ? found?.Summary.Attributes.Tags : null;
         if (tags is not null && kind == RequestKind.Copy && !request.Replaces(S3Request.TaggingDirective))

@@ -144,7 +144,8 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
         if ((opens || reconfigures) && request.Found.Bucket is not null && !request.Permit.Allows(S3Action.PutBucketAcl))
             throw S3Exception.AccessDenied($"The key {request.Caller.Key!.AccessKey} may not reconfigure the bucket '{existing.Name}'.");
 
-        // A key for certain buckets cannot create buckets, so its request does not imply the private default.
+        // A request without an ACL normally asks for a private bucket. This does not apply to a key that is limited to certain buckets,
+        // because such a key cannot create buckets.
         bool asksForPrivate = !asks.IsOpen && (request.Caller.Key!.Bucket is null || request.Header(AclDocument.CannedHeader) is not null);
         if (opens || reconfigures || (asksForPrivate && has.IsOpen))
         {

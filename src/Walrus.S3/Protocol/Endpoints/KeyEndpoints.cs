@@ -29,7 +29,9 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
         return CreateAsync(request, new S3KeyOrder(User: request.Parameter("user"), Buckets: buckets, ReadOnly: readOnly));
     }
 
-    /// <summary>Creates a key whose properties are in the body. Earlier releases would ignore the body of a POST.</summary>
+    /// <summary>
+    /// Creates a key whose properties are in the body. This uses PUT, because earlier releases would ignore the body of a POST.
+    /// </summary>
     public Task PutAsync(S3Request request)
     {
         const string Expected = "an object with name, accessKey, secretKey, user, buckets, readOnly, policy or expires";
@@ -49,7 +51,7 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
 
     public async Task DeleteAsync(S3Request request, string id)
     {
-        // The configuration can hide a stored key with the same id, which must remain deletable.
+        // Try to delete the row even if the configuration has a key with this id, because that key may hide a stored key.
         if (!await catalog.WriteAsync(db => db.TryDeleteKeyAsync(id), request.Aborted))
             throw ExplainMissingRow(id);
         keys.Forget(id);
@@ -58,7 +60,7 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    // A misspelled restriction must not create an unrestricted key.
+    // Unknown parameters are rejected, so that a misspelled restriction does not create an unrestricted key.
     private static void RefuseOtherParameters(S3Request request, string[] known, string advice)
     {
         if (request.Query.Keys.Except(known).FirstOrDefault(static name => !S3Request.IsAmazonHeader(name)) is { } unknown)
@@ -94,7 +96,7 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
         await request.Response.WriteAsJsonAsync(created, S3Json.Default.S3KeyBody);
     }
 
-    /// <summary>A key for certain buckets belongs to their owner, unless the order specifies a user.</summary>
+    /// <summary>Returns the user of a new key. If the order specifies buckets but no user, the user is the owner of the buckets.</summary>
     private async Task<string> FindUserAsync(S3KeyOrder order)
     {
         string? user = order.User;

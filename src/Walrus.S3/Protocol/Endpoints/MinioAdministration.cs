@@ -8,7 +8,10 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// </summary>
 internal static class MinioAdministration
 {
-    /// <summary>Tells a call by its client too, so that S3 clients can still use these keys.</summary>
+    /// <summary>
+    /// Returns whether the request is a call to MinIO's admin API. The user agent is checked too, so that ordinary S3 clients can still use
+    /// object keys with these names.
+    /// </summary>
     public static bool IsCalledBy(S3Request request) => request.BucketName == "minio"
         && request.Key.Split('/') is ["admin" or "kms", ['v', >= '0' and <= '9'], _, ..]
         && request.Header("User-Agent") is { } client

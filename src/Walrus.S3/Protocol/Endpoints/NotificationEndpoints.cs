@@ -17,7 +17,7 @@ internal sealed class NotificationEndpoints(
     S3Setup setup, CatalogDatabase catalog, BucketSettingEndpoints settings, WebhookClient webhooks, WebhookDriver driver, EventFeed feed,
     RequestAccess access, NetworkClock clock, IHostApplicationLifetime lifetime)
 {
-    // A listener's connection is silent for at most this time.
+    // The maximum interval between pings on a listener's connection.
     private const int MaxPingSeconds = 10;
 
     // Other writes wait for each page.
@@ -72,7 +72,10 @@ internal sealed class NotificationEndpoints(
         await request.Response.WriteAsJsonAsync(new S3EventCountBody(queued), S3Json.Default.S3EventCountBody);
     }
 
-    /// <summary>Discards the events that were set aside, and on request those that are waiting. It also forgets earlier losses.</summary>
+    /// <summary>
+    /// Discards the events that were set aside, and resets the count of lost events. With <c>waiting=true</c>, also discards the waiting
+    /// events.
+    /// </summary>
     public async Task ClearAsync(S3Request request, string target)
     {
         if (!bool.TryParse(request.Parameter("waiting") ?? "false", out bool includesWaiting))
@@ -99,7 +102,7 @@ internal sealed class NotificationEndpoints(
             Question = RequestAccess.AskForLater(request),
             FindRefusalAsync = question => access.FindRefusalAsync(request, question),
 
-            // `mc mirror` has no name of its own, but unlike `mc watch`, it always asks for new buckets.
+            // `mc mirror` has no user agent of its own. It is recognized by its subscription to bucket creation, which `mc watch` omits.
             IsMirror = types.Contains(EventNames.BucketCreated)
                 && request.Header("User-Agent")?.Contains("minio-go/", StringComparison.Ordinal) == true,
         };
@@ -108,7 +111,7 @@ internal sealed class NotificationEndpoints(
     /// <summary>Sends events, or a keep-alive if there are none. Returns false if the client has stopped reading.</summary>
     private async Task<bool> TrySendAsync(S3Request request, List<StoredEvent> events, CancellationToken cancellationToken)
     {
-        // A client that has not asked for pings would take one for an event. As in MinIO, it gets a space.
+        // If the client did not request pings, send a space as MinIO does. The client would mistake a ping for an event.
         if (events is [])
             request.Response.BodyWriter.Write(request.Number("ping") is null ? " "u8 : EventJson.Ping);
         foreach (StoredEvent stored in events)

@@ -26,7 +26,7 @@ internal sealed class StatusEndpoint(
         await request.Response.WriteAsJsonAsync(status, S3Json.Default.S3StatusBody);
     }
 
-    /// <summary>A key with a policy learns the size of a bucket only if it may list all of its objects.</summary>
+    /// <summary>Selects the buckets whose sizes the key may see. A key with a policy must be allowed to list the whole bucket.</summary>
     private static IEnumerable<Bucket> SelectListable(AccessRequest question, List<Bucket> buckets)
     {
         AccessContext whole = question.Context.With("s3:prefix", "").With("s3:delimiter", null).With("s3:max-keys", null);
