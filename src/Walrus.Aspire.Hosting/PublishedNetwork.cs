@@ -6,7 +6,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Aspire.Hosting;
 
-/// <summary>Turns a network into a container with a volume, and warns if the deployment could lose data or money, or is too open.</summary>
+/// <summary>
+/// Turns a network into a container with a volume. Warns if the deployment could lose data or money, or allows too much access.
+/// </summary>
 internal static class PublishedNetwork
 {
     public const string DataFolder = "/data";

@@ -38,7 +38,8 @@ public static partial class WalrusBuilderExtensions
     }
 
     /// <summary>
-    /// Gives the services that reference the bucket a key that can use only this bucket's objects. Otherwise they get the root key.
+    /// Gives the services that reference the bucket a key that can access only this bucket's objects. By default, services get the root
+    /// key.
     /// </summary>
     /// <param name="accessKey">The key's id, or null to generate one.</param>
     /// <param name="secretKey">The key's secret of at least 8 characters, or null to generate one.</param>
@@ -151,12 +152,12 @@ public static partial class WalrusBuilderExtensions
         return text.Build();
     }
 
-    /// <summary>Declares the own key of each bucket that has one.</summary>
+    /// <summary>Sets the environment variables that declare the keys added with <c>WithOwnKey</c>.</summary>
     private static void DeclareKeys(Dictionary<string, object> variables, List<WalrusBucketResource> buckets)
     {
         foreach (WalrusBucketResource bucket in buckets.Where(static bucket => bucket.OwnKey is not null))
         {
-            // Shells drop a variable whose name has a hyphen.
+            // Replace hyphens, because some shells drop variables whose names contain them.
             string prefix = $"Walrus__S3Keys__{bucket.Name.Replace('-', '_')}";
             (variables[$"{prefix}__AccessKey"], variables[$"{prefix}__SecretKey"]) = bucket.Key;
             variables[$"{prefix}__Buckets"] = bucket.BucketName;

@@ -95,7 +95,7 @@ public static partial class WalrusBuilderExtensions
         return builder;
     }
 
-    /// <summary>Returns the parameters of an S3 key, and generates those that are not given.</summary>
+    /// <summary>Returns the parameters for an S3 key's id and secret. Generates any parameter that the caller did not supply.</summary>
     private static (ParameterResource AccessKey, ParameterResource SecretKey) CreateKey(
         IDistributedApplicationBuilder builder, string name,
         IResourceBuilder<ParameterResource>? accessKey, IResourceBuilder<ParameterResource>? secretKey)

@@ -24,7 +24,7 @@ namespace Walrus.Testing;
 /// <content>Builds the silos: one cluster, or one for each operator.</content>
 public sealed partial class WalrusNetwork
 {
-    // Tests share their processors, and every silo that starts pauses the whole process for a garbage collection.
+    // Use longer deadlines, because tests share the processors, and starting a silo pauses the whole process for a garbage collection.
     private Deadlines _deadlines = new(Stretch: 4);
 
     /// <summary>The number of silos in all clusters.</summary>

@@ -44,7 +44,7 @@ public sealed record WalrusNetworkOptions
     /// </summary>
     public bool OpenNetwork { get; init; }
 
-    /// <summary>Whether the network has all rules of a production network, which are <c>OpenNetwork</c> and <c>KeptShards</c>.</summary>
+    /// <summary>Whether the network enables both rules of a production network: <c>OpenNetwork</c> and <c>KeptShards</c>.</summary>
     internal bool KeepsShards { get; init; }
 
     /// <summary>

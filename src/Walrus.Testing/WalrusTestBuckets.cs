@@ -84,13 +84,13 @@ public sealed class WalrusTestBuckets
         CancellationToken cancellationToken = default) =>
         DeclareAsync(name, publicReads, versioning, corsOrigins, BucketEncoding.Compact, cancellationToken);
 
-    /// <summary>Creates an access key of the root key's user, as <c>walrus s3 key create</c> does.</summary>
+    /// <summary>Creates an access key that belongs to the same user as the root key, as <c>walrus s3 key create</c> does.</summary>
     /// <param name="buckets">The buckets whose objects the key may use, or null for all buckets.</param>
     /// <param name="readOnly">Whether the key may only list and read.</param>
     /// <param name="policy">The JSON text of a policy that limits the key further.</param>
     /// <param name="name">A label for the key.</param>
     /// <param name="credentials">The key's id and secret, or null to generate them.</param>
-    /// <param name="expires">The end of the key. Like signatures, it follows the machine's clock instead of the network's.</param>
+    /// <param name="expires">When the key expires. This is checked against the machine's clock, not the network's clock.</param>
     /// <exception cref="ArgumentException">A property is invalid, or another key has the same id.</exception>
     public async Task<S3Credentials> CreateKeyAsync(
         IEnumerable<string>? buckets = null, bool readOnly = false, string? policy = null, string? name = null,

@@ -47,7 +47,7 @@ internal static class BackupCommands
         command.Arguments.Add(serverOptions);
         return new ForwardedCommand(console, command, ReadArguments).With(options);
 
-        // Without an archive, FILE is the first of the server's options.
+        // If no archive is given, the parser puts the first server option into FILE, so FILE is always passed on first.
         string[] ReadArguments(ParseResult parsed) =>
             parsed.GetValue(file) is { } first ? [first, .. parsed.GetValue(serverOptions) ?? []] : parsed.GetValue(serverOptions) ?? [];
     }

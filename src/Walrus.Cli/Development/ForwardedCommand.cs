@@ -5,10 +5,10 @@ using Walrus.Cli.Output;
 namespace Walrus.Cli.Development;
 
 /// <summary>A command that runs the server executable's command of the same name.</summary>
-/// <param name="readArguments">Returns the arguments that the server gets before the options.</param>
+/// <param name="readArguments">Returns the arguments to pass to the server ahead of the options.</param>
 internal sealed class ForwardedCommand(CommandConsole console, Command command, Func<ParseResult, string[]> readArguments)
 {
-    /// <summary>Adds the options, which are passed on as they were given, and sets the command's action.</summary>
+    /// <summary>Adds options that are forwarded unchanged to the server, and sets the command's action.</summary>
     public Command With(params Option<string>[] options)
     {
         Option<string> server =

@@ -52,7 +52,9 @@ internal static class StatusCommand
         return command;
     }
 
-    /// <summary>Finds the server of <c>walrus serve</c>, unless the user has named a gateway and no folder.</summary>
+    /// <summary>
+    /// Finds the addresses of a server that <c>walrus serve</c> started. Returns null if the user specified a gateway but no data folder.
+    /// </summary>
     private static ServedAddresses? FindServed(string? data, Uri? gateway)
     {
         if (data is null)

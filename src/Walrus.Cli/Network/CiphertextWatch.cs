@@ -1,6 +1,8 @@
 namespace Walrus.Cli.Network;
 
-/// <summary>Passes writes on to another stream, which it does not own, and notices if they begin like encrypted content.</summary>
+/// <summary>
+/// Forwards writes to another stream, and detects whether the data starts with an encryption header. Does not dispose that stream.
+/// </summary>
 internal sealed class CiphertextWatch(Stream destination) : Stream
 {
     private readonly List<byte> _start = [];

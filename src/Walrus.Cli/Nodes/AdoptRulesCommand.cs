@@ -36,9 +36,10 @@ internal static class AdoptRulesCommand
     }
 
     /// <summary>
-    /// Lists the missing rules that all members support. The rules of an earlier release can be adopted before all members run this one.
+    /// Lists the rules that the network has not adopted yet and that all members support. Rules from an earlier release can therefore be
+    /// adopted before every member has upgraded.
     /// </summary>
-    /// <exception cref="CommandFailedException">The only missing rules wait for a member's upgrade.</exception>
+    /// <exception cref="CommandFailedException">Rules are missing, but none can be adopted until a member upgrades.</exception>
     private static MissingRuleBody[] ListAdoptable(StakingBody network, CommandConsole console)
     {
         GovernedChange.Activate[] changes =

@@ -45,12 +45,14 @@ internal sealed class KeyCommand(CommandConsole console)
         DeleteKey(console),
     };
 
-    // If a value is omitted by mistake, `--name --read-only` would create a key with write access.
+    // Reject values that look like options. Otherwise, `--name --read-only` would create a key named "--read-only" with write access.
     private static Option<string> CreateOption(string name, string helpName, string description) =>
         new Option<string>(name) { Description = description, HelpName = helpName }
             .Accept(static text => !text.StartsWith("--", StringComparison.Ordinal), helpName == "NAME" ? "a name" : "a value");
 
-    /// <summary>Parses a duration, or a time that starts with its year. Other dates could be read with day and month swapped.</summary>
+    /// <summary>
+    /// Parses a duration, or a date that starts with the year. Other date formats are rejected, because their day and month are ambiguous.
+    /// </summary>
     private static DateTimeOffset? ParseEnd(string text, DateTimeOffset now)
     {
         if (Quantity.TryParseDuration(text, out TimeSpan duration))
@@ -97,7 +99,7 @@ internal sealed class KeyCommand(CommandConsole console)
         foreach (string warning in key.Warnings ?? [])
             await console.Error.WriteLineAsync($"warning: {warning.Visible()}");
 
-        // A secret that the user chose is not repeated, because the output often ends up in a log.
+        // Do not print a secret that the user supplied, because the output often ends up in a log.
         if (order.SecretKey is not null)
             key = key with { SecretKey = null };
         FieldReport text = new FieldReport().Add("access key", key.AccessKey).Add("secret key", key.SecretKey).Add("name", key.Name)

@@ -33,7 +33,10 @@ internal sealed class S3Environment
         CommandFailedException Wrong(string fault) => new($"{source} has {fault}.", S3Locator.Choices);
     }
 
-    /// <summary>Where this command reaches a server of <c>walrus serve</c>. The endpoint's name may not resolve on that machine.</summary>
+    /// <summary>
+    /// The address at which this command connects to a <c>walrus serve</c> server. It is preferred to the configured endpoint, whose host
+    /// name may not resolve on the server's own machine.
+    /// </summary>
     private Uri? LocalEndpoint { get; init; }
 
     /// <summary>The file of the server's self-signed certificate.</summary>
@@ -69,7 +72,7 @@ internal sealed class S3Environment
         NetworkOptions.Find(text) is { PathAndQuery: "/", UserInfo: "", Fragment: "" } url ? url : null;
 
     /// <summary>Reads lines of <c>NAME=value</c>, without quotes.</summary>
-    /// <param name="served">The folder that the text is from, if that belongs to <c>walrus serve</c>.</param>
+    /// <param name="served">The <c>walrus serve</c> data folder that the text was read from, or null.</param>
     public static S3Environment Parse(string source, string text, ServedFolder? served = null)
     {
         ServedAddresses? addresses = served?.FindAddresses();

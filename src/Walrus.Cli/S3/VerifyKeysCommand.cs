@@ -52,7 +52,7 @@ internal static class VerifyKeysCommand
 
         public void Show(S3VerifiedBody line)
         {
-            // An older server ignores the rate, and its result would look as if everything had been read.
+            // Fail if the server reports no total. An older server ignores the request to read the content, but would still report success.
             _total ??= line.TotalBytes
                 ?? throw new CommandFailedException("The server cannot read the content for this check.", "Upgrade it, or omit --read.");
             if (line.ReadBytes is not { } read || (_shownAt is { } shown && console.Clock.GetElapsedTime(shown) < Period))

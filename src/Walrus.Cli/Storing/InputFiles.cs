@@ -11,7 +11,7 @@ internal sealed class InputFiles : IDisposable
     private readonly List<BlobFile> _files = [];
     private readonly IReadOnlyList<string> _paths;
 
-    /// <summary>Opens the files. Secret input from a pipe is never written to the disk in the clear.</summary>
+    /// <summary>Opens the files. Secret input from a pipe is encrypted before it is buffered on disk.</summary>
     /// <exception cref="CommandFailedException">A path does not exist or is a folder.</exception>
     public InputFiles(IReadOnlyList<string> paths, CommandConsole console, bool areSecret = false)
     {

@@ -37,8 +37,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     protected override SavedState ReadState() => ArchivedState.Read(archive);
 
     /// <summary>
-    /// Imports S3's catalog. Files in quilts without a hold are restored as pending files, because those quilts may have been compacted
-    /// since the backup.
+    /// Imports S3's catalog. Files in quilts that no hold protects are restored as pending files, because those quilts may have been
+    /// compacted since the backup.
     /// </summary>
     protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {
@@ -76,7 +76,10 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         return new RestoreContents(manifest, parts, archive.ReadKeys(), archive.Read(BackupArchive.Genesis), founding);
     }
 
-    /// <summary>An operator who replaces a ledger also gives up its copies. The copies of a lost ledger need a decision.</summary>
+    /// <summary>
+    /// Returns whether a recovery copy may be discarded without further confirmation. That is the case if the operator is replacing the
+    /// ledger that the copy was made from, or has already discarded the copy.
+    /// </summary>
     private async Task<bool> IsGivenUpAsync(StoredCopy copy, CancellationToken cancellationToken)
     {
         if (!Request.Replaces || LedgerStore.Of(Options) is not { } store)
@@ -115,7 +118,7 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         }
     }
 
-    /// <summary>Exports the existing holds for the restored catalog, because other archives depend on them.</summary>
+    /// <summary>Exports the existing holds so that the restored catalog keeps them. Other archives depend on those holds.</summary>
     private async Task<Stream> SaveExistingHoldsAsync(CatalogBackup catalog)
     {
         FileStream file = TemporaryFile.Create(Directory.Exists(Options.DataFolder) ? Options.DataFolder : null);

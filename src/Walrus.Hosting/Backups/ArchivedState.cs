@@ -9,13 +9,15 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Backups;
 
-/// <summary>Writes a data folder's newest snapshot and its hand-overs into an archive. Earlier releases ignore these entries.</summary>
+/// <summary>
+/// Writes a data folder's newest snapshot and its committee hand-overs into an archive. Earlier releases ignore these entries.
+/// </summary>
 internal sealed class ArchivedState(string data, BackupArchive.Writer archive, ProgressLog progress)
 {
     private const string HandoversEntry = "handovers";
     private const int EndOfFrames = -1;
 
-    /// <summary>Reads the state from an archive. It is empty if the archive is from a release before 1.4.</summary>
+    /// <summary>Reads the snapshot and the hand-overs from an archive. Archives from releases before 1.4 contain neither.</summary>
     public static SavedState Read(BackupArchive source)
     {
         SavedLedger ledger = source.Manifest.Ledger!;
@@ -24,7 +26,7 @@ internal sealed class ArchivedState(string data, BackupArchive.Writer archive, P
             ledger.Handovers is { } count ? [.. ReadHandovers(source, count)] : []);
     }
 
-    /// <summary>Adds the entries, and returns the ledger's description with them.</summary>
+    /// <summary>Adds the snapshot and the hand-overs to the archive. Returns the ledger's description, updated to include them.</summary>
     public async Task<SavedLedger> AddAsync(SavedLedger ledger, LedgerStore store, CancellationToken cancellationToken)
     {
         await using ILedgerJournal journal = store.OpenJournal();
@@ -56,7 +58,9 @@ internal sealed class ArchivedState(string data, BackupArchive.Writer archive, P
             yield return new SavedHandover(new Epoch(reader.ReadUInt32()), reader.ReadBytes(reader.ReadInt32()));
     }
 
-    /// <summary>Returns false if the snapshot is unusable. An entry that was begun is still closed and gets its checksum.</summary>
+    /// <summary>
+    /// Adds a snapshot to the archive, or returns false if the snapshot is unusable. Even an incomplete entry is closed and checksummed.
+    /// </summary>
     private Task<bool> TryAddAsync(SavedSnapshot snapshot, ILedgerJournal journal, CancellationToken cancellationToken) =>
         archive.AddAsync(SnapshotEntry(snapshot.Position), async entry =>
         {

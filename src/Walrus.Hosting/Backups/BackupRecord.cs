@@ -2,11 +2,11 @@ using System.Text.Json;
 
 namespace Walrus.Hosting.Backups;
 
-/// <summary>A note in the data folder about its last backup. Only the status depends on it.</summary>
+/// <summary>A file in the data folder that describes the last backup. It is used only to report the server's status.</summary>
 /// <param name="Keys">The fingerprints of the key files in that backup.</param>
 internal sealed record BackupRecord(DateTimeOffset Taken, string[] Keys)
 {
-    /// <summary>Returns null if there is no readable note. The status then says that no backup is recorded.</summary>
+    /// <summary>Reads the record of the last backup. Returns null if the file is missing or unreadable.</summary>
     public static BackupRecord? Find(string data)
     {
         if (!File.Exists(FileIn(data)))
@@ -22,7 +22,10 @@ internal sealed record BackupRecord(DateTimeOffset Taken, string[] Keys)
         }
     }
 
-    /// <summary>Records a backup, unless a later one is known. A failure is only a warning, because the archive is complete.</summary>
+    /// <summary>
+    /// Records a backup, unless a later backup is already recorded. A failure only causes a warning, because the archive itself is
+    /// complete.
+    /// </summary>
     public static void Save(string? data, DateTimeOffset taken, KeyFiles keys, ProgressLog progress)
     {
         try
@@ -31,7 +34,7 @@ internal sealed record BackupRecord(DateTimeOffset Taken, string[] Keys)
                 return;
             BackupRecord record = new(taken, [.. keys.Values.Select(KeyFiles.Fingerprint)]);
             LocalLedgerStore.Replace(FileIn(data), JsonSerializer.Serialize(record, BackupArchive.Json));
-            // The server must be able to read a note that root has written.
+            // Make the file readable by everyone, so that the server can read it even if root took the backup.
             if (!OperatingSystem.IsWindows())
                 File.SetUnixFileMode(FileIn(data), File.GetUnixFileMode(FileIn(data)) | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
         }
@@ -41,7 +44,7 @@ internal sealed record BackupRecord(DateTimeOffset Taken, string[] Keys)
         }
     }
 
-    /// <summary>Returns whether the backup has every key in a folder. Returns false if this process may not read one of them.</summary>
+    /// <summary>Returns whether the backup contains every key in a folder. Returns false if access to a key file is denied.</summary>
     public bool HasKeysOf(string? folder)
     {
         try

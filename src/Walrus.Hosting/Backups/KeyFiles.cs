@@ -23,7 +23,7 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
         foreach (string file in Directory.GetFiles(folder, "*.key").Concat(Directory.GetFiles(folder, $"*{OperatorNote.Extension}")))
             keys[Path.GetFileName(file)] = File.ReadAllBytes(file);
 
-        // Damaged settings are left out, so that they do not replace the good ones on the disks.
+        // Skip a damaged settings file, so that it does not replace the intact copies on the disks.
         string settings = Path.Combine(folder, ServedFolder.SettingsName);
         if (File.Exists(settings) && File.ReadAllBytes(settings) is var json && ServeSettings.TryParse(json) is not null)
             keys[ServedFolder.SettingsName] = json;
@@ -35,12 +35,15 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
 
     public static bool IsFileName(string name) => Path.GetFileName(name) == name && name is not ("" or "." or "..");
 
-    /// <summary>Adds older files. A changed file keeps both contents. The newer one gets the name unless it is damaged.</summary>
+    /// <summary>
+    /// Merges in an older set of files. If a file has changed, both versions are kept. The newer version keeps the original file name,
+    /// unless that version is damaged.
+    /// </summary>
     public void AddOlder(KeyFiles older)
     {
         foreach ((string name, byte[] content) in older)
         {
-            // Only the newest settings matter.
+            // For the settings file, keep only the newest version.
             if (TryAdd(name, content) || name == ServedFolder.SettingsName)
                 continue;
             byte[] other = content;
@@ -53,12 +56,12 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
     public bool HasSameFiles(KeyFiles other) =>
         Count == other.Count && this.All(file => other.TryGetValue(file.Key, out byte[]? content) && content.SequenceEqual(file.Value));
 
-    /// <summary>Lists the contents that a file has had, starting with the one that has its name.</summary>
+    /// <summary>Lists all versions of a file, starting with the version that is stored under the original name.</summary>
     public byte[][] ListContents(string name) =>
         [.. this.Where(file => file.Key == name || file.Key.StartsWith(name + ReplacedSuffix, StringComparison.Ordinal))
             .Select(static file => file.Value)];
 
-    /// <summary>Gives the name to one of the file's other contents.</summary>
+    /// <summary>Stores the given version of a file under the original name, and keeps the previous version under another name.</summary>
     public void Prefer(string name, byte[] content)
     {
         TryAdd(AsideName(name, this[name]), this[name]);
@@ -66,7 +69,9 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
         this[name] = content;
     }
 
-    /// <summary>Returns the values by which a ledger names a key. The result is empty for a damaged key, and for any other file.</summary>
+    /// <summary>
+    /// Returns the public values that identify a key on the ledger. Returns an empty array if the file is damaged or is not a key file.
+    /// </summary>
     public static ReadOnlyMemory<byte>[] ListPublicForms(string name, byte[] content)
     {
         string text = Encoding.UTF8.GetString(content).Trim();
@@ -99,7 +104,7 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
             ? ListPublicForms(name, content) is not []
             : !string.IsNullOrWhiteSpace(Encoding.UTF8.GetString(content));
 
-    /// <summary>Returns false if the name is taken by other content.</summary>
+    /// <summary>Adds a file. Returns false if a file with the same name but different content already exists.</summary>
     private bool TryAdd(string name, byte[] content)
     {
         if (TryGetValue(name, out byte[]? present))

@@ -29,7 +29,7 @@ internal enum BackupParts
 internal sealed record RestoreResult(
     BackupManifest Backup, int Keys, string? Ledger, string? Names, long UnpackedFiles, List<string> SetAside);
 
-/// <summary>What the operator has asked a restore to do.</summary>
+/// <summary>The options of a restore.</summary>
 internal sealed record RestoreRequest(ServerOptions Options, TimeProvider Time, ProgressLog Progress)
 {
     /// <summary>The only part to restore, or null to restore all parts.</summary>
@@ -42,7 +42,7 @@ internal sealed record RestoreRequest(ServerOptions Options, TimeProvider Time, 
     public bool SkipsPackedFiles { get; init; }
 }
 
-/// <summary>Describes an archive or a recovery copy, and holds its small parts.</summary>
+/// <summary>The manifest, keys and genesis of an archive or a recovery copy.</summary>
 /// <param name="Founding">A cluster's genesis and imported keys, sealed with its secret.</param>
 internal sealed record RestoreContents(BackupManifest Manifest, BackupParts Parts, KeyFiles Keys, byte[] Genesis, byte[]? Founding);
 
@@ -107,7 +107,9 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         return new RestoreResult(Manifest, keys, withLedger ? _store!.Place : null, withNames ? catalog!.Place : null, unpacked, _setAside);
     }
 
-    /// <summary>Makes the last checks, and prints any warnings. Returns the recovery copies that this restore gives up.</summary>
+    /// <summary>
+    /// Runs the final checks on the source, and prints any warnings. Returns the recovery copies that this restore will discard.
+    /// </summary>
     protected abstract Task<List<StoredCopy>> CheckSourceAsync(BackupParts parts, CancellationToken cancellationToken);
 
     protected abstract IAsyncEnumerable<ReadOnlyMemory<byte>> ReadRecords();
@@ -117,10 +119,12 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     /// <summary>Restores S3's names, and returns the number of packed files that are pending again.</summary>
     protected abstract Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken);
 
-    /// <summary>Adapts the existing names to the restored ledger, and returns the number of packed files that are pending again.</summary>
+    /// <summary>
+    /// Updates the existing S3 names to match the restored ledger. Returns the number of packed files that are pending again.
+    /// </summary>
     protected virtual Task<long> UndoMovesAsync(CatalogBackup catalog, CancellationToken cancellationToken) => Task.FromResult(0L);
 
-    /// <summary>Writes the notes that the next start needs after the ledger was restored at the given time.</summary>
+    /// <summary>Records that the ledger was restored at the given time, in the files that the server reads at its next start.</summary>
     protected abstract void RecordRestore(DateTimeOffset time);
 
     protected string? Keep(string? aside)
@@ -319,7 +323,7 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         _takeover.Remember();
         _takeover.RememberNames();
 
-        // This is recorded first, so that an interrupted restore can be repeated with the same command.
+        // Record the discarded copies first, so that an interrupted restore can be repeated with the same command.
         if (newer.Count > 0)
             new DiscardedCopies(Options.DataFolder!).Add(newer.ConvertAll(static copy => DiscardedCopies.EntryFor(copy.Mark)));
         if (Options.DataFolder is not null)

@@ -27,15 +27,17 @@ internal sealed record SavedHandover(Epoch Epoch, byte[] Bytes)
     }
 }
 
-/// <summary>A snapshot and the hand-overs before it. With these, a restored server replays only the end of its journal.</summary>
+/// <summary>
+/// A snapshot and the committee hand-overs that precede it. They let a restored server replay only the end of its journal.
+/// </summary>
 /// <param name="Frames">The snapshot, which may be read several times. Null if there is no snapshot.</param>
 internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IReadOnlyList<SavedHandover> Handovers)
 {
     private SnapshotHeader? Header => Frames is null ? null : BcsFormat.FromBytes<SnapshotHeader>(Frames.First().Span);
 
     /// <summary>
-    /// Moves the event log aside unless the journal that is being replaced leads to the snapshot. A start keeps the events before its
-    /// snapshot, so they must belong to the same history. Returns the log's new folder, or null.
+    /// Moves the event log aside, unless the old journal has the same history as the snapshot. The server keeps the events that precede its
+    /// snapshot, so those events must not come from another history. Returns the folder that the log was moved to, or null.
     /// </summary>
     public async Task<string?> SetOtherEventsAsideAsync(string data, string suffix, LedgerStore old, CancellationToken cancellationToken)
     {

@@ -97,7 +97,9 @@ internal sealed class Takeover(ServerOptions options)
         File.Delete(NamesFile);
     }
 
-    /// <summary>Returns whether a server has created this folder. A restore creates it too, but only for hand-overs.</summary>
+    /// <summary>
+    /// Returns whether a server created this checkpoint folder. A folder that contains only hand-overs was created by a restore.
+    /// </summary>
     private static bool HasOwnCheckpoints(string folder)
     {
         if (!Directory.Exists(folder))

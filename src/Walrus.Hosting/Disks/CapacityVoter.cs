@@ -65,8 +65,8 @@ internal sealed class CapacityVoter(
     }
 
     /// <summary>
-    /// Lists the nodes that can vote, with the capacity that each wants. Falls come first. A rise applies at once, so together with
-    /// outdated higher votes it would sell more than the disks hold until the next committee.
+    /// Lists the nodes that can vote, with the capacity that each node wants. Decreases come first, because an increase takes effect
+    /// immediately. Combined with outdated higher votes, it would oversell the disks until the next committee takes over.
     /// </summary>
     private (LocalNode Node, ulong Wanted)[] ListVoters()
     {

@@ -64,8 +64,8 @@ internal sealed class DiskAssignment(IReadOnlyList<KnownDisk> disks, IReadOnlyDi
     }
 
     /// <summary>
-    /// Moves nodes to the lightest disk, one at a time, until every disk is used and none has more shards than the goal. A moving node
-    /// depends on both of its disks, so nodes never trade places. That would put more shards at risk than before.
+    /// Moves nodes to the least loaded disk, one at a time, until every disk is used and no disk has more shards than the goal. Nodes never
+    /// swap disks: a moving node depends on both of its disks, so a swap would put more shards at risk.
     /// </summary>
     private void Rebalance(Dictionary<string, KnownDisk> homes, int goal)
     {

@@ -24,7 +24,10 @@ internal static class DiskFolders
     /// <summary>Whether the disk has a folder for the node, or a link to one that may be missing.</summary>
     public static bool HasStore(string disk, string node) => Path.Exists(Store(disk, node));
 
-    /// <summary>Whether a disk has no label and no store. This lists the folders, so that a read error cannot pass for that.</summary>
+    /// <summary>
+    /// Returns whether a disk has no label and no store. Lists the folders instead of testing for their existence, so that a read error
+    /// throws and is not mistaken for a blank disk.
+    /// </summary>
     /// <exception cref="IOException">The disk's folder does not exist or cannot be read.</exception>
     public static bool IsBlank(string disk) =>
         !Directory.GetFileSystemEntries(disk).Contains(Slivers(disk)) || Directory.GetFileSystemEntries(Slivers(disk)) is [];

@@ -64,7 +64,10 @@ internal sealed class DiskHealthMonitor : IJob
         return $"{cause} {remedy}, or add {HumanText.Count(nodes, "disk")} to --disks: a new disk serves only one node.";
     }
 
-    /// <summary>The free space does not show a quota, so a disk counts as full from such an error until its next write succeeds.</summary>
+    /// <summary>
+    /// Returns a quota error from the last write of any store on the disk, or null. The free space does not reflect quotas, so this error
+    /// makes the disk count as full until a write succeeds.
+    /// </summary>
     private static string? FindQuotaError(Disk disk) => disk.Tenants.Where(static tenant => tenant.IsInService)
         .Select(static tenant => tenant.Part.Store.GetStatistics().Unwritable).FirstOrDefault(Shortage.IsQuota);
 }

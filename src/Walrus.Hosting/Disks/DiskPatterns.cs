@@ -5,13 +5,16 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Expands the braces in the name of a disk. No shell expands MinIO's <c>{1...4}</c>, and some do not expand <c>{1..4}</c> or <c>{a,b}</c>.
+/// Expands brace patterns in disk paths. Shells do not expand MinIO's <c>{1...4}</c> syntax, and some shells do not expand <c>{1..4}</c> or
+/// <c>{a,b}</c> either.
 /// </summary>
 internal static partial class DiskPatterns
 {
     private const int MaxDisks = 1000;
 
-    /// <summary>Returns the folders that a pattern stands for. The name of a folder that exists is never a pattern.</summary>
+    /// <summary>
+    /// Expands a pattern into folder paths. The path of an existing folder is returned unchanged, even if it contains braces.
+    /// </summary>
     /// <exception cref="OptionException">A range runs backward, or there are too many folders.</exception>
     public static string[] Expand(string pattern)
     {
@@ -39,7 +42,7 @@ internal static partial class DiskPatterns
             throw new OptionException($"The range {braces.Value} runs backward. Write {{{last}...{first}}}.");
         return Enumerable.Range(from, to - from + 1).Select(Format);
 
-        // A leading zero, as in {01...12}, gives all numbers that width.
+        // Pad numbers with zeros to the width of the first bound, as in {01...12}.
         string Format(int value) =>
             char.IsAsciiDigit(first[0]) ? value.ToString(CultureInfo.InvariantCulture).PadLeft(first.Length, '0') : $"{(char)value}";
     }

@@ -19,13 +19,18 @@ internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSy
     /// <summary>The lowest number among the disks that shared this disk's file system. Release 1.2 did not record it.</summary>
     public int? FileSystem { get; init; }
 
-    /// <summary>Where its file system was mounted. Null if the process saw only a part of it, and before release 1.4.</summary>
+    /// <summary>
+    /// The mount point of the disk's file system. Null if only a subfolder of that file system was mounted, or if a release before 1.4
+    /// wrote the record.
+    /// </summary>
     public string? MountPoint { get; init; }
 
     /// <summary>The nodes that were still moving blobs off this disk.</summary>
     public string[] Leaving { get; init; } = [];
 
-    /// <summary>The nodes whose store on this disk had failed or was missing. They had already begun to rebuild its contents.</summary>
+    /// <summary>
+    /// The nodes whose store on this disk had failed or was missing. These nodes had already begun to rebuild the lost data.
+    /// </summary>
     public string[] OutOfService { get; init; } = [];
 
     /// <summary>For each node, a position up to which its log was durable. A store that ends before it is an older copy.</summary>
@@ -54,8 +59,8 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
     public string[] Rebuilding { get; set; } = [];
 
     /// <summary>
-    /// For each node, the number of shards that depend on its disks. A shard that is moving counts for its former and its new owner. The
-    /// disks are checked before the ledger can be read, and release 1.3 did not record this.
+    /// For each node, the number of shards that depend on its disks. A moving shard counts for both its former and its new owner. The
+    /// counts are saved because the disks are checked before the ledger can be read. Records from release 1.3 have no counts.
     /// </summary>
     public Dictionary<string, int> Shards { get; init; } = [];
 
@@ -91,7 +96,10 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
     public static DiskRecord Parse(string json) =>
         JsonSerializer.Deserialize<DiskRecord>(json, Format) ?? throw new JsonException("It is null.");
 
-    /// <summary>Returns the JSON for a recovery copy. It omits what changes with every upload, because that would be outdated.</summary>
+    /// <summary>
+    /// Returns this record as JSON for a recovery copy. Omits the values that change with every upload, because they would soon be
+    /// outdated.
+    /// </summary>
     public string DescribeForRecovery()
     {
         KnownDisk[] disks = Array.ConvertAll(Disks, static disk => disk with { LogEnds = [] });

@@ -4,8 +4,8 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Compares the current disks with the recorded ones, before anything is written. It rejects a change that would make blobs unreadable,
-/// which is usually caused by a wrong mount.
+/// Compares the current disks with the recorded disks before anything is written. Rejects a change that would make blobs unreadable. Such a
+/// change is usually caused by a wrong mount.
 /// </summary>
 /// <param name="estimates">The nodes of this process, with the number of shards to assume if the record has none.</param>
 /// <param name="total">The number of shards in the network.</param>
@@ -39,8 +39,8 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     }
 
     /// <summary>
-    /// Lists the recorded disks whose blank replacements must wait, because the other disks suffice only if those that have returned are
-    /// complete. Only a running node can find that out.
+    /// Lists the recorded disks whose blank replacements cannot be used yet. This happens when enough shards remain only if the disks that
+    /// have come back are complete, which only a running node can verify.
     /// </summary>
     public KnownDisk[] ListEarlyReplacements()
     {
@@ -70,10 +70,11 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
         }
     }
 
-    /// <summary>Describes how many shards are left if that is too few to read the blobs. Otherwise returns null.</summary>
+    /// <summary>Returns a message if too few shards are left to read the blobs. Otherwise returns null.</summary>
     private string? FindShortage(string[] newLosses)
     {
-        // Uploads that a node has missed matter only if a working disk is taken away. Release 1.3 recorded a failed disk only as healing.
+        // Nodes that have missed uploads count as incomplete only when a working disk is being removed. A record from release 1.3 has no
+        // shard counts and lists the nodes of a failed disk only as healing, so their disks are not assumed to have worked.
         bool takesWorkingDisk = newLosses.Any(node => record.Shards.Count > 0 || !record.Healing.Contains(node));
         string[] unhealed = [.. record.Rebuilding.Union(takesWorkingDisk ? record.Healing : [])];
         int left = Math.Max(0, total - unhealed.Union(newLosses).Sum(CountShards));

@@ -48,10 +48,10 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
     }
 
     /// <summary>
-    /// Looks for a blank disk at the path of one that is out of service. The server is running, so this accesses no other disk.
+    /// Looks for a blank disk at the path of a disk that is out of service. Does not access the other disks, because the server is running.
     /// </summary>
-    /// <returns>The blank disk, or null if the path shows the failed disk or nothing.</returns>
-    /// <exception cref="OptionException">The path shows something that cannot replace the disk.</exception>
+    /// <returns>The blank disk, or null if the path still leads to the failed disk or to no disk.</returns>
+    /// <exception cref="OptionException">The path leads to a folder that cannot replace the disk.</exception>
     public Disk? FindBlank(Disk lost, IReadOnlyList<Disk> working)
     {
         if (!IsReadable(lost.Folder))
@@ -73,7 +73,10 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         return blank;
     }
 
-    /// <summary>Returns false for a missing folder and for a failing disk. Its folders may still be listed from the cache.</summary>
+    /// <summary>
+    /// Returns false if the folder is missing or its disk is failing. Also reads the label, because a failing disk's folders may still be
+    /// listed from the cache.
+    /// </summary>
     /// <exception cref="UnauthorizedAccessException">The folder exists, but this process may not read it.</exception>
     private static bool IsReadable(string folder)
     {
@@ -170,8 +173,8 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
     }
 
     /// <summary>
-    /// Returns why a blank folder looks like an unused mount point, or null. It is then unexpectedly on the system disk, or on the file
-    /// system above its former one. A development server may use a new folder on the system disk.
+    /// Returns a message if a blank folder looks like an unused mount point, or null. That is the case if the folder is unexpectedly on the
+    /// system disk, or if nothing is mounted at its former mount point. A development server may use a new folder on the system disk.
     /// </summary>
     private string? ExplainMissingMount(string folder, Mount mount)
     {

@@ -9,9 +9,9 @@ using Walrus.Storage.Disks;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Lets the operator replace a disk while the server runs. This job closes the stores that have left service, so that their disk can be
-/// unmounted. It then watches that disk's path, and takes a blank disk there into service. Each disk has its own task, because any call to
-/// a failed disk may hang.
+/// Lets the operator replace a disk while the server runs. This job closes the stores that are out of service, so that their disk can be
+/// unmounted. It then watches that disk's path, and starts using a blank disk that appears there. Each disk has its own task, because any
+/// call to a failed disk may hang.
 /// </summary>
 internal sealed partial class DiskSwaps(ProcessDisks disks, ILogger<DiskSwaps> logger) : IJob, IHostedService
 {
@@ -32,7 +32,7 @@ internal sealed partial class DiskSwaps(ProcessDisks disks, ILogger<DiskSwaps> l
 
         foreach (Disk disk in disks.All.Where(disk => !_running.ContainsKey(disk)))
         {
-            // A store stays open for one period after it has left service, so that the calls in progress can end.
+            // Keep a store open for one more period after it goes out of service, so that the calls in progress can finish.
             DiskStore[] unused = [.. from tenant in disk.Tenants where !tenant.IsInService select tenant.Part];
             if (!_unused.IsSupersetOf(unused))
                 _unused.UnionWith(unused);
@@ -45,7 +45,7 @@ internal sealed partial class DiskSwaps(ProcessDisks disks, ILogger<DiskSwaps> l
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Waits for the tasks, so that no store is opened after the others have been closed.</summary>
+    /// <summary>Waits for the running tasks, so that no task opens a store after shutdown has closed the other stores.</summary>
     public async Task StopAsync(CancellationToken cancellationToken) =>
         await Task.WhenAll(_running.Values).WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 

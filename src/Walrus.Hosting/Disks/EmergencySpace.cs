@@ -14,7 +14,7 @@ namespace Walrus.Hosting.Disks;
 /// <remarks>
 /// Half of the space is released when a disk stays full, so that the ledger can continue. The other program may use that up too, so the
 /// second half is kept for a deletion. The space is freed when the process exits, so a server that restarts on a full disk can use it.
-/// A release may bring no room: ext4 refills root's reserve first, and a file system that cannot preallocate has reserved nothing.
+/// Releasing the space does not always help: ext4 refills root's reserve first, and some file systems cannot reserve space at all.
 /// </remarks>
 internal sealed partial class EmergencySpace(string[] folders, HealthRegistry health, ILogger<EmergencySpace> logger)
     : IJob, IEmergencySpace, IDisposable

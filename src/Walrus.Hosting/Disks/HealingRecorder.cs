@@ -13,8 +13,8 @@ using Walrus.Storage;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Records each node's shards, whether it is still healing and how long its logs are, so that a replacement does not count its disks or
-/// older copies as redundancy. It also tells the rebuilder when the operator last accepted a loss of disks.
+/// Records each node's shard count, healing state and log lengths. The checks for a disk replacement use these values, so that they do not
+/// count incomplete or outdated disks as redundancy. Also tells the rebuilder when the operator last accepted a loss of disks.
 /// </summary>
 internal sealed partial class HealingRecorder(
     ProcessDisks disks, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, LedgerReplica replica,
@@ -73,7 +73,7 @@ internal sealed partial class HealingRecorder(
         HashSet<ShardIndex> moving = [.. nodes.All.SelectMany(node => healers.For(node).Repair.Cursor.Incoming)];
         foreach (LocalNode node in nodes.All)
         {
-            // A node's cursor says nothing about a store until the node has compared that store with its previous one.
+            // Skip the node until it has compared its current store with its previous store. Until then, its repair cursor is outdated.
             if (node.Shards.RepairedStore is not { } store || store != node.Store.StoreId)
                 continue;
             NodeHealer healer = healers.For(node);
@@ -93,8 +93,8 @@ internal sealed partial class HealingRecorder(
     private static partial void LogNotSaved(ILogger logger, string reason);
 }
 
-/// <summary>What a node holds, as far as replacing its disks is concerned.</summary>
-/// <param name="Store">The id of the store that this describes.</param>
+/// <summary>The state of a node that determines whether its disks can be replaced.</summary>
+/// <param name="Store">The id of the node's store when this state was read.</param>
 /// <param name="Owned">The number of shards that the node owns.</param>
 /// <param name="Outgoing">The number of its former shards that other nodes of this process are still receiving.</param>
 internal sealed record NodeCondition(Guid Store, int Owned, int Outgoing, bool LacksSlivers);

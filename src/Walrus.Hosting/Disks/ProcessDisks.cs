@@ -108,7 +108,9 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         bool IsOwn(Disk disk) => disk.Known.Nodes.Contains(node);
     }
 
-    /// <summary>Removes the emptied disks from the record, and saves it. Call it once all stores are open, before any is used.</summary>
+    /// <summary>
+    /// Removes the emptied disks from the record, and saves the record. Call this after all stores are open and before any store is used.
+    /// </summary>
     /// <exception cref="IOException">No disk can be used.</exception>
     public void FinishOpening()
     {
@@ -125,7 +127,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
-    /// <summary>Returns whether the record says that a node lacks slivers.</summary>
+    /// <summary>Returns whether a node is recorded as missing slivers.</summary>
     public bool IsHealing(string node)
     {
         lock (_lock)
@@ -133,8 +135,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     }
 
     /// <summary>
-    /// Takes a blank disk into service in place of one that is out of service, after the same checks as at a start. The caller must have
-    /// closed the old disk's stores, which would otherwise write into the new folders.
+    /// Replaces a disk that is out of service with a blank disk, after the same checks as at startup. The caller must close the old disk's
+    /// stores first, so that they cannot write into the new disk's folders.
     /// </summary>
     /// <returns>False if there is no new disk at the path.</returns>
     /// <exception cref="OptionException">The new disk is refused.</exception>
@@ -157,7 +159,9 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         return true;
     }
 
-    /// <summary>Records a node's condition, unless its store has changed since. The next call to <see cref="Save"/> persists it.</summary>
+    /// <summary>
+    /// Records a node's condition, unless the node's store has changed in the meantime. The next <see cref="Save"/> persists the change.
+    /// </summary>
     public void RecordNode(string node, NodeCondition condition)
     {
         lock (_lock)
@@ -167,7 +171,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
             _record.Shards[node] = condition.Owned + condition.Outgoing;
             _record.Healing = condition.LacksSlivers ? [.. _record.Healing.Union([node])] : [.. _record.Healing.Except([node])];
 
-            // The shards that a node was handing over when it lost its store are incomplete until their new owners have rebuilt them.
+            // A node counts as rebuilding until it has no outgoing shards. If it lost its store during a transfer, those shards are
+            // incomplete until their new owners have rebuilt them.
             if (condition is { LacksSlivers: false, Outgoing: 0 })
                 _record.Rebuilding = [.. _record.Rebuilding.Except([node])];
         }
@@ -266,7 +271,9 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
 
     private static string LabelOf(Disk disk) => $"{disk.Known.Id}\n";
 
-    /// <summary>Starts without a blank disk. <see cref="DiskSwaps"/> takes it into service once enough shards are complete.</summary>
+    /// <summary>
+    /// Keeps a blank disk out of service at startup. <see cref="DiskSwaps"/> starts using the disk once enough shards are complete.
+    /// </summary>
     private void PostponeReplacement(KnownDisk known)
     {
         int position = _disks.FindIndex(disk => disk.Known.Number == known.Number);
@@ -280,7 +287,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         _record.Rebuilding = [.. _record.Rebuilding.Union([node])];
     }
 
-    /// <summary>Creates the stores of a blank disk. If that fails, the disk counts as failed, and can be replaced in turn.</summary>
+    /// <summary>Creates the stores on a blank disk. If that fails, the disk counts as failed and can be replaced again.</summary>
     private async Task OpenTenantsAsync(Disk blank)
     {
         try

@@ -10,8 +10,8 @@ using Walrus.Ledger.Errors;
 namespace Walrus.Hosting.Gateway;
 
 /// <summary>
-/// Exports which of the committee's storage nodes respond to this gateway, and the <see cref="Margin"/> that they leave. Each metrics
-/// scrape starts a survey, whose result the next scrape reports. No probes are sent without scrapes.
+/// Exports metrics that show which of the committee's storage nodes respond to this gateway, and the resulting <see cref="Margin"/>. Each
+/// metrics scrape starts a survey of the nodes, and the next scrape reports the result. Nodes are probed only after a scrape.
 /// </summary>
 internal sealed class NodeLiveness(NetworkSurvey survey, NetworkClock clock, IMeterFactory meters) : IWakingJob, IHostedService
 {
@@ -57,7 +57,7 @@ internal sealed class NodeLiveness(NetworkSurvey survey, NetworkClock clock, IMe
         }
         catch (Exception failure) when (failure is LedgerException or OperationCanceledException)
         {
-            // No node has any stake, or the process is stopping. The missing metrics raise an alert.
+            // No node has any stake, or the process is stopping. Clear the result, so that the missing metrics raise an alert.
             _latest = null;
         }
 

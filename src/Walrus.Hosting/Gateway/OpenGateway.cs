@@ -4,13 +4,13 @@ using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Gateway;
 
-/// <summary>Detects a production gateway through which anyone can store.</summary>
+/// <summary>Detects a production gateway that lets anyone store blobs.</summary>
 internal static class OpenGateway
 {
-    /// <summary>Returns the warning for the start and the status, or null if there is no such gateway.</summary>
+    /// <summary>Returns the warning to show at startup and in the status, or null if the gateway is not open to everyone.</summary>
     public static string? Describe(ServerOptions options)
     {
-        // Without a key, the gateway does not check who has made a token.
+        // Tokens restrict access only if a key is configured, because the gateway cannot verify their issuer without a key.
         if (options.Dev || !options.Roles.HasFlag(ServerRoles.Gateway) || options.Tokens?.Key is not null)
             return null;
 

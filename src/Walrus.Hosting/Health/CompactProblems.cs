@@ -25,7 +25,7 @@ internal sealed class CompactProblems(
         registry.Report(AtRisk, members is [] ? null : Explain(await MeasureAsync(members)));
     }
 
-    /// <summary>Returns the problem if failures have left compact blobs unable to survive one more, or null.</summary>
+    /// <summary>Returns a message if failures have left compact blobs unable to survive another failure. Otherwise returns null.</summary>
     internal static string? Explain(Margin margin)
     {
         if (!margin.IsExhausted)
@@ -38,7 +38,9 @@ internal sealed class CompactProblems(
         return $"Compact blobs need {margin.ToRead} shards, and {margin.Held} hold their data. {effect} Pause any rollout until {end}.";
     }
 
-    /// <summary>Asks the other processes for their disks only if something is incomplete.</summary>
+    /// <summary>
+    /// Measures how many more failures compact blobs can survive. Queries other processes for their disks only if redundancy is reduced.
+    /// </summary>
     private async Task<Margin> MeasureAsync(MemberState[] members)
     {
         Margin margin = new(members, members.Sum(static member => member.Shards), HasCompactBlobs: true, DiskLayout.Of([self.Report()]));

@@ -7,13 +7,13 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Health;
 
 /// <summary>
-/// Reports what has run out on the disks of the data folder, the journal and the spool. It writes a small file to each, because the free
-/// space does not show a quota. Other failures of these disks are reported by the components that use them.
+/// Reports when the disk of the data folder, the journal or the spool runs out of space, inodes or quota. Writes a small test file to each
+/// disk, because the free space does not reflect quotas. The components that use these disks report all other failures.
 /// </summary>
 /// <param name="disks">The components on each file system.</param>
 internal sealed class DataDiskCheck(DiskUser[][] disks, HealthRegistry registry) : IJob
 {
-    // A file system may keep a smaller file in its inode.
+    // Write a whole block, because a file system may store a smaller file in its inode without allocating space.
     private const int TestBytes = 4096;
 
     private static readonly Problem Full = new("data_disk_full");
@@ -43,7 +43,8 @@ internal sealed class DataDiskCheck(DiskUser[][] disks, HealthRegistry registry)
 
     private string? Explain(DiskUser[] sharing)
     {
-        // A disk with only slivers may have spun down, and its nodes report their own failed writes.
+        // Skip the test write on a disk that holds only slivers. That disk may have spun down, and its nodes report their own failed
+        // writes.
         DiskUser? writer = Array.Find(sharing, static user => !user.IsNode);
         string folder = (writer ?? sharing[0]).Folder;
         return FindShortage(folder, tryWrite: writer is not null) is { } shortage

@@ -11,15 +11,15 @@ using Walrus.Node.Healing;
 namespace Walrus.Hosting.Health;
 
 /// <summary>
-/// Follows each node of this process from a loss of data until it holds its share again. A rebuild passes through stages that look like
-/// ordinary work, such as a transfer of shards or a check of all blobs. So this class remembers the loss until no work is left.
+/// Tracks each node of this process from a loss of data until the node has all of its slivers again. Some stages of a rebuild look like
+/// ordinary work, such as a shard transfer or a check of all blobs. This class therefore remembers the loss until no work is left.
 /// </summary>
 internal sealed class RebuildMonitor(
     ProcessParts parts, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, CommitteeDirectory committees)
 {
     private readonly Lock _lock = new();
 
-    // A node needs a moment to examine its store. Until then, the record of the disks tells whether it has lost data.
+    // Start with the nodes that the disk record lists as healing, because a node needs a moment to examine its store after startup.
     private readonly HashSet<string> _afterLoss =
         [.. from node in nodes.All where parts.Disks?.IsHealing(node.Name) == true select node.Name];
 
@@ -29,7 +29,9 @@ internal sealed class RebuildMonitor(
             registry.Watch(NetworkSurvey.NodeRebuilding with { Node = node.Name }, () => Explain(node));
     }
 
-    /// <summary>Returns the progress of the slowest rebuild on a disk that is in service, or null if the disk holds its share.</summary>
+    /// <summary>
+    /// Returns the progress of the slowest rebuild on a disk. Returns null if the disk is out of service or no node is rebuilding on it.
+    /// </summary>
     public RebuildBody? Find(Disk disk) => disk.IsListed && disk.State is not (DiskBody.Failed or DiskBody.Missing)
         ? nodes.All.Where(node => disk.Known.Nodes.Contains(node.Name)).Select(Find).OfType<RebuildBody>()
             .MinBy(static rebuild => rebuild.Percent)
@@ -75,7 +77,9 @@ internal sealed class RebuildMonitor(
     private bool IsBlank(LocalNode node) =>
         !ListShards(node).IsEmpty && node.Store.GetStatistics().Blobs == 0 && replica.Read(static machine => machine.CertifiedCount > 0);
 
-    /// <summary>Returns whether a node with listed disks has lost its shards without being retired. Its disks are then empty.</summary>
+    /// <summary>
+    /// Returns whether a node that uses <c>--disks</c> has lost all of its shards without being retired. Such a node's disks are empty.
+    /// </summary>
     private bool WaitsForShards(LocalNode node) => parts.Disks is not null && replica.Position > 0 && ListShards(node).IsEmpty
         && replica.Read(machine => machine.Nodes().FirstOrDefault(known => known.Name == node.Name))
             is { IsRetired: false, LastSyncDone.Value: > 0 };

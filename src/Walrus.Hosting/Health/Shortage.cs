@@ -3,9 +3,9 @@ using Walrus.Hosting.Disks;
 
 namespace Walrus.Hosting.Health;
 
-/// <summary>What a disk has run out of. The system gives the same error for a lack of inodes as for a lack of space.</summary>
-/// <param name="Predicate">The rest of a sentence about the disk.</param>
-/// <param name="Remedy">A sentence without its full stop.</param>
+/// <summary>Describes a resource that a disk has run out of. The operating system reports the same error for inodes as for space.</summary>
+/// <param name="Predicate">The text that follows the disk's name in a message, such as "is full".</param>
+/// <param name="Remedy">The advice for the operator, without a final period.</param>
 internal sealed record Shortage(string Predicate, string Remedy)
 {
     public static readonly Shortage Space = new("is full", "Free some space");

@@ -25,7 +25,7 @@ internal sealed class NodeAddresses(
 
     private readonly TaskCompletionSource _recorded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // The nodes that startup leaves to the steps. The runner starts first, so that startup can wait for those steps.
+    // The nodes that StartAsync leaves for StepAsync to handle. The job runner starts first, so StartAsync can wait for StepAsync.
     private readonly TaskCompletionSource<HostedNode[]> _later = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private HostedNode[]? _pending;
     private bool _mustCatchUp = true;

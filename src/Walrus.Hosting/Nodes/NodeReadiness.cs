@@ -15,7 +15,8 @@ internal sealed class NodeReadiness(StorageNodeService node, HealthRegistry heal
 
     private static readonly string[] Blockers = ["disk_failed", "disk_hung", "disk_missing", "node_foreign_data", "node_stalled"];
 
-    // Gateways avoid a node for a while after it has failed. Kubernetes before 1.34 ignores the chart's minReadySeconds.
+    // Report readiness only after this delay, because gateways avoid a failed node for a while. The chart's minReadySeconds is not enough,
+    // because Kubernetes ignores it before version 1.34.
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(20);
 
     private long _wellSince = time.GetTimestamp();

@@ -17,7 +17,7 @@ internal static class DeclaredKeyOptions
 
     private static readonly string[] Properties = [AccessKey, SecretKey, Buckets, ReadOnly, PolicyFile];
 
-    /// <exception cref="OptionException">A key is invalid. The message names it.</exception>
+    /// <exception cref="OptionException">A key is invalid. The message includes the key's name.</exception>
     public static S3KeyOrder[] Read(IConfiguration configuration)
     {
         IConfigurationSection section = configuration.GetSection($"Walrus:{Section}");
@@ -30,7 +30,7 @@ internal static class DeclaredKeyOptions
         return keys;
     }
 
-    /// <summary>Throws if a declared key has the root key's id, which is known only after <c>buckets.key</c> has been read.</summary>
+    /// <summary>Throws if a declared key has the same id as the root key. Call this after <c>buckets.key</c> has been read.</summary>
     public static void RefuseRootId(S3Setup setup)
     {
         if (setup.Settings.Keys.FirstOrDefault(key => key.AccessKey == setup.RootKey.AccessKey) is { } repeated)
@@ -39,7 +39,7 @@ internal static class DeclaredKeyOptions
 
     private static S3KeyOrder ReadKey(IConfigurationSection key)
     {
-        // A misspelled or empty limit must not create an unlimited key.
+        // Reject unknown and empty properties, so that a misspelled restriction does not create an unrestricted key.
         foreach (IConfigurationSection property in key.GetChildren())
         {
             if (!Properties.Contains(property.Key, StringComparer.OrdinalIgnoreCase))
@@ -66,7 +66,9 @@ internal static class DeclaredKeyOptions
         }
     }
 
-    /// <summary>Reads a comma-separated list, or an array in a JSON file. A list overrides an array.</summary>
+    /// <summary>
+    /// Reads a key's buckets from a comma-separated list or from a JSON array. The list takes precedence if both are present.
+    /// </summary>
     private static string[]? ReadBuckets(IConfigurationSection key)
     {
         if (key[Buckets] is { } list)

@@ -120,7 +120,7 @@ public sealed record ServerOptions
     /// <summary>The value of <c>--dashboard-bind</c>.</summary>
     internal IPAddress? DashboardBind { get; init; }
 
-    /// <summary>The number of buckets that have metrics.</summary>
+    /// <summary>The maximum number of buckets that get their own metrics.</summary>
     internal int S3BucketMetrics { get; init; }
 
     internal IPAddress S3Address => S3Bind ?? Bind;
@@ -128,13 +128,13 @@ public sealed record ServerOptions
     internal IPAddress DashboardAddress => DashboardBind ?? Bind;
 
     /// <summary>
-    /// Whether the gateway stays on loopback while S3 or the dashboard has an address of its own. Such a gateway uses no TLS. The dashboard
-    /// does not link to it, and shows the metrics only after sign-in.
+    /// Whether the gateway listens only on loopback while S3 or the dashboard has its own address. In that case, the gateway uses no TLS,
+    /// and the dashboard does not link to the gateway and shows the metrics only after sign-in.
     /// </summary>
     internal bool HasPrivateGateway =>
         Roles.HasFlag(ServerRoles.Gateway) && IPAddress.IsLoopback(Bind) && (S3Bind ?? DashboardBind) is not null;
 
-    /// <summary>The folder and the settings of <c>walrus serve</c>, or null for any other start.</summary>
+    /// <summary>The data folder and the settings of <c>walrus serve</c>, or null if the server was started in another way.</summary>
     internal ServedServer? Served { get; init; }
 
     /// <summary>The certificate of the gateway, S3 and the dashboard; null for cleartext.</summary>
@@ -241,7 +241,7 @@ public sealed record ServerOptions
     /// <summary>Whether to accept the current disks at startup, even if that leaves some blobs unreadable.</summary>
     internal bool DisksWereReplaced { get; init; }
 
-    /// <summary>Whether the disks hold shares of the keys, or null to keep the shares only if there are some.</summary>
+    /// <summary>Whether to store shares of the keys on the disks. If null, shares are maintained only if some already exist.</summary>
     internal bool? KeysOnDisks { get; init; }
 
     /// <summary>Provides access to <see cref="Disks"/>. Tests replace it to simulate disk failures.</summary>

@@ -53,7 +53,9 @@ internal sealed class DiskOutlook(DiskUser[] users, ProcessDisks? listed, Ledger
            select disk.ToArray(),
     ];
 
-    /// <summary>Omits the disks that have failed or are missing. They have no space to forecast, and a problem of their own.</summary>
+    /// <summary>
+    /// Lists the working disks. Failed and missing disks have no space to forecast, and are reported as a separate problem.
+    /// </summary>
     private DiskUser[] ListWorkingDisks() =>
     [
         .. from disk in listed?.All ?? []

@@ -18,7 +18,8 @@ internal sealed partial class LedgerScrub(
     ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthRegistry registry, ILogger<LedgerScrub> logger,
     ILedgerBookmark? note = null) : IJob
 {
-    // Notes without a version are from releases that did not notice a failed sync. They count as missing, which starts a pass at once.
+    // A note without a version is ignored, so that a new pass starts immediately. The releases that wrote such notes did not detect failed
+    // syncs.
     private const byte NoteVersion = 1;
     private const int NoteLength = 2 * sizeof(ulong) + 1;
 

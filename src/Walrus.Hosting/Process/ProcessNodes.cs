@@ -81,7 +81,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     }
 
     /// <summary>
-    /// Opens all nodes in parallel, because each waits for its disk. A node that cannot be opened is skipped, unless all fail.
+    /// Opens all nodes in parallel, because each node waits for its disk. Skips a node that cannot be opened, and throws only if all fail.
     /// </summary>
     public async Task<List<HostedNode>> OpenAsync(IReadOnlyList<PlannedNode> planned, CancellationToken cancellationToken)
     {

@@ -3,13 +3,13 @@ using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Process;
 
-/// <summary>The steps of a start that differ between <c>Walrus.Server</c> and <c>walrus serve</c>.</summary>
+/// <summary>The startup steps that differ between <c>Walrus.Server</c> and <c>walrus serve</c>.</summary>
 /// <param name="ReadOptions">Adds the command line to the host's configuration, and returns the options.</param>
 /// <param name="AnnounceAsync">Tells the operator that the server is ready.</param>
 internal sealed record ServerStart(
     Func<IConfigurationManager, ServerOptions> ReadOptions, Func<ServerProcess, IServiceProvider, Task> AnnounceAsync)
 {
-    /// <summary>Describes a start with only the given options and the configuration.</summary>
+    /// <summary>Creates the startup steps for a server that uses only the given options and the host's configuration.</summary>
     public static ServerStart With(IReadOnlyDictionary<string, string?> given) => new(
         configuration =>
         {

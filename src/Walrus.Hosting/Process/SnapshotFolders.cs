@@ -17,7 +17,10 @@ internal sealed class SnapshotFolders(string data)
 
     private IEnumerable<string> StateFolders => new[] { _root, Path.Combine(_root, "epochs") }.Where(Directory.Exists);
 
-    /// <summary>Returns whether a journal has the last block of a snapshot. That block's hash covers all earlier ones.</summary>
+    /// <summary>
+    /// Returns whether a journal contains a snapshot's last block. One comparison is enough, because a block's hash covers all earlier
+    /// blocks.
+    /// </summary>
     public static async Task<bool> MatchesAsync(SnapshotHeader header, ILedgerJournal journal, CancellationToken cancellationToken) =>
         await journal.FindAsync((long)header.JournalPosition - 1, cancellationToken) is { } record
         && BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended last
@@ -27,7 +30,7 @@ internal sealed class SnapshotFolders(string data)
     public Task<IEnumerable<SavedSnapshot>> ListAsync(CancellationToken cancellationToken) =>
         SavedSnapshot.ListAsync([.. StateFolders.Select(static folder => new LocalLedgerSnapshots(folder))], cancellationToken);
 
-    /// <summary>Opens a snapshot's file. The server can still delete it while it is open.</summary>
+    /// <summary>Opens a snapshot's file in a sharing mode that still lets the server delete the file.</summary>
     public FileStream Open(long position)
     {
         string name = SnapshotFile.Name(position);
@@ -39,7 +42,8 @@ internal sealed class SnapshotFolders(string data)
         await new LocalLedgerSnapshots(_root).WriteAsync(position, frames, cancellationToken);
 
     /// <summary>
-    /// Deletes the snapshots of blocks that a restored journal lacks. They would appear newer than the snapshots that are taken later.
+    /// Deletes the snapshots whose last block is not in the restored journal. If they were kept, they would appear newer than the snapshots
+    /// that are taken after the restore.
     /// </summary>
     public async Task RollBackAsync(ILedgerJournal journal, CancellationToken cancellationToken)
     {

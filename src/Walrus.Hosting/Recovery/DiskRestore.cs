@@ -67,7 +67,10 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         return copies.PassedOver;
     }
 
-    /// <summary>Leaves the names for the next start, because they build on a snapshot that is stored in slivers.</summary>
+    /// <summary>
+    /// Saves the copied S3 names for the server to import at its next start. They cannot be imported now, because they depend on a snapshot
+    /// that is stored in slivers.
+    /// </summary>
     protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {
         if (hasNames)
@@ -143,7 +146,8 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         if (archive?.Manifest.Ledger is not null && archive.ReadLedger().Where((_, position) => position >= Mark.Position).Any(Changes))
             throw Refuse($"The backup is newer than the copies. To restore it, use --take-over instead of --from-disks. {advice}");
 
-        // A current copy can miss the start of one epoch, but never a whole epoch.
+        // Refuse a copy that is two or more epochs behind the nodes. A current copy can miss the start of an epoch, but never a whole
+        // epoch.
         if (await FindLastFollowedAsync(cancellationToken) is { } last && last.Epoch > Mark.Head.Epoch.Plus(1))
             throw Refuse($"The nodes reached epoch {last.Epoch}, long after the copy. Look for other disks or a later backup. {advice}");
     }

@@ -4,14 +4,14 @@ using Walrus.Hosting.Disks;
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>
-/// Adapts the copied record of the disks to their new paths. With that record, the next start knows which disks are lost, and which
-/// capacity votes were automatic.
+/// Updates the disk record from a recovery copy with the disks' new paths. The next start uses that record to determine which disks are
+/// lost and which capacity votes were automatic.
 /// </summary>
 internal static class RecoveredDisks
 {
     /// <summary>
     /// Finds each disk by its label. A listed folder that is blank or missing takes the place of a lost disk. The former paths are dropped,
-    /// because in a drill they lead to the disks of the real server.
+    /// because in a trial restore they lead to the disks of the real server.
     /// </summary>
     public static DiskRecord Relocate(DiskRecord record, IReadOnlyList<string> folders, string data, ProgressLog progress)
     {
@@ -29,7 +29,7 @@ internal static class RecoveredDisks
         foreach ((KnownDisk disk, string folder) in lost.FindAll(static disk => disk.Nodes is not []).Zip(spare))
             Place(disk, folder);
 
-        // A disk that is not listed stays in the record as missing, so that the start still checks whether enough disks are left.
+        // Keep an unlisted disk in the record as missing, so that the next start still checks whether enough disks are left.
         foreach (KnownDisk unlisted in lost.FindAll(static disk => !disk.IsReleased))
         {
             progress.Warn($"disk-{unlisted.Number} was at {unlisted.Folder}, and is not listed. If it still works, add it to --disks.");
@@ -45,7 +45,9 @@ internal static class RecoveredDisks
         }
     }
 
-    /// <summary>Returns null for a blank, missing or unreadable disk. The next start tells these apart, and reports them.</summary>
+    /// <summary>
+    /// Reads a disk's label. Returns null for a blank, missing or unreadable disk. The next start distinguishes and reports these cases.
+    /// </summary>
     private static Guid? FindLabel(string folder)
     {
         try

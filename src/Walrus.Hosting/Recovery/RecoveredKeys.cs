@@ -10,8 +10,11 @@ namespace Walrus.Hosting.Recovery;
 /// <summary>Finds the keys for a restore from the disks.</summary>
 internal static class RecoveredKeys
 {
-    /// <summary>Returns the keys of the shares and of the archive. The result may be empty if the server has its keys anyway.</summary>
-    /// <exception cref="BackupException">The keys are nowhere, or the archive is from another network.</exception>
+    /// <summary>
+    /// Returns the keys from the shares on the disks and from the archive. The result may be empty if the server has another source of
+    /// keys.
+    /// </summary>
+    /// <exception cref="BackupException">No keys were found, or the archive is from another network.</exception>
     public static async Task<KeyFiles> FindAsync(ServerOptions options, string network, BackupArchive? archive, ProgressLog progress)
     {
         if (archive is not null && archive.Manifest.Network != network)
@@ -31,8 +34,8 @@ internal static class RecoveredKeys
     }
 
     /// <summary>
-    /// Chooses among the contents of each file that has changed. A key with a flipped bit is still a valid key, so only the ledger can tell
-    /// damage from a new key. The content that the ledger has used last gets the name.
+    /// Chooses a version of each key file that has several versions, and prefers the version that the ledger used last. A key with a
+    /// flipped bit is still valid, so only the ledger can distinguish a damaged key from a new key.
     /// </summary>
     public static async Task ChooseAsync(KeyFiles keys, StoredCopy ledger, ProgressLog progress, CancellationToken cancellationToken)
     {
@@ -90,7 +93,7 @@ internal static class RecoveredKeys
 
         public byte[] Content => content;
 
-        /// <summary>The number of the last record that names this key, or 0 if none does.</summary>
+        /// <summary>The number of the last journal record that refers to this key, or 0 if there is none.</summary>
         public long LastUse { get; set; }
 
         public bool IsIn(ReadOnlyMemory<byte> record) => Array.Exists(_forms, form => record.Span.IndexOf(form.Span) >= 0);

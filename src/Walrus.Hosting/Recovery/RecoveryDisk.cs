@@ -11,10 +11,13 @@ internal sealed class RecoveryDisk(string folder, Disk? disk, IDiskHardware hard
 
     public string Name => disk?.Name ?? "the data folder";
 
-    /// <summary>An identifier that is equal for folders on one device.</summary>
+    /// <summary>Identifies the physical device. Folders on the same device have the same value.</summary>
     public required string Device { get; init; }
 
-    /// <summary>Whether the disk stays in use, and would outlast what it protects.</summary>
+    /// <summary>
+    /// Whether the disk may hold recovery data. It must not be in the process of removal or, on a single server, share the data folder's
+    /// device.
+    /// </summary>
     public required bool IsEligible { get; init; }
 
     public bool Works => disk is null or { Absence: null, Failure: null, WriteError: null, Monitor.IsHung: false };
@@ -22,8 +25,8 @@ internal sealed class RecoveryDisk(string folder, Disk? disk, IDiskHardware hard
     public DiskSpace? Space => disk?.Space;
 
     /// <summary>
-    /// Opens a folder on the disk, and creates it if necessary. The disk's monitor does not see these calls, because it would make uploads
-    /// wait for a slow one.
+    /// Opens a folder on the disk, and creates it if necessary. Bypasses the disk's monitor, which would make uploads wait whenever a
+    /// recovery operation is slow.
     /// </summary>
     public IStorageDevice Open(string path)
     {
@@ -38,8 +41,12 @@ internal sealed class RecoveryDisk(string folder, Disk? disk, IDiskHardware hard
             throw new IOException($"Another disk is mounted at {folder}.");
     }
 
-    /// <summary>Throws unless these bytes fit. A full disk still has a reserve, and half of that is for deletions.</summary>
-    /// <param name="mayUseReserve">Whether the bytes keep an existing copy current.</param>
+    /// <summary>
+    /// Throws if the disk has no room for the given number of bytes. Half of the disk's reserve is always left for deletions.
+    /// </summary>
+    /// <param name="mayUseReserve">
+    /// Whether the other half of the reserve may be used, which is allowed to keep an existing copy current.
+    /// </param>
     public void RequireRoom(long bytes, bool mayUseReserve)
     {
         DiskSpace space = hardware.Measure(folder);

@@ -5,8 +5,8 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>
-/// Decides which disks count for a recovery. A single server protects its data folder, so that folder's device does not count. A host of a
-/// cluster protects the database, so any of its disks will do.
+/// Decides which disks may hold recovery data. On a single server, the copies protect the data folder, so that folder's device is excluded.
+/// In a cluster, the copies protect the database, so any disk of the host is eligible.
 /// </summary>
 internal sealed class RecoveryDisks
 {
@@ -36,7 +36,9 @@ internal sealed class RecoveryDisks
     /// <summary>Whether the operator may rely on the copies instead of a backup.</summary>
     public bool AreEnough => _options.IsCluster || Devices >= DevicesForPromise;
 
-    /// <summary>Whether slivers would be lost together with the data folder, including those that are still being moved away.</summary>
+    /// <summary>
+    /// Whether any slivers are on the data folder's device and would be lost with it. Slivers that are still being moved away count too.
+    /// </summary>
     public bool HasSliversBesideData =>
         _disks?.All.Any(disk => disk.Mount?.Disk == _data.Device && disk.Tenants.Exists(static tenant => tenant.IsInService)) ?? true;
 

@@ -6,14 +6,16 @@ using Walrus.Storage;
 
 namespace Walrus.Hosting.Recovery;
 
-/// <summary>The folder <c>recovery</c> on a disk. It lies beside <c>slivers</c>, where earlier releases would take it for a node.</summary>
+/// <summary>
+/// The <c>recovery</c> folder on a disk. It is outside <c>slivers</c>, because earlier releases would mistake a folder there for a node.
+/// </summary>
 internal sealed record RecoveryFolder(string Disk)
 {
     public string Root => Path.Combine(Disk, "recovery");
 
     public string Copy => Path.Combine(Root, "copy");
 
-    /// <summary>A damaged copy stays here until it has been written again.</summary>
+    /// <summary>The folder in which a damaged copy is kept until its replacement is complete.</summary>
     public string Damaged => Path.Combine(Root, "damaged");
 
     public string Keys => Path.Combine(Root, "keys");

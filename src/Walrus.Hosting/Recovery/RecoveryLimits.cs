@@ -8,10 +8,13 @@ internal sealed record RecoveryLimits(ScrubPlan? Scrub)
 {
     public static readonly TimeSpan PromisedLag = TimeSpan.FromSeconds(5);
 
-    /// <summary>A copy that is older than this does not count.</summary>
+    /// <summary>The maximum time by which a copy may lag the ledger and still count as recent.</summary>
     public TimeSpan MaxLag { get; init; } = PromisedLag;
 
-    /// <summary>How long a copy may stay behind before another disk gets one. The ledger waits equally long for S3's names.</summary>
+    /// <summary>
+    /// How long a recovery copy may lag before a new copy is started on another disk. Also, how long copying pauses while S3's names cannot
+    /// be read, and after a failed scrub or snapshot.
+    /// </summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a problem lasts before <c>/health</c> reports it.</summary>

@@ -11,7 +11,10 @@ namespace Walrus.Hosting.Recovery;
 
 internal static class RecoveryServices
 {
-    /// <summary>Registers the recovery copies, the shares of the keys, and their status. A follower has none of these.</summary>
+    /// <summary>
+    /// Registers the services for recovery copies, key shares and their status. Registers nothing in a process that follows a remote
+    /// ledger.
+    /// </summary>
     public static void AddRecovery(this IServiceCollection services, ServerOptions options, ProcessParts parts)
     {
         if (options is not { DataFolder: not null, Ledger: null, Journal: not StorageKind.Memory })

@@ -9,12 +9,12 @@ using Walrus.Hosting.Recovery.Keys;
 
 namespace Walrus.Hosting.Recovery;
 
-/// <summary>Tells the operator what would be left if the data folder were lost now.</summary>
+/// <summary>Reports what could be recovered if the data folder were lost now.</summary>
 internal sealed class RecoveryStatus(
     ServerOptions options, LedgerReplica replica, NetworkClock clock, RecoveryDisks? disks = null, RecoveryCopies? copies = null,
     KeyShares? shares = null) : IOutlookSource
 {
-    // This is only a notice, because an upgrade must not make a server Degraded that is backed up in some other way.
+    // This is only a notice. A server that is backed up in some other way must not become Degraded after an upgrade.
     private static readonly OutlookEntry UnsavedKeys =
         new(OutlookKind.Backup, "keys", "The backup of the keys", "No recorded backup has the current keys, and they are not on the disks.")
         {
@@ -30,10 +30,12 @@ internal sealed class RecoveryStatus(
 
     private int Shares => shares?.Count ?? 0;
 
-    /// <summary>Whether the keys can be had without the data folder and without a backup.</summary>
+    /// <summary>Whether the keys can be recovered without the data folder and without a backup.</summary>
     private bool AreKeysSafe => Shares >= RecoveryBody.SharesNeeded || options.Seed is not null;
 
-    /// <summary>Returns null if the committee orders, because the other operators then have the ledger.</summary>
+    /// <summary>
+    /// Returns the recovery status. Returns null if the committee orders the ledger, because the other operators then have copies of it.
+    /// </summary>
     public RecoveryBody? Describe()
     {
         if (replica.OrdersByCommittee)

@@ -10,7 +10,7 @@ using Walrus.S3.Maintenance.Moving;
 namespace Walrus.Hosting.S3;
 
 /// <summary>
-/// Pauses S3's moves while the <see cref="ReplacementNote"/> exists, and removes the note once this process's nodes lack no blob.
+/// Pauses S3's moves while the <see cref="ReplacementNote"/> exists. Removes the note once no node of this process is missing a blob.
 /// </summary>
 internal sealed class ReplacementMonitor : IJob
 {
@@ -48,6 +48,9 @@ internal sealed class ReplacementMonitor : IJob
         return Task.FromResult(_isPaused ? StepResult.Done : StepResult.Finished);
     }
 
-    /// <summary>A node has no plan until it has compared its store with the store from the previous startup.</summary>
+    /// <summary>
+    /// Returns whether a node has finished its repair. An empty plan does not count, because a node has no plan until it has compared its
+    /// store with the store from the previous startup.
+    /// </summary>
     private bool HasHealed(LocalNode node) => _healers.For(node).Repair is { Plan.Owned.IsEmpty: false, IsComplete: true, Cursor.Left: 0 };
 }

@@ -4,8 +4,8 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.S3;
 
 /// <summary>
-/// A marker file that exists from a start with <c>--disks-were-replaced</c> until the nodes have healed, also across restarts. An operator
-/// confirms that the disks are lost by deleting it.
+/// A marker file that is created when the server starts with <c>--disks-were-replaced</c>. It survives restarts, and is removed once the
+/// nodes have healed. An operator can delete the file to confirm that the old disks are lost.
 /// </summary>
 internal sealed class ReplacementNote(ServerOptions options)
 {
@@ -14,7 +14,10 @@ internal sealed class ReplacementNote(ServerOptions options)
 
     public bool Exists => File.Exists(FilePath);
 
-    /// <summary>Call this before the new disks are recorded, because the next start no longer needs the flag after that.</summary>
+    /// <summary>
+    /// Creates the marker file if the flag is set. Call this before the new disks are recorded, because a later start may then omit the
+    /// flag.
+    /// </summary>
     public void WriteIfFlagged()
     {
         if (options.DisksWereReplaced && FilePath is not null && !Exists)

@@ -6,7 +6,7 @@ namespace Walrus.Hosting.Serving;
 /// <summary>Writes small files that only their owner can read.</summary>
 internal static class PrivateFile
 {
-    /// <summary>Replaces a file atomically. An unchanged file is not written, because its disk may be full.</summary>
+    /// <summary>Replaces a file atomically. Skips the write if the content is unchanged, because the disk may be full.</summary>
     public static void Write(string file, string text)
     {
         if (File.Exists(file) && File.ReadAllText(file) == text)

@@ -11,12 +11,12 @@ internal sealed record SelfSignedCertificate(string[] Names, DateTimeOffset Ends
 {
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
-    // Each application must be told to trust a new certificate, so it should rarely be needed.
+    // The lifetime is long, because every application must be configured to trust a new certificate.
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(3650), RenewalPeriod = TimeSpan.FromDays(14);
     private static readonly string[] LocalNames = ["localhost", "127.0.0.1", "::1"];
 
     /// <summary>Parses a comma-separated list of host names and addresses.</summary>
-    /// <exception cref="OptionException">The list has something else.</exception>
+    /// <exception cref="OptionException">An entry is neither a host name nor an IP address.</exception>
     public static string[] ParseNames(string text)
     {
         string[] names = text.Split(',', StringSplitOptions.TrimEntries);
@@ -42,7 +42,7 @@ internal sealed record SelfSignedCertificate(string[] Names, DateTimeOffset Ends
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
-        // Clients look a trusted certificate up by its subject, so two servers must not share one.
+        // Use a random subject. Clients look up trusted certificates by subject, so two servers must not have the same subject.
         string subject = $"CN=Walrus {RandomNumberGenerator.GetHexString(16, lowercase: true)}";
         CertificateRequest request = new(subject, key, HashAlgorithmName.SHA256);
         X509SubjectKeyIdentifierExtension keyId = new(request.PublicKey, critical: false);
@@ -52,7 +52,7 @@ internal sealed record SelfSignedCertificate(string[] Names, DateTimeOffset Ends
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerAuthentication)], critical: false));
         request.CertificateExtensions.Add(ListNames(names.Union(LocalNames)));
 
-        // The certificate starts a day ago, for clients whose clock is behind.
+        // Backdate the certificate by a day, for clients whose clock is behind.
         using X509Certificate2 certificate = request.CreateSelfSigned(now.AddDays(-1), now + Lifetime);
         return new SelfSignedCertificate(
             names, now + Lifetime, $"{certificate.ExportCertificatePem()}\n", $"{key.ExportPkcs8PrivateKeyPem()}\n");

@@ -17,14 +17,14 @@ using Walrus.S3.Model;
 
 namespace Walrus.Hosting.Serving;
 
-/// <summary>Prints what the operator of <c>walrus serve</c> needs once the server is ready.</summary>
+/// <summary>Prints the addresses and the capacity of a <c>walrus serve</c> server once it is ready.</summary>
 internal sealed class ServeBanner(TextWriter output, TextWriter error)
 {
     private const int MaxSurveys = 16;
 
     private static readonly TimeSpan SurveyPause = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Whether the output is a service's log, which other users may read.</summary>
+    /// <summary>Whether to omit the sign-in link. Set this if the output goes to a service's log, which other users may read.</summary>
     public bool HidesLink { get; init; }
 
     public bool IsJson { get; init; }
@@ -57,7 +57,7 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
         await output.WriteLineAsync("ready");
     }
 
-    /// <summary>Gives the nodes a moment to check their stores, because until then they count as failed.</summary>
+    /// <summary>Surveys the nodes, and retries briefly, because a node counts as failed until it has checked its store.</summary>
     private static async Task<SurveyResult> SurveyAsync(IServiceProvider services)
     {
         CancellationToken stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
@@ -82,11 +82,11 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
             ? $"{dashboard}/sign-in#{token.Token}"
             : null;
 
-        // The status counts with compact blobs only once one is stored.
+        // Assume compact blobs if S3 is configured to store them. The status considers them only after the first one is stored.
         bool isCompact = options.S3Settings.Encoding == BucketEncoding.Compact;
         int mayFail = (margin with { HasCompactBlobs = isCompact || margin.HasCompactBlobs }).OfDisks().Reads;
 
-        // While a disk is missing, no compact blob fits, and S3 stores full ones.
+        // Report the room for full blobs if no compact blob fits. That happens while a disk is missing, and S3 then stores full blobs.
         (string encoding, ulong bytes) = isCompact && status.Room?.CompactBytes is { Value: > 0 and var compact }
             ? ("compact", compact)
             : ("full", status.Room?.FullBytes.Value ?? 0);
@@ -106,7 +106,7 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
         return chosen is not null && !IPAddress.IsLoopback(bind) ? chosen : tls?.HostFor(address) ?? $"{address}";
     }
 
-    /// <summary>Prefers an interface with a router, because the bridges of containers have none.</summary>
+    /// <summary>Returns an IPv4 address of this machine. Prefers an interface with a gateway, in order to skip container bridges.</summary>
     private static IPAddress FindOwnAddress() => NetworkInterface.GetAllNetworkInterfaces()
         .Where(static card => card.OperationalStatus != OperationalStatus.Down)
         .Select(static card => card.GetIPProperties())
@@ -151,7 +151,9 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
         }
     }
 
-    /// <summary>A failure, such as a full disk, does not keep the server from serving reads.</summary>
+    /// <summary>
+    /// Saves the sign-in link, or returns false. A failure such as a full disk must not stop the server, which can still serve reads.
+    /// </summary>
     private async Task<bool> TrySaveLinkAsync(string file, string link)
     {
         try

@@ -56,7 +56,7 @@ internal sealed class ServeCommand
 
     public static bool IsAskedFor(string[] args) => args is ["serve", ..];
 
-    /// <summary>Prints the unit, or passes the server's start to <paramref name="run"/>.</summary>
+    /// <summary>Prints the systemd unit if requested. Otherwise starts the server by calling <paramref name="run"/>.</summary>
     /// <returns>The exit code, which is 2 if the command line is invalid.</returns>
     public async Task<int> RunAsync(string[] args, Func<ServerStart, Task<int>> run)
     {
@@ -71,7 +71,9 @@ internal sealed class ServeCommand
     private static Option<bool> Flag(string name, string description) =>
         new(name) { Description = description, Arity = ArgumentArity.Zero };
 
-    /// <summary>The parser takes a misspelled option for a disk. Its value is not shown, because it may be a secret.</summary>
+    /// <summary>
+    /// Rejects misspelled options, which the parser treats as disks. The error omits the option's value, because it may be a secret.
+    /// </summary>
     private static void RefuseOptions(ArgumentResult disks)
     {
         if (disks.Tokens.FirstOrDefault(static token => token.Value.StartsWith('-')) is { } option)

@@ -12,14 +12,14 @@ using Walrus.Storage.Devices;
 namespace Walrus.Hosting.Serving;
 
 /// <summary>
-/// Decides the options of <c>walrus serve</c>, without writing anything. An option comes from the first of these that has it: the command
-/// line, the environment, the remembered settings, and the defaults of this class.
+/// Resolves the options of <c>walrus serve</c>, without writing anything. The sources, in order of precedence, are the command line, the
+/// environment, the saved settings, and the defaults of this class.
 /// </summary>
 internal sealed class ServePlan(ServeRequest request, IConfigurationManager configuration, TimeProvider time)
 {
     private const string SelfSignedOption = "self-signed";
 
-    // With fewer nodes, a compact blob survives no failure.
+    // With fewer nodes than this, a compact blob cannot survive the failure of any node.
     private const int NodesForCompact = 4;
 
     /// <summary>The options that apply to one start, and are therefore not remembered.</summary>
@@ -38,7 +38,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         ["dashboard-sign-in"] = "true",
     };
 
-    /// <exception cref="OptionException">The request does not fit the data folder, or an option is invalid.</exception>
+    /// <exception cref="OptionException">The request conflicts with the data folder, or an option is invalid.</exception>
     public ServerOptions Make()
     {
         ServedFolder folder = ChooseFolder();
@@ -63,7 +63,9 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         };
     }
 
-    /// <summary>Makes a path absolute, because a later start may have another working directory.</summary>
+    /// <summary>
+    /// Makes the value of a file option absolute, because a later start may have another working directory. Other values are unchanged.
+    /// </summary>
     public static string Anchor(string name, string value) =>
         OptionNamed(name).Values == ValueFormats.FilePath.Expected && !string.IsNullOrWhiteSpace(value) ? Path.GetFullPath(value) : value;
 
@@ -82,7 +84,9 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         }
     }
 
-    /// <summary>Refuses the options that other commands could not learn from the data folder, or that make no production server.</summary>
+    /// <summary>
+    /// Rejects options that are unsuitable for a production server, or whose values other commands could not find in the data folder.
+    /// </summary>
     private static void RequireSingleServer(ServerOptions options, ServedFolder folder)
     {
         (bool IsGiven, string Option)[] conflicts =
@@ -100,7 +104,10 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         }
     }
 
-    /// <summary>Checks the disks of a new server. Later starts know where each disk was mounted, and can run without one.</summary>
+    /// <summary>
+    /// Checks that a new server's disks are mounted. Later starts skip this check, because they know where each disk was mounted and can
+    /// run with a disk missing.
+    /// </summary>
     private static void RequireMounted(string[] disks)
     {
         if (Array.Find(disks, static disk => !Directory.Exists(disk)) is { } missing)
@@ -109,7 +116,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
             throw new OptionException($"There is no folder {missing}. {advice}");
         }
 
-        // An unused mount point lies on the file system that also holds the mount points of the other disks.
+        // Detect an unused mount point: it is on the file system that contains the mount points of the other disks.
         Mount[] mounts = Array.ConvertAll(disks, Mount.Of);
         foreach ((string disk, Mount mount) in disks.Zip(mounts))
         {
@@ -127,7 +134,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
             throw new OptionException("--data: `walrus serve` needs a folder.");
         ServedFolder folder = data is null ? ServedFolder.Default : new ServedFolder(DiskFolders.Normalize(data.Trim()));
 
-        // A folder that this user may not read would otherwise look new.
+        // Check access now, so that an unreadable folder is not mistaken for a new one.
         if (Path.Exists(folder.Root))
             OptionFiles.PrepareDataFolder(folder.Root);
         return folder;
@@ -148,7 +155,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         if (disks.CountBy(static disk => disk).FirstOrDefault(static disk => disk.Value > 1).Key is { } repeated)
             throw new OptionException($"{repeated} is named twice.");
 
-        // Disks with a recovery copy have lost their data folder, and the start explains how to rebuild it.
+        // Skip this check if a disk has a recovery copy. The data folder was then lost, and startup explains how to rebuild it.
         if (before is null && !disks.Any(static disk => Directory.Exists(new RecoveryFolder(disk).Copy)))
             RequireMounted(disks);
         if (disks.Length < before?.Disks.Length && !request.RemovesDisks)
@@ -197,7 +204,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         AddMissing([new("nodes", $"{Math.Min(settings.Disks.Length, OptionTable.MaxNodes)}")]);
         AddMissing([new("s3-encoding", OptionTable.Nodes.From(configuration) >= NodesForCompact ? "compact" : "full")]);
 
-        // The caller sets the disks, because their paths may contain the commas that separate the values of --disks.
+        // Use a placeholder for --disks, because a disk's path may contain a comma, which separates values. The caller sets the real disks.
         configuration.AddInMemoryCollection(ToKeys([new("data", folder.Root), new("disks", folder.Root)]));
         return ServerOptions.From(configuration);
     }

@@ -1,6 +1,6 @@
 namespace Walrus.Hosting.Serving;
 
-/// <summary>The arguments of one <c>walrus serve</c>.</summary>
+/// <summary>The arguments of a <c>walrus serve</c> command.</summary>
 /// <param name="Disks">The disks as they were typed. Empty to use those of the last start.</param>
 /// <param name="Options">The server options, by their names without dashes.</param>
 internal sealed record ServeRequest(string[] Disks, IReadOnlyDictionary<string, string> Options)
@@ -8,7 +8,7 @@ internal sealed record ServeRequest(string[] Disks, IReadOnlyDictionary<string, 
     /// <summary>The value of <c>--self-signed</c>.</summary>
     public string? SelfSigned { get; init; }
 
-    /// <summary>The names of the remembered options that return to their defaults.</summary>
+    /// <summary>The names of the saved options to reset to their defaults.</summary>
     public string[] Forget { get; init; } = [];
 
     /// <summary>Whether there may be fewer disks than at the last start.</summary>

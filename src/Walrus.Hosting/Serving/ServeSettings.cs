@@ -5,7 +5,7 @@ using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Serving;
 
-/// <summary>What <c>walrus serve</c> remembers in its data folder. It may contain secrets.</summary>
+/// <summary>The settings that <c>walrus serve</c> saves in its data folder. They may contain secrets.</summary>
 /// <param name="Disks">The full paths of the disks.</param>
 /// <param name="Options">The server options that the operator has given, by their names without dashes.</param>
 internal sealed record ServeSettings(string[] Disks, SortedDictionary<string, string> Options)

@@ -8,10 +8,14 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Serving;
 
-/// <summary>Lets <c>walrus backup</c> and <c>walrus restore</c> find a server of <c>walrus serve</c> without its options.</summary>
+/// <summary>
+/// Lets <c>walrus backup</c> and <c>walrus restore</c> find a <c>walrus serve</c> server without being given that server's options.
+/// </summary>
 internal static class ServedBackups
 {
-    /// <summary>Reads the options, and fills in the data folder and the disks of such a server.</summary>
+    /// <summary>
+    /// Reads the options. For a <c>walrus serve</c> server, fills in the data folder and the disks if they are not given.
+    /// </summary>
     public static ServerOptions ReadOptions(IConfiguration configuration)
     {
         ServerOptions options = ServerOptions.From(configuration);
@@ -22,7 +26,7 @@ internal static class ServedBackups
             : options;
     }
 
-    /// <summary>Directs a restore without <c>--data</c> to the folder in which <c>walrus serve</c> will look for its result.</summary>
+    /// <summary>Chooses the default data folder as the target if a <c>walrus serve</c> server is restored without <c>--data</c>.</summary>
     public static async Task<ServerOptions> ChooseTargetAsync(ServerOptions options, IConfiguration configuration, BackupArchive? archive)
     {
         bool isServed = MayUseDefault(options, configuration)
@@ -30,7 +34,10 @@ internal static class ServedBackups
         return isServed ? options with { DataFolder = ServedFolder.Default.Root, KeysFolder = ServedFolder.Default.KeysFolder } : options;
     }
 
-    /// <summary>Refuses to replace a lost data folder without its disks, because they may have a newer copy of it.</summary>
+    /// <summary>
+    /// Refuses to restore a lost data folder without <c>--disks</c>, because the disks may hold a recovery copy that is newer than the
+    /// backup.
+    /// </summary>
     public static void RequireDisks(ServerOptions options, KeyFiles keys)
     {
         bool replacesServer = options.TakesOver || options.DataFolder == ServedFolder.Default.Root;
@@ -43,9 +50,9 @@ internal static class ServedBackups
     }
 
     /// <summary>
-    /// Restores the settings if there are none. Existing ones stay, because older ones may name disks that are gone. In both cases the
-    /// server will use the disks of the restore. A ledger that is restored without disks gets no settings, so that a drill never finds the
-    /// disks of the real server.
+    /// Restores the settings if the data folder has none. Existing settings are kept, because the restored ones may list disks that are
+    /// gone. In both cases, the disks given to the restore replace the saved list. If a ledger is restored without disks, no settings are
+    /// written, so that a trial restore never uses the disks of the real server.
     /// </summary>
     public static void RestoreSettings(ServerOptions options, KeyFiles keys, bool withLedger)
     {
@@ -58,7 +65,9 @@ internal static class ServedBackups
             (settings with { Disks = [.. options.Disks ?? settings.Disks] }).Save(folder);
     }
 
-    /// <summary>Returns the command that starts a restored server, or null if that is not <c>walrus serve</c>.</summary>
+    /// <summary>
+    /// Returns the <c>walrus serve</c> command that starts a restored server, or null if the data folder has no settings for that command.
+    /// </summary>
     public static string? FindStartCommand(ServerOptions options) =>
         options.DataFolder is { } data && new ServedFolder(data) is var folder && ServeSettings.Find(folder) is { } settings
             ? $"walrus serve{new ServedServer(folder, settings).DataOption}"
@@ -80,7 +89,7 @@ internal static class ServedBackups
             }
             catch (Exception unreadable) when (RecoveryFolder.IsDiskFault(unreadable))
             {
-                // The restore reads this share again, and reports the disk.
+                // Ignore the failure here. The restore reads this share again and reports the error.
             }
         }
 

@@ -6,10 +6,12 @@ using Walrus.Hosting.Process;
 
 namespace Walrus.Hosting.Serving;
 
-/// <summary>The data folder of a server of <c>walrus serve</c>, and the settings of this start.</summary>
+/// <summary>The data folder and the current settings of a <c>walrus serve</c> server.</summary>
 internal sealed record ServedServer(ServedFolder Folder, ServeSettings Settings)
 {
-    /// <summary>The option that other commands need to find this server. It is empty if they find the server by themselves.</summary>
+    /// <summary>
+    /// The <c>--data</c> option that other commands need to find this server. It is empty if the server uses the default folder.
+    /// </summary>
     public string DataOption => Folder == ServedFolder.Default ? "" : $" --data {Quote(Folder.Root)}";
 
     /// <summary>Quotes a path for a POSIX shell, unless that is unnecessary.</summary>
@@ -17,7 +19,9 @@ internal sealed record ServedServer(ServedFolder Folder, ServeSettings Settings)
         ? path
         : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
-    /// <summary>Creates the data folder for its owner alone, or checks that an existing one is this user's.</summary>
+    /// <summary>
+    /// Creates the data folder so that only its owner can access it. On Linux, also prevents root from starting another user's server.
+    /// </summary>
     /// <exception cref="OptionException">Root would leave files that the server's own user cannot open.</exception>
     public void PrepareFolder()
     {
@@ -36,8 +40,8 @@ internal sealed record ServedServer(ServedFolder Folder, ServeSettings Settings)
     }
 
     /// <summary>
-    /// Writes the settings, and the files that follow from them. Call this once the process has its locks, ports and disks, so that a
-    /// refused start changes nothing.
+    /// Writes the settings and the files that are derived from them. Call this after the process has acquired its locks, ports and disks,
+    /// so that a failed start changes nothing.
     /// </summary>
     public void Save(ServerOptions options)
     {

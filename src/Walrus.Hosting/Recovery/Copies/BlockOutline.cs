@@ -3,7 +3,7 @@ using Walrus.Ledger.Blocks;
 
 namespace Walrus.Hosting.Recovery.Copies;
 
-/// <summary>The start of a block in the journal. It is much cheaper to read than the block's transactions.</summary>
+/// <summary>A block's header and transaction count, which are much cheaper to read from the journal than the whole block.</summary>
 internal sealed record BlockOutline(BlockHeader Header, int Transactions)
 {
     private const int BlockEntry = 1, SealedBlockEntry = 3;

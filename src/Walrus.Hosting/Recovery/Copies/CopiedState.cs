@@ -9,7 +9,9 @@ using Walrus.Storage.Snapshots;
 
 namespace Walrus.Hosting.Recovery.Copies;
 
-/// <summary>Adds the hand-overs and a recent snapshot to a copy. It accesses the copy's disk only when there is something new.</summary>
+/// <summary>
+/// Adds the committee hand-overs and a recent snapshot to a recovery copy. Accesses the copy's disk only when there is something new.
+/// </summary>
 internal sealed class CopiedState(RecoveryDisk disk, IStorageDevice device, CopySource source)
 {
     private const int BatchBytes = 4 << 20;
@@ -18,7 +20,9 @@ internal sealed class CopiedState(RecoveryDisk disk, IStorageDevice device, Copy
     private HashSet<Epoch>? _handovers;
     private long _considered;
 
-    /// <summary>Copies only what lies before the mark, because a recovery continues differently from there.</summary>
+    /// <summary>
+    /// Copies the hand-overs and a snapshot up to the mark. Later ones are skipped, because a recovered ledger diverges after the mark.
+    /// </summary>
     public async Task UpdateAsync(CopyMark mark, CancellationToken cancellationToken)
     {
         await CopyHandoversAsync(mark.Head.Epoch, cancellationToken);

@@ -3,7 +3,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Recovery.Copies;
 
-/// <summary>Compares the recovery copies with the ledger before a start changes anything.</summary>
+/// <summary>Compares the recovery copies with the ledger at startup, before anything is changed.</summary>
 internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> copies)
 {
     private readonly List<string> _toDiscard = [];
@@ -14,11 +14,16 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
         ? $"walrus restore --from-disks --data {Quote(options.DataFolder!)} --disks {Quote(string.Join(',', disks))}"
         : $"walrus restore --from-disks --data {Quote(options.DataFolder!)}";
 
-    /// <summary>Reads the marks. A copy that cannot be read now is compared later, before the server writes to it.</summary>
+    /// <summary>
+    /// Reads the mark of each recovery copy. A copy that cannot be read now is compared later, before the server writes to it.
+    /// </summary>
     public static async Task<CopyComparison> ReadAsync(ServerOptions options, CancellationToken cancellationToken) =>
         new(options, options.Ledger is null ? await StoredCopy.FindAllAsync(options, static _ => { }, cancellationToken) : []);
 
-    /// <summary>Refuses to found a network over a copy. An empty folder may be a missing mount, so a recovery is never automatic.</summary>
+    /// <summary>
+    /// Throws if a recovery copy exists, so that no new network is created in place of the old one. Recovery is never automatic, because an
+    /// empty ledger folder may only mean that a disk is not mounted.
+    /// </summary>
     public void RequireNone(string place)
     {
         if (copies is not [var longest, ..])
@@ -29,12 +34,12 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
             + $"`{Command}` {where}. Nothing was changed.");
     }
 
-    /// <summary>Refuses a ledger that is older than a copy, or that a recovery has replaced.</summary>
+    /// <summary>Throws if the ledger is older than a recovery copy, or if a recovery has replaced the ledger.</summary>
     /// <param name="restored">The time at which the ledger was restored, if it was.</param>
-    /// <param name="isNewRestore">Whether this is the first start since then.</param>
+    /// <param name="isNewRestore">Whether this is the first start since that restore.</param>
     public async Task CheckAsync(ILedgerJournal journal, DateTimeOffset? restored, bool isNewRestore, CancellationToken cancellationToken)
     {
-        // In a cluster, the restore has run on another host, and could not see this host's copy.
+        // In a cluster, a new restore also counts as confirmation, because it may have run on a host that could not see this host's copy.
         bool isDeliberate = options.LedgerWasRestored || (isNewRestore && options.IsCluster);
         foreach (DateTimeOffset takeover in ListTakeovers().Where(takeover => !(restored >= takeover)))
         {
@@ -63,7 +68,7 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
         }
     }
 
-    /// <summary>Records what the operator has given up. Call this when all checks have passed.</summary>
+    /// <summary>Records the copies and takeovers that the operator has chosen to discard. Call this after all checks have passed.</summary>
     public void Accept()
     {
         if (_toDiscard.Count > 0)
@@ -80,7 +85,7 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
-            // The other disks have the same note, and the server reports a disk that it cannot read.
+            // Ignore this disk. The other disks have the same takeover file, and the server reports unreadable disks elsewhere.
             return null;
         }
     }

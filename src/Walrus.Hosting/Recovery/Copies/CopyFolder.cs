@@ -7,7 +7,9 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Recovery.Copies;
 
-/// <summary>Opens, replaces and removes the copy on one disk. It never destroys a copy that has blocks which the ledger lacks.</summary>
+/// <summary>
+/// Opens, replaces and removes the recovery copy on one disk. Never destroys a copy that has blocks missing from the ledger.
+/// </summary>
 internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, ILogger logger)
 {
     private RecoveryFolder Folder => disk.Folder;
@@ -37,7 +39,7 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
             ?? throw new InvalidDataException($"The journal in {Folder.Copy} does not match its mark. Move that folder aside.");
     }
 
-    /// <summary>Keeps a damaged copy until a new one is complete, because the original may be damaged too.</summary>
+    /// <summary>Moves a damaged copy aside. It is kept until a new copy is complete, because the original may be damaged too.</summary>
     public void SetAsideDamaged(string damage)
     {
         LogDamaged(logger, disk.Name, damage);
@@ -61,7 +63,10 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
         DeleteDamaged();
     }
 
-    /// <summary>Returns the mark if the ledger has its block. Sets the copy aside if the operator has discarded it.</summary>
+    /// <summary>
+    /// Returns the copy's mark if the ledger contains the marked block. If the operator has discarded the copy, moves it aside and returns
+    /// null.
+    /// </summary>
     private async Task<CopyMark?> ReadOwnMarkAsync(CancellationToken cancellationToken)
     {
         CopyMark? mark = await CopyMark.ReadAsync(disk.Open(Folder.Copy), cancellationToken);
@@ -73,7 +78,9 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
         return null;
     }
 
-    /// <summary>Returns null if the copy has records that the ledger lacks. A crash can leave them beyond the mark.</summary>
+    /// <summary>
+    /// Opens the copy for appending. Returns null if the copy has records that the ledger lacks, which a crash can leave beyond the mark.
+    /// </summary>
     private async Task<CopyWriter?> TryContinueAsync(IStorageDevice device, CopyMark? mark, CancellationToken cancellationToken)
     {
         LocalLedgerJournal journal = new(device);
@@ -102,7 +109,7 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
         if (!original.Bytes.Span.SequenceEqual(last.Bytes.Span))
             return false;
 
-        // The last record may be a change of the clock, which says nothing about the blocks before it.
+        // Also compare the last block. The last record may be a clock change, which can match even if the blocks before it differ.
         return await JournalBlocks.FindLastAsync(copy, cancellationToken) is not { Header: var block }
             || (await JournalBlocks.FindAsync(source.Journal, block.Height, cancellationToken))?.Header == block;
     }

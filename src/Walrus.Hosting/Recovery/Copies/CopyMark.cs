@@ -12,7 +12,9 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Recovery.Copies;
 
-/// <summary>The log of S3's names in a copy, and the journal position and time at which it was last current.</summary>
+/// <summary>
+/// Describes the log of S3's names in a recovery copy: where the log ends, and the journal position and time at which it was copied.
+/// </summary>
 internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset Time)
 {
     public const string Prefix = "names-";
@@ -21,8 +23,8 @@ internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset
 }
 
 /// <summary>
-/// Says where a copy ends. The mark is written last, so the journal and the names that it describes belong together. Bytes beyond it are
-/// not part of the copy.
+/// Records where a recovery copy ends. The mark is written last, so the journal and the S3 names that it describes are consistent. Bytes
+/// beyond the mark are not part of the copy.
 /// </summary>
 /// <param name="Position">The number of journal records.</param>
 /// <param name="Block">The header of the last block, in BCS.</param>
@@ -38,7 +40,9 @@ internal sealed record CopyMark(long Position, byte[] Block, DateTimeOffset Time
     [JsonIgnore]
     public BlockHeader Head => BcsFormat.FromBytes<BlockHeader>(Block);
 
-    /// <summary>Checks for the mark's files. The file system answers from its cache, so a sleeping disk does not wake.</summary>
+    /// <summary>
+    /// Returns whether a mark file exists. The file system's cache serves this check, so it does not wake a sleeping disk.
+    /// </summary>
     public static bool Exists(RecoveryFolder folder) =>
         File.Exists(Path.Combine(folder.Copy, $"{FileName}-0")) || File.Exists(Path.Combine(folder.Copy, $"{FileName}-1"));
 
@@ -57,7 +61,7 @@ internal sealed record CopyMark(long Position, byte[] Block, DateTimeOffset Time
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, JsonSerializerOptions.Web);
 
-    /// <summary>Returns whether a journal has everything that this copy has.</summary>
+    /// <summary>Returns whether a journal contains all records of this copy.</summary>
     public async Task<bool> IsPartOfAsync(ILedgerJournal journal, CancellationToken cancellationToken)
     {
         if (await journal.GetHeadAsync(cancellationToken) < Position)

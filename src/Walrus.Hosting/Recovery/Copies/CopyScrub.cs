@@ -5,7 +5,9 @@ using Walrus.Storage.Checkpoints;
 
 namespace Walrus.Hosting.Recovery.Copies;
 
-/// <summary>Reads a whole copy as often and as fast as the slivers are scrubbed. It works in slices, and resumes after a restart.</summary>
+/// <summary>
+/// Checks a recovery copy for damage, at the same interval and rate as the sliver scrub. Works in slices, and resumes after a restart.
+/// </summary>
 internal sealed class CopyScrub(CopyWriter writer, CopySource source)
 {
     private const long SliceBytes = 64 << 20;
@@ -18,7 +20,7 @@ internal sealed class CopyScrub(CopyWriter writer, CopySource source)
     private sealed record Cursor(long Position, DateTimeOffset Saved);
 
     /// <summary>Checks the next slice if one is due. Returns the damage that it found, or null.</summary>
-    /// <exception cref="IOException">A read has failed for the first time. It counts as damage if it fails again.</exception>
+    /// <exception cref="IOException">A read failed for the first time. A second failure is reported as damage.</exception>
     public async Task<string?> StepAsync(CancellationToken cancellationToken)
     {
         if (source.Limits.Scrub is not { } plan)
@@ -63,7 +65,10 @@ internal sealed class CopyScrub(CopyWriter writer, CopySource source)
         return cursor;
     }
 
-    /// <summary>Returns the position of the next slice, or 0 at the end of a pass. The last slice includes all other files.</summary>
+    /// <summary>
+    /// Checks one slice of the journal. Returns the position of the next slice, or 0 at the end of a pass. The copy's other files are
+    /// checked with the last slice.
+    /// </summary>
     private async Task<long> CheckSliceAsync(long position, ReadPace pace, CancellationToken cancellationToken)
     {
         long bytes = 0;

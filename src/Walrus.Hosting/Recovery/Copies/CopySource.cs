@@ -4,7 +4,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Recovery.Copies;
 
-/// <summary>The originals from which a process writes its recovery copies.</summary>
+/// <summary>The original data that a process writes into its recovery copies.</summary>
 internal sealed class CopySource(
     string data, ILedgerJournal journal, ICheckpointStore checkpoints, RecoveryLimits limits, TimeProvider time)
 {

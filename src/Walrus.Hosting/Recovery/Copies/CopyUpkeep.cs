@@ -2,7 +2,9 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Recovery.Copies;
 
-/// <summary>Runs the slow work on an open copy in a task of its own, so that the copy stays current meanwhile.</summary>
+/// <summary>
+/// Scrubs a recovery copy and updates its snapshot in a separate task, so that this slow work does not delay writes to the copy.
+/// </summary>
 internal sealed class CopyUpkeep(RecoveryDisk disk, CopyWriter writer, CopySource source) : IAsyncDisposable
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);

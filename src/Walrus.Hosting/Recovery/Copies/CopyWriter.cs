@@ -9,13 +9,13 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Brings an open copy to a recovery point. It syncs the journal and the names, and then moves the mark. A crash before that leaves the
+/// Updates an open recovery copy to a recovery point. Syncs the journal and S3's names before it moves the mark, so that a crash leaves the
 /// previous point intact. After a failure, the copy must be opened again.
 /// </summary>
 internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, LocalLedgerJournal journal, CopyMark? mark, CopySource source)
     : IAsyncDisposable
 {
-    // Each batch is synced, so that the disk's uploads never wait behind much unwritten data.
+    // Write and sync in small batches, so that uploads to the same disk never wait for a large flush.
     private const int BatchBytes = 4 << 20, BatchRecords = 2000, BufferBytes = 256 << 10;
 
     private readonly ILedgerBookmark _markFile = CopyMark.FileOn(device);
@@ -24,7 +24,7 @@ internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, Local
 
     public CopyMark? Mark { get; private set; } = mark;
 
-    /// <summary>Writes nothing if the copy already has everything that matters.</summary>
+    /// <summary>Updates the copy to the given point. Writes nothing if the only changes are empty blocks.</summary>
     /// <param name="progress">Called after each batch of records.</param>
     public async Task WriteAsync(RecoveryPoint point, Action progress, CancellationToken cancellationToken)
     {
@@ -35,7 +35,7 @@ internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, Local
 
         disk.RequireMounted();
 
-        // A first copy that cannot be finished would only take the space of uploads.
+        // Before writing a new copy, check that the whole journal fits. An unfinished copy would only take space away from uploads.
         if (Mark is null && source.JournalFolder is { } original)
             disk.RequireRoom(MeasureJournal(original) - MeasureJournal(device.Location), mayUseReserve: false);
         await CopyJournalAsync(point.Place.Position, progress, cancellationToken);

@@ -3,8 +3,8 @@ using Walrus.Hosting.Backups;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Lists what the operator has given up by going back to an older ledger. The list is in the data folder, because a disk may be read-only.
-/// The server sets such a copy aside when it can write to its disk.
+/// Lists the recovery copies and takeovers that the operator has discarded by going back to an older ledger. The list is in the data
+/// folder, because a copy's disk may be read-only. The server moves a discarded copy aside once that disk is writable.
 /// </summary>
 internal sealed class DiscardedCopies(string data)
 {

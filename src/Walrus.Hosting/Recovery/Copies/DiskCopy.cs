@@ -5,8 +5,9 @@ using Walrus.Storage.Devices;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// The recovery copy on one disk. Each disk has its own task, and a busy one skips points. A hung disk therefore delays nobody, and nothing
-/// queues up for it. Only the job calls the methods, but any thread may read the properties.
+/// The recovery copy on one disk. Each disk is written by its own task, and skips recovery points while that task is busy. A hung disk
+/// therefore blocks no other disk and builds up no queue. Only <c>RecoveryCopies</c> calls the methods, but any thread may read the
+/// properties.
 /// </summary>
 internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger logger)
 {
@@ -23,20 +24,20 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
 
     public bool HasFiles { get; private set; } = disk.Works && Directory.Exists(disk.Folder.Copy);
 
-    /// <summary>The last point that the copy has, or null if that is unknown.</summary>
+    /// <summary>The last recovery point that was written to the copy, or null if that is unknown.</summary>
     public RecoveryPoint? Reached => _reached;
 
     public bool HasFailed => _failure is not null;
 
     public string? Trouble => _failure ?? _upkeep?.Failure ?? (IsStalled ? "The disk is too slow, or does not respond." : null);
 
-    /// <summary>Whether the copy has the ledger as it was a few seconds ago.</summary>
+    /// <summary>Whether the copy's disk works and the copy lags the ledger by at most <c>MaxLag</c>.</summary>
     public bool IsRecent => disk.Works && _reached is { } point && _time.GetElapsedTime(point.Timestamp) <= source.Limits.MaxLag;
 
     /// <summary>Whether the copy is recent, and also has S3's names.</summary>
     public bool IsCurrent => IsRecent && _reached is { IsComplete: true };
 
-    /// <summary>Whether the copy has stayed behind for so long that another disk should get one.</summary>
+    /// <summary>Whether the copy has lagged for so long that a new copy should be started on another disk.</summary>
     public bool IsStalled => Volatile.Read(ref _behindSince) is not 0 and var since && _time.GetElapsedTime(since) > source.Limits.Patience;
 
     private bool MayStart => _work.IsCompleted && (!HasFailed || _time.GetElapsedTime(_failedAt) >= source.Limits.Retry);
@@ -70,8 +71,8 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
         }
     }
 
-    /// <summary>Waits for the work in progress, writes a last point if there is one, and closes the files.</summary>
-    /// <returns>Whether the copy has that point.</returns>
+    /// <summary>Waits for the work in progress, writes the final recovery point if one is given, and closes the files.</summary>
+    /// <returns>Whether the final point was written.</returns>
     public async Task<bool> FinishAsync(RecoveryPoint? last, CancellationToken cancellationToken)
     {
         await _work;
@@ -85,7 +86,7 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
 
     private void Write(RecoveryPoint point, CancellationToken cancellationToken)
     {
-        // The next point may replace the log while this disk is still reading it.
+        // Take a separate reference to the log, because the next point may replace the log while this task is still reading it.
         NameLog? log = point.Names?.Log.Share();
         Run(async () =>
         {
@@ -143,7 +144,7 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
         }
     }
 
-    /// <summary>A new copy of a long journal is not stalled while it grows.</summary>
+    /// <summary>Resets the stall timer while a new copy makes progress, so that copying a long journal does not count as a stall.</summary>
     private void RecordProgress()
     {
         if (_reached is null && !HasFailed)

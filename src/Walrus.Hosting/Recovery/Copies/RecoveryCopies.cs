@@ -9,12 +9,12 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Keeps copies of the ledger and of S3's names on the sliver disks. Once a second, it takes a recovery point and hands it to the disks
-/// that hold a copy. Stores never wait for this, but erasing does. Decision 0066 explains the design.
+/// Keeps copies of the ledger and of S3's names on the sliver disks. Once a second, it takes a recovery point and writes it to each disk
+/// that holds a copy. Uploads never wait for the copies, but the erasure of slivers does. Decision 0066 explains the design.
 /// </summary>
 internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecycleService, IDisposable
 {
-    // A sleeping disk may need all the time that the process has for its stop.
+    // The wait is long, because a sleeping disk may need most of the shutdown period to spin up.
     private static readonly TimeSpan StopWait = TimeSpan.FromSeconds(8);
 
     private readonly RecoveryDisks _disks;
@@ -50,7 +50,8 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         ? $"current on {string.Join(", ", current.Select(static copy => copy.Disk.Name))}"
         : "no copy is current";
 
-    // Once the committee orders, the other operators have the ledger, and going back to a copy would contradict them.
+    // Keep no copies once the committee orders the ledger. The other operators then have the ledger, and restoring a copy would conflict
+    // with theirs.
     private int Wanted => _replica.OrdersByCommittee ? 0 : _disks.WantedCopies;
 
     private bool IsPromised => Wanted > 0 && _disks.AreEnough;
@@ -97,7 +98,9 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         }
     }
 
-    /// <summary>Copies the last changes, now that nothing else runs. The host's own time limit may have passed already.</summary>
+    /// <summary>
+    /// Copies the final changes after all other services have stopped. Uses its own timeout, because the host's may already have expired.
+    /// </summary>
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
         if (Interlocked.Exchange(ref _holders, null) is not { } holders)
@@ -128,8 +131,9 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     }
 
     /// <summary>
-    /// Allows erasing once every recent copy has the change. If none is recent, erasing waits for the first to catch up. It stops waiting
-    /// if all have failed or the alarm is raised, because a full server can recover only by erasing.
+    /// Returns whether a change has been copied, so that slivers may be erased. Every recent copy must have the change. If no copy is
+    /// recent, any one copy is enough. Erasing is also allowed if all copies have failed or none has been recent for the <c>Alarm</c>
+    /// period, because a full server can recover only by erasing.
     /// </summary>
     private bool Allows(Func<LedgerPlace, bool> hasChange)
     {
@@ -144,7 +148,9 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         bool HasChange(DiskCopy copy) => copy.Reached is { } point && hasChange(point.Place);
     }
 
-    /// <summary>Chooses the disks that hold a copy. Other copies are removed only while enough of the chosen ones are current.</summary>
+    /// <summary>
+    /// Chooses the disks that hold a recovery copy. Copies on other disks are removed only while enough of the chosen copies are current.
+    /// </summary>
     private DiskCopy[] AssignCopies()
     {
         IEnumerable<RecoveryDisk> added = _disks.List().Except(_all.Select(static copy => copy.Disk));
@@ -178,7 +184,9 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         return [.. kept, .. candidates.Take(Wanted - kept.Count(static copy => !copy.IsStalled))];
     }
 
-    /// <summary>Takes a point that includes the empty blocks, so that the copies end exactly where the nodes' bookmarks do.</summary>
+    /// <summary>
+    /// Takes the final recovery point. It includes trailing empty blocks, so that the copies end at the same block as the nodes' bookmarks.
+    /// </summary>
     private async Task<RecoveryPoint?> TakeLastPointAsync(CancellationToken limit)
     {
         try

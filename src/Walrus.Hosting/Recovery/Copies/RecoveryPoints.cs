@@ -10,15 +10,15 @@ using Walrus.S3.Recovery;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>The state of a server at one moment, as a crash would have left it.</summary>
-/// <param name="NeededPosition">A copy of this length is current, because only empty blocks follow.</param>
-/// <param name="Timestamp">The moment, on the monotonic clock.</param>
-/// <param name="Names">S3's names, or null if each copy keeps those that it has.</param>
-/// <param name="IsComplete">False if the names should be there, but cannot be read.</param>
+/// <param name="NeededPosition">The journal length at which a copy counts as current. Only empty blocks follow this position.</param>
+/// <param name="Timestamp">The time at which the point was taken, on the monotonic clock.</param>
+/// <param name="Names">The log of S3's names, or null to leave the names in each copy unchanged.</param>
+/// <param name="IsComplete">False if the server has S3 names that could not be read.</param>
 /// <param name="Disks">The server's record of its disks, as JSON.</param>
 internal sealed record RecoveryPoint(
     LedgerPlace Place, long NeededPosition, long Timestamp, (NameLog Log, NameLogEnd End)? Names, bool IsComplete, string? Disks);
 
-/// <summary>Takes the points that the disks copy. Only one call may run at a time.</summary>
+/// <summary>Takes the recovery points that are written to the disks. Only one call may run at a time.</summary>
 internal sealed class RecoveryPoints(
     ServerOptions options, ProcessParts parts, RecoveryDisks disks, RecoveryLimits limits, LedgerReplica replica, IServiceProvider services)
 {
@@ -34,13 +34,14 @@ internal sealed class RecoveryPoints(
 
     private NameSteps Steps => services.GetRequiredService<NameSteps>();
 
-    // A server on which S3 is never used must not create its database. A cluster has its names only in snapshots.
+    // Check first whether S3 was ever used, so that taking a point does not create its database. A cluster copies its names only as part of
+    // snapshots.
     private bool HasNames => parts.S3 is not null && !options.IsCluster
         && (services.GetRequiredService<ISqlEngine>().MayExist || services.GetRequiredService<BlobAccount>().WasUsed);
 
     /// <summary>
-    /// Takes a point. Returns null during a brief failure of S3's database, because the ledger could delete blobs that the copied names
-    /// still need. If the failure lasts, the ledger goes on alone.
+    /// Takes a recovery point. Returns null during a brief failure of S3's database, because a newer ledger could delete blobs that the
+    /// copied names still refer to. If the failure persists, returns points that contain only the ledger.
     /// </summary>
     public async Task<RecoveryPoint?> TakeAsync(CancellationToken cancellationToken)
     {
@@ -57,7 +58,7 @@ internal sealed class RecoveryPoints(
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             NamesFailure = $"S3's names cannot be copied. {failure.Message}";
-            // A database that has not worked since the start has deleted nothing.
+            // Do not wait for a database that has been unavailable since startup, because it cannot have deleted any blobs.
             bool mayDelete = _hadNames || failure is not S3Exception;
             if (mayDelete && _time.GetElapsedTime(_failingSince ??= timestamp) < limits.Patience)
                 return null;
@@ -68,14 +69,20 @@ internal sealed class RecoveryPoints(
         return _last = new RecoveryPoint(place, needed, timestamp, log is null ? null : (log, log.End), NamesFailure is null, record);
     }
 
-    /// <summary>Returns a hundredth of the smallest disk, or a tenth of the data folder's free space if that is less.</summary>
+    /// <summary>
+    /// Returns how much the log of names may grow: 1% of the smallest disk or 10% of the data folder's free space, whichever is less, but
+    /// at least <c>MinLogGrowth</c>.
+    /// </summary>
     private long FindMaxLogGrowth()
     {
         IEnumerable<long> shares = from disk in disks.List() where disk is { IsEligible: true, Works: true } select disk.Space!.Total / 100;
         return Math.Max(MinLogGrowth, shares.Append(options.Hardware.Measure(options.DataFolder!).Free / 10).Min());
     }
 
-    /// <summary>Returns whether only empty blocks lie between two places. Even an empty block can end blobs.</summary>
+    /// <summary>
+    /// Returns whether only empty blocks lie between two ledger positions. Also compares the epoch and the availability root, because blobs
+    /// can expire even in an empty block.
+    /// </summary>
     private async Task<bool> IsIdleAsync(LedgerPlace from, LedgerPlace to, CancellationToken cancellationToken)
     {
         if (from.Position == to.Position)

@@ -21,7 +21,7 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark mark)
     public LocalLedgerSnapshots Snapshots { get; } = new(device);
 
     /// <summary>Finds the copies on the configured disks, the longest first.</summary>
-    /// <param name="warn">Receives a sentence for each copy that cannot be read.</param>
+    /// <param name="warn">Receives a warning for each copy that cannot be read.</param>
     public static async Task<List<StoredCopy>> FindAllAsync(ServerOptions options, Action<string> warn, CancellationToken cancellationToken)
     {
         List<StoredCopy> copies = [];
@@ -69,7 +69,9 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark mark)
             yield return record.Bytes;
     }
 
-    /// <summary>Passes the sealed log of S3's names to a callback in pieces, if the copy has one.</summary>
+    /// <summary>
+    /// Reads the sealed log of S3's names, and passes it to a callback in pieces. Does nothing if the copy has no such log.
+    /// </summary>
     /// <exception cref="InvalidDataException">The log is damaged.</exception>
     public async Task ReadNamesAsync(Func<ReadOnlyMemory<byte>, ValueTask> receive, CancellationToken cancellationToken)
     {

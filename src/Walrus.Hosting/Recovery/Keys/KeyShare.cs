@@ -8,15 +8,15 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Recovery.Keys;
 
-/// <summary>What one disk holds of the keys: the sealed files, and one share of the recovery key that opens them.</summary>
-/// <param name="Number">Orders the generations.</param>
+/// <summary>The key data on one disk: the encrypted key files, and one share of the recovery key that decrypts them.</summary>
+/// <param name="Number">The generation's sequence number. Newer generations have higher numbers.</param>
 /// <param name="Generation">A random id for the recovery key. It is also the name of the share's file.</param>
 internal sealed record KeyShare(int Format, string Network, long Number, string Generation, SecretShare Share, byte[] SealedFiles)
 {
     private const int CurrentFormat = 1, KeyBytes = 32, MaxSealedBytes = 512 << 10;
     private const string Purpose = "recovery keys";
 
-    /// <summary>Seals the files with a new recovery key, and splits that key.</summary>
+    /// <summary>Encrypts the key files with a new recovery key, and splits that key into shares.</summary>
     public static KeyShare[] CreateGeneration(string network, long number, KeyFiles files, int count)
     {
         byte[] key = RandomNumberGenerator.GetBytes(KeyBytes);
@@ -27,13 +27,15 @@ internal sealed record KeyShare(int Format, string Network, long Number, string 
         return [.. SecretSharing.Split(key, count).Select(share => new KeyShare(CurrentFormat, network, number, generation, share, box))];
     }
 
-    /// <summary>Returns the files of all generations of which there are two shares. Newer generations take precedence.</summary>
+    /// <summary>
+    /// Decrypts and merges the key files of every generation that has at least two shares. Newer generations take precedence.
+    /// </summary>
     public static KeyFiles Combine(IEnumerable<KeyShare> shares)
     {
         KeyFiles files = [];
         foreach (var generation in shares.OrderByDescending(static share => share.Number).GroupBy(static share => share.Generation))
         {
-            // A cloned disk has the same share as its original.
+            // Ignore duplicate shares, because a cloned disk has the same share as its original.
             if (generation.DistinctBy(static held => held.Share.X).ToArray() is [var first, var second, ..])
                 files.AddOlder(first.Open(SecretSharing.Combine(first.Share, second.Share)));
         }
@@ -41,7 +43,7 @@ internal sealed record KeyShare(int Format, string Network, long Number, string 
         return files;
     }
 
-    /// <summary>Reads the shares in a folder, by file name. The share of a damaged file is null.</summary>
+    /// <summary>Reads the shares in a folder, keyed by file name. A damaged file maps to null.</summary>
     public static async Task<Dictionary<string, KeyShare?>> ReadAllAsync(IStorageDevice device)
     {
         Dictionary<string, KeyShare?> shares = [];

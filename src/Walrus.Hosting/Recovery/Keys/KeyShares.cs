@@ -11,9 +11,9 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Hosting.Recovery.Keys;
 
 /// <summary>
-/// Keeps one share of the keys on each device. A new generation begins whenever the working disks or the keys change, so that a discarded
-/// disk fits no later one. One also begins at each start, because a disk may have been cloned. The old generation is erased only when every
-/// working disk has the new one.
+/// Keeps one share of the keys on each device. Creates a new generation of shares whenever the working disks or the keys change, so that
+/// the share on a discarded disk cannot be combined with later shares. Also creates a generation at each start, because a disk may have
+/// been cloned. The old generation is erased only when every working disk has the new generation.
 /// </summary>
 internal sealed class KeyShares(
     ServerOptions options, RecoveryDisks disks, RecoveryLimits limits, LedgerFounding founding, NetworkClock clock) : IJob
@@ -44,7 +44,7 @@ internal sealed class KeyShares(
         _holders = Array.ConvertAll(disks.List(), disk => Array.Find(_holders, holder => holder.Disk == disk) ?? CreateHolder(disk));
         await Task.WhenAll(_holders.Select(static holder => holder.RefreshAsync())).WaitAsync(cancellationToken);
 
-        // Shares that exist stay up to date without the option, so that a forgotten option neither loses nor exposes the keys.
+        // If --keys-on-disks is omitted, maintain shares only if some exist. Forgetting the option then neither loses nor exposes the keys.
         bool? choice = RecallChoice();
         bool isOn = choice ?? (_current is not null || AllShares.Any());
         bool mayErase = isOn ? await RenewAsync(cancellationToken) : choice == false;
@@ -55,7 +55,10 @@ internal sealed class KeyShares(
         return !isOn && failure is null ? StepResult.Finished : StepResult.FailedIf(failure);
     }
 
-    /// <summary>Remembers that the option was turned off. A disk that was away then would otherwise turn it on again.</summary>
+    /// <summary>
+    /// Returns the value of <c>--keys-on-disks</c>, and remembers the value false across restarts. Without that, a disk that was absent
+    /// when the shares were erased would turn the feature on again with its old share.
+    /// </summary>
     private bool? RecallChoice()
     {
         string note = Path.Combine(options.DataFolder!, "no-keys-on-disks");
@@ -91,7 +94,10 @@ internal sealed class KeyShares(
         return true;
     }
 
-    /// <summary>Returns the key files, and all that the disks already have. A file that has vanished may have no other copy.</summary>
+    /// <summary>
+    /// Returns the key files, merged with the files that the disks already hold. The disks may have the only copy of a file that has
+    /// vanished from the keys folder.
+    /// </summary>
     private KeyFiles CollectFiles()
     {
         KeyFiles files = KeyFiles.Read(options.KeysFolder);

@@ -2,12 +2,12 @@ using System.Security.Cryptography;
 
 namespace Walrus.Hosting.Recovery.Keys;
 
-/// <summary>One point of each line of a <see cref="SecretSharing"/>.</summary>
+/// <summary>A share in <see cref="SecretSharing"/>: an x coordinate, and one y value for each byte of the secret.</summary>
 internal sealed record SecretShare(byte X, byte[] Y);
 
 /// <summary>
-/// Shamir's scheme with a threshold of two, in the field of AES. Each byte of the secret is the value at zero of a line with a random
-/// slope. One point fits every secret equally well, and two points determine the line.
+/// Shamir's secret sharing with a threshold of two, in the GF(256) field that AES uses. Each byte of the secret is the y-intercept of a
+/// line with a random slope. One point on the line reveals nothing about the secret, and two points determine it.
 /// </summary>
 internal static class SecretSharing
 {

@@ -20,14 +20,14 @@ internal sealed class ShareHolder(RecoveryDisk disk, string network, RecoveryLim
 
     public bool IsSound => disk.Works && Failure is null && _files is not null;
 
-    /// <summary>The shares of this network. Those of another network are never used or erased.</summary>
+    /// <summary>The shares that belong to this network. Shares of other networks are never used or erased.</summary>
     public IEnumerable<KeyShare> Shares => (_files?.Values ?? []).OfType<KeyShare>().Where(share => share.Network == network);
 
     public bool Holds(string? generation) => Shares.Any(share => share.Generation == generation);
 
     /// <summary>
-    /// Reads the shares if they are unknown, missing or due for the scrub. After a failure, the disk must also accept a write. Otherwise
-    /// each retry would start a new generation on all other disks.
+    /// Reads the shares if they have not been read yet, if a file is missing, or if a scrub is due. After a failure, also tests that the
+    /// disk is writable. Without that test, each retry of a read-only disk would start a new generation on all other disks.
     /// </summary>
     public async Task RefreshAsync()
     {
@@ -44,7 +44,7 @@ internal sealed class ShareHolder(RecoveryDisk disk, string network, RecoveryLim
         _files = _files!.SetItem(share.Generation, share);
     });
 
-    /// <summary>Erases the shares of all other generations, and damaged files.</summary>
+    /// <summary>Erases damaged files, and this network's shares of every generation except the given one.</summary>
     public async Task EraseAllButAsync(string? generation)
     {
         string[] old = [.. from file in _files ?? [] where file.Key != generation && IsOurs(file.Value) select file.Key];
@@ -75,7 +75,7 @@ internal sealed class ShareHolder(RecoveryDisk disk, string network, RecoveryLim
 
     private async Task ReadIfDueAsync()
     {
-        // The file system answers this from its cache, so a sleeping disk does not wake.
+        // The file system's cache serves this check, so it does not wake a sleeping disk.
         bool arePresent = _files?.Keys.All(name => File.Exists(Path.Combine(disk.Folder.Keys, name))) == true;
         if (!arePresent || limits.IsScrubDue(time.GetElapsedTime(_readAt)))
             await ReadAsync();
@@ -101,7 +101,9 @@ internal sealed class ShareHolder(RecoveryDisk disk, string network, RecoveryLim
         await file.SyncAsync();
     }
 
-    /// <summary>Other users of this machine could otherwise read two shares.</summary>
+    /// <summary>
+    /// Opens the folder of the shares and makes it private, so that other users of this machine cannot collect two shares.
+    /// </summary>
     private IStorageDevice OpenPrivately()
     {
         IStorageDevice device = disk.Open(disk.Folder.Keys);
