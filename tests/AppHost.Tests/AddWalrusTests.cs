@@ -79,7 +79,7 @@ public sealed class AddWalrusTests : IDisposable
 
         foreach (string own in buckets)
         {
-            // The placeholders of the manifest serve as the values.
+            // The manifest contains placeholders instead of real keys, so the test uses the placeholder text as the access key and secret.
             string[] parts = $"{resources[own]!["connectionString"]}".Split(';', '=');
             S3Signer signer = new(new Uri($"http://127.0.0.1:{s3Port}"), accessKey: parts[3], secretKey: parts[5], TimeProvider.System);
             foreach (string bucket in buckets)

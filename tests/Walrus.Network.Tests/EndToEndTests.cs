@@ -7,7 +7,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>One test for each main path through the product. No other test of the fast tier starts a network of its own.</summary>
+/// <summary>Contains one test for each main use of the product. These are the only fast tests that start their own network.</summary>
 public sealed class EndToEndTests
 {
     private static readonly WalrusNetworkOptions Small = new() { Nodes = 4, Shards = 4 };

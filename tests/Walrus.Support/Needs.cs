@@ -11,7 +11,7 @@ public enum Tool
     /// <summary>The test runs as root.</summary>
     Root,
 
-    /// <summary>ext4 file systems on loop devices. The test must also need <see cref="Root"/>.</summary>
+    /// <summary>ext4 file systems on loop devices. A test that requires these must also require <see cref="Root"/>.</summary>
     Ext4,
 
     /// <summary>Hosts in network namespaces. The test runs as root.</summary>

@@ -8,7 +8,7 @@ internal static class OwnProcess
 {
     private const string Variable = "WALRUS_TEST_IS_ALONE";
 
-    /// <summary>Starts the test program again for the current test alone, and runs the body there.</summary>
+    /// <summary>Starts a child process that runs only the current test, and runs the given action in that process.</summary>
     public static async Task RunAsync(Action body)
     {
         if (Environment.GetEnvironmentVariable(Variable) is not null)
@@ -23,7 +23,7 @@ internal static class OwnProcess
             RedirectStandardOutput = true,
             Environment = { [Variable] = "1" },
         };
-        // These variables would connect the new process to the runner of this one.
+        // Remove the test platform's variables, or the child process would connect to this process's test runner.
         string[] inherited = [.. start.Environment.Keys.Where(static name => name.StartsWith("TESTINGPLATFORM", StringComparison.Ordinal))];
         foreach (string name in inherited)
             start.Environment.Remove(name);

@@ -22,7 +22,9 @@ public enum Suite
     /// <summary>Tests that kill processes and corrupt files.</summary>
     Crashes,
 
-    /// <summary>Runs a server for 20 minutes with new seeds, on disks that fail, fill up, stay dead for weeks and are swapped.</summary>
+    /// <summary>
+    /// Runs the disk simulation with random seeds for 20 minutes. Disks fail, fill up, stay dead for weeks and are swapped.
+    /// </summary>
     Disks,
 
     /// <summary>Tests with millions of ledger blocks and S3 names.</summary>
@@ -67,7 +69,7 @@ public enum Suite
     /// <summary>Tests that restore a backup after data loss or an intrusion.</summary>
     Backups,
 
-    /// <summary>Runs S3 for 20 minutes with new seeds, on small servers that fill up, are killed and are restored.</summary>
+    /// <summary>Runs the S3 simulation with random seeds for 20 minutes. Small servers fill up, are killed and are restored.</summary>
     Space,
 
     /// <summary>Builds the NuGet packages from a fresh clone, and uses them as the documentation describes.</summary>

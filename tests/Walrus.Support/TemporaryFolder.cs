@@ -11,7 +11,7 @@ public sealed class TemporaryFolder : IDisposable
 
     public string Path { get; }
 
-    /// <summary>Gets the folder's path just before the deletion, to close files that are still open.</summary>
+    /// <summary>A callback that receives the folder's path just before the folder is deleted. Use it to close open files.</summary>
     public Action<string>? BeforeDelete { get; init; }
 
     /// <summary>Creates the folder on a RAM disk if there is one, for tests that open a store hundreds of times.</summary>

@@ -2,11 +2,11 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Walrus.Architecture.Tests;
 
-/// <summary>Checks that calls go one way where S3 makes room and where a node heals.</summary>
+/// <summary>Checks that there are no dependency cycles among the classes that free S3's space, or among those that heal a node.</summary>
 [Scenario]
 public sealed class CycleTests
 {
-    // The container rejects a cycle of constructors, so only a late lookup can hide one.
+    // Dependency injection rejects circular constructor dependencies, so a cycle can hide only behind IServiceProvider or Lazy.
     [Theory]
     [InlineData("Walrus.S3/Content/")]
     [InlineData("Walrus.S3/Maintenance/Moving/")]

@@ -9,7 +9,7 @@ public sealed class LoopTests
     private static readonly string[] PlacesWithLoops =
         ["src/Walrus.Runtime/Operations/Jobs/JobRunner.cs", "src/Walrus.Runtime/Consensus/", "src/Walrus.Runtime/Replication/"];
 
-    // The base class of these jobs is part of the released API.
+    // These jobs are exempt, because their base class is part of the released API and cannot change.
     private static readonly string[] PublicJobs =
         ["AvailabilityProver", "CheckpointKeeper", "ClockWatch", "NetworkTrends", "TranscriptKeeper"];
 

@@ -3,7 +3,10 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Walrus.Architecture.Tests;
 
-/// <summary>Keeps <c>dotnet test</c> short. Calls are followed by their names, because compiling the tests would take a minute.</summary>
+/// <summary>
+/// Keeps slow tests out of <c>dotnet test</c>. The check matches calls to methods by name, because compiling the tests to resolve the calls
+/// would take a minute.
+/// </summary>
 [Scenario]
 public sealed class TierTests
 {
@@ -28,7 +31,7 @@ public sealed class TierTests
         ];
         HashSet<string> starters = FindStarters(members);
 
-        // xUnit creates and initializes a test's class once for each test.
+        // A test's constructor and InitializeAsync count as part of the test, because xUnit runs them for each test.
         ILookup<bool, string> tests = members.Where(IsFastTest)
             .Where(test => starters.Overlaps([NameOf(test), $"{ClassOf(test)}.new", $"{ClassOf(test)}.InitializeAsync"]))
             .ToLookup(static test => ClassOf(test) == "EndToEndTests", NameOf);
@@ -37,7 +40,7 @@ public sealed class TierTests
         Assert.Equal(5, tests[true].Count());
     }
 
-    /// <summary>Returns the methods that start something, directly or through other methods.</summary>
+    /// <summary>Returns the methods that start a network or a process, directly or through other methods.</summary>
     private static HashSet<string> FindStarters(MemberDeclarationSyntax[] members)
     {
         ILookup<string, string> callers = members
@@ -96,7 +99,7 @@ public sealed class TierTests
         return attributes.Overlaps(["Fact", "Theory"]) && !attributes.Overlaps(["Scenario", "Needs", "Suite"]);
     }
 
-    /// <summary>Constructors and the initializers of fields all have the name "new".</summary>
+    /// <summary>Returns a member's name as "Class.Method". Constructors and field initializers are all named "Class.new".</summary>
     private static string NameOf(MemberDeclarationSyntax method) =>
         $"{ClassOf(method)}.{(method as MethodDeclarationSyntax)?.Identifier.Text ?? "new"}";
 

@@ -74,7 +74,7 @@ public sealed class TcpConnectorTests : IDisposable
         return endpoint;
     }
 
-    /// <summary>Linux ignores new connections while a listener's backlog is full.</summary>
+    /// <summary>Returns an endpoint that never responds. It fills a listener's backlog, so Linux ignores new connections.</summary>
     private async Task<IPEndPoint> ListenSilentlyAsync()
     {
         IPEndPoint endpoint = Listen(backlog: 0);

@@ -12,10 +12,13 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Committees;
 
-/// <summary>Tests when the shards of an absent or failing member move. The nodes are equal, and the last ones stop working.</summary>
+/// <summary>
+/// Tests the rules that decide whether an absent or failing committee member keeps its shards. All nodes are the same size, and the nodes
+/// with the highest indexes stop working.
+/// </summary>
 public sealed class KeptShardsTests
 {
-    // This equals the vote of a node that registers later.
+    // This matches the capacity that TestLedger gives to nodes that register after genesis, so all nodes are the same size.
     private const ulong NodeCapacity = 1_000_000_000;
 
     [Theory]

@@ -17,7 +17,7 @@ internal static class GatewayCalls
         string body = await answer.Content.ReadAsStringAsync(Test);
         Assert.True(code == answer.StatusCode, $"{answer.StatusCode}: {body}");
         Assert.Equal("application/json", answer.Content.Headers.ContentType?.MediaType);
-        // Clients accept an envelope only if its status and code agree.
+        // Parse the error as a client would. Parsing fails if the envelope's status and code do not match.
         Assert.True(ErrorEnvelope.TryParse(Encoding.UTF8.GetBytes(body), (int)code, out ErrorEnvelope? error), body);
         Assert.Equal(reason, error.Reason);
     }

@@ -3,7 +3,7 @@ using Walrus.Client.S3;
 
 namespace Walrus.S3.Tests;
 
-/// <summary>Creates access keys with the properties that only a request's body can carry.</summary>
+/// <summary>Creates access keys by sending a JSON body, which is the only way to set some of their properties.</summary>
 internal static class Keys
 {
     public static Task<Reply> OrderKeyAsync(this TestBucket root, S3KeyOrder order) =>

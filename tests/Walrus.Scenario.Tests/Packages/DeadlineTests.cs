@@ -11,7 +11,8 @@ public sealed class DeadlineTests
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4 });
         TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
-        // Unlike the test node, the node's own controls leave the deadlines alone. The pause is longer than a real server waits.
+        // Inject the fault through INodeControls, because WalrusTestNode.InjectAsync would switch to the production deadlines. The delay
+        // exceeds the production deadline, but not the test network's longer deadline.
         await bucket.Service<INodeControls>().InjectAsync(1, new NodeFault(NodeFaultKind.Slow), CancellationToken.None);
 
         await bucket.PutSizesAsync(200_000);

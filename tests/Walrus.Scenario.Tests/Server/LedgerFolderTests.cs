@@ -114,7 +114,7 @@ public sealed class LedgerFolderTests
         ServerPorts ports = ServerPorts.Find();
         string ledger = Path.Combine(data.Path, "ledger"), head = Path.Combine(ledger, "head");
 
-        // The head file is synced when the journal is created, and not after the genesis has been appended.
+        // Save the head file as a power failure would leave it. It is synced when the journal is created, but not after genesis.
         await using (LocalLedgerJournal created = new(ledger))
             await created.AcquireWriterAsync();
         byte[] synced = await File.ReadAllBytesAsync(head);

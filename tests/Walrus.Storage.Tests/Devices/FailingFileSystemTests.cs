@@ -5,7 +5,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Devices;
 
-/// <summary>Checks that the failures of a real file system reach our code. A fake device cannot show what the runtime hides.</summary>
+/// <summary>Tests that errors from a real file system reach our code. A fake device would not reveal errors that .NET ignores.</summary>
 [Needs(Tool.Root, Tool.Ext4)]
 public sealed class FailingFileSystemTests : IAsyncLifetime
 {
@@ -57,7 +57,7 @@ public sealed class FailingFileSystemTests : IAsyncLifetime
             await _disk.ExhaustPoolAsync();
             await Assert.ThrowsAnyAsync<StorageException>(() => journal.AppendAsync(1, [Content]).AsTask());
 
-            // A second sync alone would succeed, so the recovery must write the record again, and fail again.
+            // Recovery must rewrite the record, which fails again. Only repeating the sync would succeed without saving the record.
             await Assert.ThrowsAsync<IOException>(() => journal.AcquireWriterAsync().AsTask());
             Assert.Equal(1, await journal.GetHeadAsync());
         }

@@ -3,7 +3,7 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Tests.Devices;
 
-/// <summary>A device whose disk can lose a write that its page cache still has, as after a failed write-back.</summary>
+/// <summary>Simulates a failed write-back: the written data is still in the page cache, but never reached the disk.</summary>
 internal sealed class ForgetfulDevice : IStorageDevice
 {
     private readonly MemoryDevice _cache = new();
@@ -14,7 +14,7 @@ internal sealed class ForgetfulDevice : IStorageDevice
     /// <summary>Makes the disk hold these bytes instead of the ones that were written.</summary>
     public void Lose(string file, int offset, byte[] bytes) => _lost = (file, offset, bytes);
 
-    /// <summary>Returns what a reboot leaves.</summary>
+    /// <summary>Returns the disk's contents after a reboot, which no longer include the lost write.</summary>
     public MemoryDevice Reboot()
     {
         MemoryDevice disk = _cache.Copy();

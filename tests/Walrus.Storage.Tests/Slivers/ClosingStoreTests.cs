@@ -4,7 +4,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>A store can be closed while it is in use, and while its disk fails.</summary>
+/// <summary>Tests closing a store while it is in use, and while its disk is failing.</summary>
 public sealed class ClosingStoreTests : IDisposable
 {
     private static readonly EmbeddedStoreOptions Options = new() { SegmentBytes = 2000 };

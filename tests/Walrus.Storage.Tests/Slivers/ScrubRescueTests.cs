@@ -6,7 +6,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>A scrub keeps every sliver whose bytes can still be read, and needs no other node for that.</summary>
+/// <summary>Tests that a scrub keeps every sliver that is still readable, without fetching it from another node.</summary>
 public sealed class ScrubRescueTests
 {
     private const int FirstPart = LogFormat.HeaderLength + LogRecordHeader.Length;

@@ -4,7 +4,8 @@ using Walrus.Support.Servers;
 namespace Walrus.Support.Stores;
 
 /// <summary>
-/// A real ext4 file system on a thinly provisioned loop device. Its errors come from the kernel, so they also pass through the runtime.
+/// A real ext4 file system on a thinly provisioned loop device. Its errors come from the kernel, so tests see them as .NET reports them in
+/// production.
 /// </summary>
 internal sealed class Ext4Disk : IAsyncDisposable
 {
@@ -36,7 +37,7 @@ internal sealed class Ext4Disk : IAsyncDisposable
         return disk;
     }
 
-    /// <summary>Uses up the pool below the file system. Writes to new blocks then still succeed, but syncing them fails.</summary>
+    /// <summary>Fills the storage pool behind the file system. Writes to new blocks then still succeed, but syncing them fails.</summary>
     public async Task ExhaustPoolAsync()
     {
         await ServerProcess.RunAsync("sync", "--file-system", Point);
@@ -50,7 +51,7 @@ internal sealed class Ext4Disk : IAsyncDisposable
         });
     }
 
-    /// <summary>Gives the pool its space back, and mounts the disk again, so that nothing comes from the page cache.</summary>
+    /// <summary>Frees the pool's space and remounts the disk, so that later reads do not come from the page cache.</summary>
     public async Task RebootAsync()
     {
         File.Delete(Path.Combine(_pool, "filler"));
@@ -66,8 +67,8 @@ internal sealed class Ext4Disk : IAsyncDisposable
     }
 
     /// <summary>
-    /// Loses the unsynced writes, and mounts the disk again. It takes a new loop device, because another test's mount namespace may keep
-    /// the dead file system alive.
+    /// Discards unsynced writes and remounts the disk. Uses a new loop device, because another test's mount namespace may still have the
+    /// failed file system mounted on the old device.
     /// </summary>
     public async Task CutPowerAsync()
     {
@@ -77,11 +78,11 @@ internal sealed class Ext4Disk : IAsyncDisposable
         await ServerProcess.RunAsync("mount", device, Point);
         _isMounted = true;
 
-        // A device that is in use is released when it is unmounted.
+        // The device is in use, so --detach only marks it to be released when it is unmounted.
         await ServerProcess.RunAsync("/usr/sbin/losetup", "--detach", device);
     }
 
-    /// <summary>Unmounts the disk, and waits for that while a process has files open on it.</summary>
+    /// <summary>Unmounts the disk, and retries while a process still has files open on it.</summary>
     public async Task UnmountAsync()
     {
         Exception? failure = null;

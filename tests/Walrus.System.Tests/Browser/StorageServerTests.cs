@@ -74,7 +74,7 @@ public sealed class StorageServerTests(Browser browser) : IDisposable
 
     private Task<ServerProcessHandle> StartAsync(bool isNew, params string[] options)
     {
-        // A production server accepts folders that share a disk with its data only if they have this subfolder.
+        // These folders are on the same disk as the data folder. A production server accepts that only if they contain "slivers".
         if (isNew)
             Array.ForEach(Disks, static disk => Directory.CreateDirectory(Path.Combine(disk, "slivers")));
         string[] layout = ["--nodes", "5", "--shards", "50", "--disks", string.Join(',', Disks)];
@@ -93,7 +93,10 @@ public sealed class StorageServerTests(Browser browser) : IDisposable
         await s3.CallAsync(new(HttpMethod.Put, name, "a") { Body = new byte[1 << 20] }, CancellationToken.None);
     }
 
-    /// <summary>A browser that uses another host name than the loopback's does not count as the server's own user.</summary>
+    /// <summary>
+    /// Asserts that bucket names and paths are hidden from a browser that uses a host name other than the loopback address. The server does
+    /// not treat that browser as a local user.
+    /// </summary>
     private async Task AssertStrangersSeeNoNamesAsync()
     {
         await using Window window = await browser.OpenAsync(new Uri($"http://walrus.localhost:{_port}/"));

@@ -9,7 +9,7 @@ internal static class Sqlite
 
     public static long ReadNumber(string file, string sql) => Run(file, sql, static command => (long)command.ExecuteScalar()!);
 
-    /// <summary>Creates a folder whose databases are closed before it is deleted, which Windows requires.</summary>
+    /// <summary>Creates a temporary folder that closes its databases on disposal, because Windows cannot delete open files.</summary>
     public static TemporaryFolder CreateFolder() => new()
     {
         BeforeDelete = static folder => Array.ForEach(Directory.GetFiles(folder, "*.db", SearchOption.AllDirectories), Close),

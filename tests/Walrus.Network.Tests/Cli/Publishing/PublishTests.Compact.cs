@@ -63,7 +63,7 @@ public sealed partial class PublishTests
         Assert.Equal(Number(quote, "cost"), Number(kept, "cost"));
     }
 
-    // A compact blob is lost with two of the four nodes.
+    // Deleting the slivers on two of the four nodes is enough to lose a compact blob.
     [Theory]
     [InlineData("full", 4)]
     [InlineData("compact", 2)]
@@ -73,7 +73,7 @@ public sealed partial class PublishTests
         JsonElement first = await PublishAsync("--encoding", encoding, "--epochs", "9");
         await LoseAsync((await ListBlobsAsync(first))[..1], nodes);
 
-        // With the same lifetime, the gateway would remember its first response. A restore clears that memory.
+        // Use a different lifetime, or the gateway would replay its cached first response. A real restore clears that cache.
         JsonElement second = await PublishAsync("--epochs", "8");
 
         Assert.Equal((5000, 0), (Number(second, "uploadedBytes"), Number(second, "cost")));
@@ -111,7 +111,7 @@ public sealed partial class PublishTests
     private async Task<BlobId[]> ListBlobsAsync(JsonElement published) =>
         [.. (await (await live.GetAsync()).Walrus.Collections.OpenAsync(BlobId.Parse(Text(published, "collectionId")))).Blobs];
 
-    /// <summary>Asserts whether each of the collection's blobs is compact, with the root last.</summary>
+    /// <summary>Asserts which of the collection's blobs are compact. The last expected value is for the root blob.</summary>
     private async Task AssertCompactAsync(JsonElement published, params bool[] expected)
     {
         BlobId[] blobs = await ListBlobsAsync(published);

@@ -94,7 +94,7 @@ public sealed class EncryptionTests(LiveNetwork network) : IDisposable
     {
         Dictionary<string, string> environment = new() { ["TMPDIR"] = _folder.Of("missing") };
 
-        // The kernel reports no length for this file, so the command copies it first.
+        // The kernel reports no length for /proc/version, so the command must first copy it to a temporary file.
         CommandRun run = await CommandRun.OfAsync(environment, "blob-id", "/proc/version", "--n-shards", "10");
 
         Assert.Equal(1, run.ExitCode);
@@ -180,7 +180,9 @@ public sealed class EncryptionTests(LiveNetwork network) : IDisposable
 
     private sealed record KeyFiles(string Key, string[] Valid, string[] Invalid);
 
-    /// <summary>A stream that cannot seek. When it ends, it records the start of each temporary file that this process has open.</summary>
+    /// <summary>
+    /// A non-seekable stream. At the end of its content, it records the first bytes of each temporary file that this process has open.
+    /// </summary>
     private sealed class WatchedPipe(byte[] content) : MemoryStream(content)
     {
         public List<byte[]> TemporaryFiles { get; } = [];
@@ -202,14 +204,14 @@ public sealed class EncryptionTests(LiveNetwork network) : IDisposable
                 if (new FileInfo(descriptor).LinkTarget?.Contains("walrus-scratch-", StringComparison.Ordinal) is not true)
                     return;
 
-                // Opening the file again would collide with its lock, so this borrows the descriptor.
+                // The file is locked and cannot be opened again, so read it through the existing descriptor.
                 using SafeFileHandle file = new(int.Parse(Path.GetFileName(descriptor), CultureInfo.InvariantCulture), ownsHandle: false);
                 byte[] start = new byte[4096];
                 TemporaryFiles.Add(start[..RandomAccess.Read(file, start, fileOffset: 0)]);
             }
             catch (Exception closed) when (closed is IOException or UnauthorizedAccessException or NotSupportedException)
             {
-                // Another test has closed its file.
+                // The descriptor belonged to another test, which has closed it in the meantime.
             }
         }
     }

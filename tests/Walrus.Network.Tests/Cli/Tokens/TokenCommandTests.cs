@@ -41,7 +41,7 @@ public sealed class TokenCommandTests : IDisposable
         List<string> requests = [];
         await using WebApplication gateway = await StartGuardedGatewayAsync(requests);
         string file = _folder.Write("file", [1]), trace = _folder.Of("trace");
-        // A trace listens to every request of its process, so the command gets its own.
+        // Run the command in a separate process, because --trace-cli would also record the requests of other tests.
         CommandRun run = await CommandRun.OfAsync(
             "store", file, file, "--token", _folder.Write("tokens", Encoding.ASCII.GetBytes(string.Join('\n', tokens))),
             "--url", gateway.Urls.Single(), "--trace-cli", $"file={trace}");

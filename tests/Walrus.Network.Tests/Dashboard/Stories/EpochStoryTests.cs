@@ -7,7 +7,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests;
 
-/// <summary>Follows node-4 of five through failures and departures, and compares what the pages say with what the ledger does.</summary>
+/// <summary>Makes one of five nodes (node-4) fail or leave, and checks that the dashboard's text matches the ledger's state.</summary>
 public sealed class EpochStoryTests
 {
     private const string BecauseOfFailures = "because it failed two storage challenges in a row.";

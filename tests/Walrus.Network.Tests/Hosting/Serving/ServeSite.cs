@@ -5,7 +5,7 @@ using Walrus.Hosting.Serving;
 
 namespace Walrus.Hosting.Tests.Serving;
 
-/// <summary>A data folder and some disks, for planning starts of <c>walrus serve</c> without running them.</summary>
+/// <summary>Provides a data folder and disks for testing the options that <c>walrus serve</c> computes, without a server.</summary>
 internal sealed class ServeSite : IDisposable
 {
     public TemporaryFolder Root { get; } = new();
@@ -19,7 +19,7 @@ internal sealed class ServeSite : IDisposable
     /// <summary>Creates folders with these names, and returns their paths.</summary>
     public string[] Disks(string names) => [.. names.Split(' ').Select(name => Directory.CreateDirectory(Root.Of(name)).FullName)];
 
-    /// <param name="options">Names without dashes, each followed by its value.</param>
+    /// <param name="options">Alternating option names and values. The names have no leading dashes.</param>
     public ServeRequest Request(string[] disks, params string[] options) =>
         new(disks, options.Chunk(2).Append(["data", Folder.Root]).ToDictionary(static pair => pair[0], static pair => pair[1]));
 
@@ -30,7 +30,7 @@ internal sealed class ServeSite : IDisposable
         return new ServePlan(request, configuration, Time).Make();
     }
 
-    /// <summary>Plans a start, and saves what a successful one saves.</summary>
+    /// <summary>Simulates a successful start: computes the options and writes the server's settings files.</summary>
     public ServerOptions Start(ServeRequest request)
     {
         ServerOptions options = Plan(request);

@@ -212,7 +212,7 @@ public sealed class JobRunnerTests : IDisposable
         public Task<StepResult> StepAsync(CancellationToken cancellationToken) => step(cancellationToken);
     }
 
-    /// <summary>A waking job whose steps run until the test ends them.</summary>
+    /// <summary>An <c>IWakingJob</c> in which each step blocks until the test completes it.</summary>
     private sealed class Follower(bool retriesOnWakeUp = false) : IWakingJob
     {
         private readonly Channel<TaskCompletionSource<StepResult>> _steps = Channel.CreateUnbounded<TaskCompletionSource<StepResult>>();

@@ -27,7 +27,7 @@ public sealed class AccessKeyTests(Networks networks)
         Assert.Equal("Zoë's app", list.Json(S3Json.Default.S3KeyBodyArray).Single(key => key.AccessKey == order.AccessKey).Name);
         Assert.DoesNotContain("secretKey", list.Text, StringComparison.Ordinal);
 
-        // Another gateway deletes the key, so this one is not told.
+        // Delete the key directly in the database, as another gateway would, so that this gateway is not notified.
         await root.Service<CatalogDatabase>().WriteAsync(db => db.TryDeleteKeyAsync(order.AccessKey!), CancellationToken.None);
         (await application.SendAsync("GET key")).Is("403 InvalidAccessKeyId");
         await root.WithKeyAsync(order with { ReadOnly = true });

@@ -246,7 +246,8 @@ public sealed class ListenerTests(Networks networks)
         await bucket.PutAsync("shared", [1]);
         Assert.Same((await ReadAsync(first, 1))[0].Event, (await ReadAsync(second, 1))[0].Event);
 
-        // Each change is a page of its own for the first listener, so the second one falls behind the shared pages.
+        // The first listener reads each change as a separate page. This evicts older pages from the shared cache before the second listener
+        // has read them.
         List<StoredEvent> events = [];
         for (int key = 0; key < 12; key++)
         {

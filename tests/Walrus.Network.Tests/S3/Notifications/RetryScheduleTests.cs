@@ -67,7 +67,7 @@ public sealed class RetryScheduleTests
         Assert.False(_schedule.HasFailures);
     }
 
-    /// <summary>Records responses in order, and returns the events that were set aside.</summary>
+    /// <summary>Reports each HTTP status to the schedule, and returns the sequence numbers of the events that it sets aside.</summary>
     private List<long> Record(params (long Sequence, int Status)[] responses)
     {
         List<long> setAside = [];

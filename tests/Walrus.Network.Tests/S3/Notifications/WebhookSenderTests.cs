@@ -5,7 +5,7 @@ using Walrus.S3.Notifications;
 
 namespace Walrus.S3.Tests.Notifications;
 
-/// <summary>Simulates slow targets with the production limits, on a fake clock.</summary>
+/// <summary>Tests the sender with its production limits against slow webhook targets, using a fake clock.</summary>
 public sealed class WebhookSenderTests
 {
     private const double Step = 0.125, Timeout = 10;
@@ -19,7 +19,7 @@ public sealed class WebhookSenderTests
     private double _now;
     private int _workers = 100, _added, _runs, _mostOpen;
 
-    /// <summary>A request, which the target handles even if it has timed out.</summary>
+    /// <summary>A webhook request. The simulated target processes it even after the sender has timed out.</summary>
     private sealed class Call(string key, double sentAt)
     {
         public string Key => key;

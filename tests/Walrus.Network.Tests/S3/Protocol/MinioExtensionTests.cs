@@ -2,7 +2,7 @@ using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Tests.Protocol;
 
-/// <summary>Tests that features of MinIO are refused instead of ignored.</summary>
+/// <summary>Tests that requests for MinIO-specific features are rejected instead of silently ignored.</summary>
 public sealed class MinioExtensionTests(Networks networks)
 {
     private const string AdminClient = "User-Agent: MinIO (linux; amd64) madmin-go/3.0.70 mc/RELEASE.2025-08-13T08-35-41Z";

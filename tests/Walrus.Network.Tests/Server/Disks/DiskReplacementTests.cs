@@ -4,7 +4,10 @@ using Walrus.Storage.Disks;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>Checks which replacements are refused for a given record. Node N is on disk N, and the network has compact blobs.</summary>
+/// <summary>
+/// Tests which disk replacements the server rejects for a given <c>DiskRecord</c>. In every test, node N is on disk N and the network
+/// stores compact blobs.
+/// </summary>
 public sealed class DiskReplacementTests : IDisposable
 {
     private const int Total = 301;

@@ -19,7 +19,7 @@ public sealed class SecretSharingTests
     public void Each_share_of_a_fixed_secret_takes_every_value() => Assert.All(
         SecretSharing.Split(new byte[20_000], count: 10), static share => Assert.Equal(AllBytes, share.Y.Distinct().Order()));
 
-    /// <summary>In that field, 0x57 times 0x83 is 0xc1, and 0x57 times 0x13 is 0xfe.</summary>
+    /// <summary>Uses known products in the AES field GF(256): 0x57 * 0x83 = 0xc1, and 0x57 * 0x13 = 0xfe.</summary>
     [Fact]
     public void Shares_are_points_in_the_field_of_AES() =>
         Assert.Equal([42], SecretSharing.Combine(new SecretShare(0x83, [0xc1 ^ 42]), new SecretShare(0x13, [0xfe ^ 42])));

@@ -9,7 +9,7 @@ using Walrus.Support.Ledgers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Ten nodes with ten shards each store compact blobs, which need 67 shards.</summary>
+/// <summary>Tests the reported redundancy of ten nodes with ten shards each. Reading a compact blob requires 67 shards.</summary>
 public sealed class MarginTests
 {
     [Theory]

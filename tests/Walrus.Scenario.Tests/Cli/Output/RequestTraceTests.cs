@@ -3,7 +3,7 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Cli.Tests.Output;
 
-/// <summary>A trace listens to every request of its process, so this test runs alone.</summary>
+/// <summary>This test runs in a separate process, because a trace records every request in the process.</summary>
 public sealed class RequestTraceTests
 {
     [Fact]

@@ -27,7 +27,7 @@ internal static class S3Run
         return run.Out;
     }
 
-    /// <summary>Writes the file through which <c>--data</c> finds a test network and its root key.</summary>
+    /// <summary>Writes <c>s3.env</c>, from which commands run with <c>--data</c> read the test network's URL and root key.</summary>
     public static async Task WriteS3EnvironmentAsync(this WalrusNetwork network, string data)
     {
         string endpoint = (await network.ListenAsync()).S3.GetLeftPart(UriPartial.Authority);

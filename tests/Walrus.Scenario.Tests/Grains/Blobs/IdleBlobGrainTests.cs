@@ -3,7 +3,7 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Blobs;
 
-/// <summary>Orleans collects idle grains by the real clock, so this takes over a minute.</summary>
+/// <summary>This test takes over a minute, because Orleans uses the real clock to deactivate idle grains.</summary>
 [Suite(Suite.Epochs)]
 public sealed class IdleBlobGrainTests
 {

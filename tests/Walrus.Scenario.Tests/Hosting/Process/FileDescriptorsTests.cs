@@ -22,7 +22,8 @@ public sealed class FileDescriptorsTests
     [LinuxOnly]
     public Task The_descriptor_count_grows_with_open_files_and_stays_within_the_limit() => OwnProcess.RunAsync(static () =>
     {
-        // The runtime also opens and closes files, so this test opens more files than it first counted, and relies only on those.
+        // The runtime opens and closes files at any time, so the count cannot be predicted exactly. Open more files than were open before,
+        // and assert that the new count includes at least those files.
         int before = FileDescriptors.Count();
         using TemporaryFolder folder = new();
         FileStream[] files = [.. Enumerable.Range(0, before + 1).Select(index => File.Create(folder.Of($"{index}")))];

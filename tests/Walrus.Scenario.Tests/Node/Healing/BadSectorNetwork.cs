@@ -6,7 +6,9 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Healing;
 
-/// <summary>Four nodes with 31 shards and no scrub. The first node has a disk on which a test can make sectors unreadable.</summary>
+/// <summary>
+/// A network of four nodes and 31 shards, with scrubbing off. Tests can make sectors of the first node's disk unreadable.
+/// </summary>
 internal sealed class BadSectorNetwork : IAsyncDisposable
 {
     private const int MetadataEnd = 1000;

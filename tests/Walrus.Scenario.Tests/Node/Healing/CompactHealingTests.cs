@@ -55,7 +55,7 @@ public sealed class CompactHealingTests : IAsyncLifetime
 
         Assert.Equal(_compact.Count, Recovery.Decodes);
 
-        // Only the lost columns were checked, which gives no verdict.
+        // Healing verified only the lost columns, so it did not determine whether each whole blob is consistent.
         Assert.All(_compact, blob => Assert.Null(Recovery.FindVerdict(blob.Id)));
         IEnumerable<BlobId> writes =
             from call in StoreOf(0).Calls where call.Method == nameof(ISliverStore.PutMetadataAsync) select call.Blob;
@@ -94,7 +94,7 @@ public sealed class CompactHealingTests : IAsyncLifetime
         Assert.Empty(_network.Nodes[0].Store.ListSlivers(blob));
         Assert.Null(Recovery.FindVerdict(blob));
 
-        // With one node's right columns back, there are exactly enough.
+        // Undo the corruption on node 2. That leaves exactly enough valid columns to heal the blob.
         await FlipColumnsAsync(2);
         await AssertHealsAsync(0);
 

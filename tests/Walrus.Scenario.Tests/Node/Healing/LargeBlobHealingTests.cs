@@ -17,7 +17,9 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Healing;
 
-/// <summary>Repairs may use 100 KB here, so a blob of a megabyte must be healed in pieces. Four nodes hold 31 shards.</summary>
+/// <summary>
+/// Limits repairs to 100 KB of memory, so that a 1 MB blob must be healed in pieces. The network has four nodes and 31 shards.
+/// </summary>
 public sealed class LargeBlobHealingTests : IAsyncLifetime
 {
     private const int RepairBytes = 100_000, BlobBytes = 1_000_003;

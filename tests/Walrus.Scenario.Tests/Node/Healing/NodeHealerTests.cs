@@ -8,7 +8,8 @@ namespace Walrus.Node.Tests.Healing;
 
 public sealed class NodeHealerTests
 {
-    // A replica may report "not certified" just before it sees the certification. A blob that is queued at that moment must not be lost.
+    // A ledger replica may report a blob as uncertified just before it sees the certification. If the blob is queued again at that moment,
+    // the healer must process it a second time.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -23,7 +24,8 @@ public sealed class NodeHealerTests
         Action<BlobId> again = fresh ? healer.AddFresh : healer.Add;
         int checks = 0;
 
-        // The first attempt has already chosen its rows when it checks the store, so only a second attempt clears the other row.
+        // Mark the blob as missing in a second row during the first attempt. That attempt has already chosen its rows, so only a second
+        // attempt can clear the new mark.
         rows[0].AddMissing(blob);
         ((GatedStore)node.Store).BeforeListing = () =>
         {

@@ -10,7 +10,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Healing;
 
-/// <summary>Whichever read meets damage, the node reports it and heals the blob. No scrub helps with that.</summary>
+/// <summary>Tests that a node reports damage and heals the blob, whichever kind of read finds the damage. Scrubbing is off.</summary>
 public sealed class ReportedDamageTests : IAsyncLifetime
 {
     private BadSectorNetwork _site = null!;

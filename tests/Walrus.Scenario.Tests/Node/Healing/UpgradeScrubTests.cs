@@ -9,7 +9,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Node.Tests.Healing;
 
-/// <summary>Releases before 1.4 may have lost writes, so the first start scrubs every store once.</summary>
+/// <summary>Tests that the first start after an upgrade scrubs every store, because releases before 1.4 may have lost writes.</summary>
 [LinuxOnly]
 public sealed class UpgradeScrubTests : IAsyncDisposable
 {
@@ -56,7 +56,7 @@ public sealed class UpgradeScrubTests : IAsyncDisposable
         await slots.PutAsync(number + 1, cursor);
     }
 
-    /// <summary>Puts zeros in one place, and the stale bytes of another file in a second.</summary>
+    /// <summary>Simulates two lost writes by overwriting one range of a segment with zeros and another with unrelated bytes.</summary>
     private static void LoseWrites(string segment)
     {
         using var file = File.OpenHandle(segment, FileMode.Open, FileAccess.ReadWrite);

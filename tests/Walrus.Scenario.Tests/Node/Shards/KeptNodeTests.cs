@@ -6,7 +6,7 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Shards;
 
-/// <summary>Tests a network with the rules of production, one of whose hosts is gone.</summary>
+/// <summary>Tests how a network with production rules handles a host that stays offline.</summary>
 public sealed class KeptNodeTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

@@ -31,12 +31,13 @@ public sealed class ChallengeCrashTests
             await Until(when, () => network.Ledger.Read(machine => isReached(machine.Challenge)));
             await network.KillSiloAsync(victim);
 
-            // The killed silo may have hosted the orderer, whose callers must then send again.
+            // If the killed silo hosted the orderer, the pending call may fail. Ignore its result and repeat the call.
             await round.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             await MoveToAsync(network, schedule.RevealMs(0) + 1);
             await network.RestartSiloAsync(victim);
 
-            // The clock would jump to the deadline without waiting for a node whose first attempt meets a lost grain.
+            // A node must retry if its first attempt called a grain on the killed silo. Wait for all nodes, because advancing the clock
+            // would otherwise pass the deadline before that retry.
             await Until("all have answered", () => network.Ledger.Read(static machine => machine.Challenge.Commitments.Count == 10));
             await network.Clock.AdvanceEpochsAsync(1, Test);
             Settlements.AssertAllProven(network, when);

@@ -5,7 +5,7 @@ using static Walrus.S3.Tests.Keys;
 
 namespace Walrus.S3.Tests.Access;
 
-/// <summary>Tests that requests, links and listeners work exactly as long as their key does.</summary>
+/// <summary>Tests that requests, presigned URLs and event listeners work only while their access key is valid.</summary>
 public sealed class KeyLifetimeTests(Networks networks)
 {
     [Fact]

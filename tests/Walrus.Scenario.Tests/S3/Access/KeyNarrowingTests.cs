@@ -9,7 +9,7 @@ using static Walrus.S3.Tests.Keys;
 
 namespace Walrus.S3.Tests.Access;
 
-/// <summary>Sends every operation that the server has with two keys that differ only in that one of them has a policy.</summary>
+/// <summary>Sends every S3 operation with two access keys, which are identical except that one has a policy.</summary>
 public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
 {
     private const string Arn = "arn:aws:s3:::bucket", Form = "FORM key", Link = "LINK key";
@@ -55,7 +55,8 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
         await TestBucket.CreateAsync(_network, "other");
         await ResetAsync();
 
-        // A request that names no operation is refused before its signature is checked.
+        // Keep only the requests that match an operation. With an unknown key they return 403, while the others are rejected before the
+        // signature is checked.
         TestBucket stranger = _root with { Key = new S3Credentials("unknown", "unknown") };
         List<Call> routed = [];
         foreach (Call call in ListCandidates())
@@ -113,7 +114,7 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
 
     private static IEnumerable<Call> ListCandidates()
     {
-        // An invalid ping ends a listener after it has been admitted.
+        // The invalid value ping=0 makes a listen request fail after the access check, instead of staying open.
         IEnumerable<Call> plain =
             from method in (string[])["GET", "HEAD", "PUT", "POST", "DELETE"]
             from target in (string[])["/?", "?", "key?", "key?versionId=VERSION&"]
@@ -132,7 +133,10 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
         ];
     }
 
-    /// <summary>Returns the documents that take part in an access check. Other settings are refused as empty after the check.</summary>
+    /// <summary>
+    /// Returns a request body for the subresources whose body affects the access check. Other subresources get an empty body, which the
+    /// server rejects only after that check.
+    /// </summary>
     private static string BodyOf(string subresource) => subresource switch
     {
         "delete" => "<Delete><Object><Key>key</Key></Object><Object><Key>missing</Key></Object></Delete>",
@@ -142,7 +146,7 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
         _ => "",
     };
 
-    /// <summary>Returns the buckets that a response lists, and the keys that it has deleted.</summary>
+    /// <summary>Returns the bucket names in a listing, or the object keys in the response to a batch delete.</summary>
     private static string[] NamesIn(Reply reply)
     {
         if (reply.Text.Contains("\"buckets\":[", StringComparison.Ordinal))
@@ -156,7 +160,7 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
         ];
     }
 
-    /// <summary>Sends a request, and undoes any change that could affect the next decision.</summary>
+    /// <summary>Sends a request, and undoes any change that could affect the access check of the next request.</summary>
     private async Task<Reply> SendAsync(TestBucket caller, Call call)
     {
         S3Signer signer = new(new Uri(_network.S3.Url), caller.Key!.AccessKey, caller.Key.SecretKey, TimeProvider.System);

@@ -7,12 +7,16 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Access;
 
-/// <summary>Compares the decisions for typical MinIO policies with those of a real MinIO, which <c>Minio/record.py</c> recorded.</summary>
+/// <summary>
+/// Checks that typical policies allow and deny the same requests as in MinIO. <c>Minio/record.py</c> recorded the expected results from a
+/// real MinIO server.
+/// </summary>
 public sealed partial class MinioPolicyTests(Networks networks)
 {
     private static readonly string Folder = Path.Combine(Repository.Root, "tests", "Walrus.Scenario.Tests", "S3", "Access", "Minio");
 
-    // MinIO does not look at the tags of a copy's source, so it refuses to copy an object that the key may download.
+    // The known difference: MinIO ignores the source object's tags in a copy, so it denies a copy of an object that the access key may
+    // download. Walrus allows that copy.
     private static readonly string[] Differences =
         ["conditions: PUT /backups/new.txt | x-amz-copy-source: /photos/tagged.txt: 200, not 403"];
 
@@ -44,7 +48,10 @@ public sealed partial class MinioPolicyTests(Networks networks)
         Assert.True(differences.SequenceEqual(Differences), string.Join('\n', differences));
     }
 
-    /// <summary>Returns the status followed by the listed buckets or the deleted keys, and the response's version id.</summary>
+    /// <summary>
+    /// Sends a request. <c>Decision</c> is the HTTP status followed by any listed buckets or deleted keys, and <c>Version</c> is the
+    /// version id in the response.
+    /// </summary>
     private static async Task<(string Decision, string Version)> SendAsync(HttpClient http, S3Credentials key, string line)
     {
         string[] parts = $"{line}||".Split('|', StringSplitOptions.TrimEntries), call = parts[0].Split(' ', '?');

@@ -7,7 +7,7 @@ namespace Walrus.S3.Tests.Content;
 /// <summary>Tests networks with little capacity and accounts with low balances.</summary>
 public sealed class CapacityTests(Networks networks)
 {
-    // The network then holds about 1.7 MB, and a file of 300 KB takes 1.2 MB of that.
+    // With this node capacity, the network holds about 1.7 MB. A 300 KB file takes 1.2 MB of that once it is encoded.
     private const long NodeCapacity = 2_000_000;
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]

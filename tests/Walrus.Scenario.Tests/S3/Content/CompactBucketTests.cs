@@ -194,7 +194,7 @@ public sealed class CompactBucketTests(Networks networks)
         await bucket.WaitAsync(minutes: 5);
     }
 
-    /// <summary>Holds all requests to one node, or refuses the requests that a test chooses.</summary>
+    /// <summary>A transport that can block all requests to one node, or reject the requests that match a predicate.</summary>
     private sealed class FreezingTransport : INodeTransport
     {
         private readonly MemoryTransport _inner = new();

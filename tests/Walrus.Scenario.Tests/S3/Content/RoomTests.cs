@@ -10,7 +10,7 @@ namespace Walrus.S3.Tests.Content;
 /// <summary>Tests that uploads leave room for the server's own work, and that deleting makes room on a full network.</summary>
 public sealed class RoomTests(Networks networks)
 {
-    // The network then holds 10 MB.
+    // With this node capacity, the network holds 10 MB.
     private const long NodeCapacity = 12_000_000, Reserve = 1_000_000;
     private const int FileBytes = 20_000;
 
@@ -180,7 +180,7 @@ public sealed class RoomTests(Networks networks)
         return keys;
     }
 
-    /// <summary>Lets another account take the rest of the capacity.</summary>
+    /// <summary>Reserves the unused capacity for another account, so that S3 has only the given number of bytes left.</summary>
     private static async Task LeaveRoomAsync(TestBucket bucket, long bytes)
     {
         BlobAccount account = bucket.Service<BlobAccount>();

@@ -14,7 +14,7 @@ public sealed class BlobDeleterTests(Networks networks)
         TestBucket bucket = await TestBucket.CreateAsync(network);
         await bucket.PutSizesAsync(100_000);
 
-        // After the ledger is restored, the row of a version that was locked later names an object that the ledger lacks.
+        // Simulate a ledger restored from a backup that predates the lock: the catalog refers to a blob object that the ledger lacks.
         await ChangeRowsAsync(bucket, "UPDATE blob SET object_id = blob_id, locked_epoch = 10 WHERE bucket <> 0");
         await bucket.WaitAsync(minutes: 10);
         await ChangeRowsAsync(bucket, "UPDATE blob SET bucket = (SELECT id FROM bucket) WHERE size = 0");
@@ -71,7 +71,7 @@ public sealed class BlobDeleterTests(Networks networks)
     private static Task ChangeRowsAsync(TestBucket bucket, string update) =>
         bucket.Service<CatalogDatabase>().WriteAsync(db => db.Execute(update), CancellationToken.None);
 
-    /// <summary>Frees everything that a snapshot without room would free.</summary>
+    /// <summary>Reclaims all the space that the server would reclaim if a snapshot did not fit.</summary>
     private static Task GiveUpAllAsync(TestBucket bucket) =>
         Until("nothing is left to free", async () => !await bucket.Service<CatalogSnapshots>().ReclaimAsync(CancellationToken.None));
 

@@ -13,7 +13,10 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Maintenance;
 
-/// <summary>With ten shards, a compact blob needs seven columns, and a full blob four primary or seven secondary slivers.</summary>
+/// <summary>
+/// These tests use ten shards. Reading a compact blob then requires seven columns, and reading a full blob requires four primary or seven
+/// secondary slivers.
+/// </summary>
 public sealed class VerifierTests(Networks networks)
 {
     private const int Size = 100_000;
@@ -112,7 +115,7 @@ public sealed class VerifierTests(Networks networks)
     private static (ISliverStore Store, SliverKey Key)[] ListSlivers(WalrusNetwork network, BlobId blob) =>
         [.. from node in network.Nodes from key in node.Store.ListSlivers(blob) select (node.Store, key)];
 
-    /// <summary>Hides the route that lists a node's slivers.</summary>
+    /// <summary>Simulates nodes of an older release, which lack the route that lists their slivers.</summary>
     private sealed class OlderNodes : INodeTransport
     {
         private readonly MemoryTransport _inner = new();

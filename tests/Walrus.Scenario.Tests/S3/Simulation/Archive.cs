@@ -3,24 +3,24 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.S3.Tests.Simulation;
 
-/// <summary>What the model knows about a backup.</summary>
+/// <summary>The simulation's record of a backup, from which it predicts what a restore must recover.</summary>
 /// <param name="File">The path of the archive.</param>
 /// <param name="Moment">The state of the buckets at the backup.</param>
-/// <param name="Places">Where the versions were just before and just after the backup, because maintenance goes on meanwhile.</param>
-/// <param name="Blobs">The blobs that its ledger knows.</param>
-/// <param name="Permanent">The encoded sizes of the permanent blobs on its ledger.</param>
-/// <param name="Hold">Its hold, if it has one.</param>
+/// <param name="Places">Each version's locations just before and after the backup. Maintenance may move it in between.</param>
+/// <param name="Blobs">The ids of S3's blobs on the backed-up ledger.</param>
+/// <param name="Permanent">The encoded sizes of the permanent blobs on the backed-up ledger.</param>
+/// <param name="Hold">The hold that keeps the backup's blobs from being deleted, or null.</param>
 internal sealed record Archive(
     string File, Moment Moment, ILookup<ObjectVersion, Place> Places, HashSet<string> Blobs, Dictionary<ObjectId, long> Permanent,
     S3HoldBody? Hold)
 {
-    /// <summary>The versions that one of the manual's exceptions has taken out of this archive's promise.</summary>
+    /// <summary>The versions that restoring this archive need not recover, because an exception in the manual applies.</summary>
     public HashSet<ObjectVersion> Uncovered { get; } = [];
 
-    /// <summary>Whether no snapshot had room for its hold. The command then warns that the hold depends on the database.</summary>
+    /// <summary>Whether there was no room for a snapshot that records the hold. If so, losing the database also loses the hold.</summary>
     public bool IsHoldUnsaved { get; init; }
 
-    /// <summary>The blobs that its hold may keep.</summary>
+    /// <summary>The blobs that this archive's hold may keep from being deleted.</summary>
     public HashSet<string?> HeldBlobs { get; } = [.. from places in Places from place in places select place.Blob];
 
     public void Uncover(Func<ObjectVersion, Place, bool> applies) =>

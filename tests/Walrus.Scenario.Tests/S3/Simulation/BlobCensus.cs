@@ -5,10 +5,10 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.S3.Tests.Simulation;
 
-/// <summary>Works out how much of each blob is needed, from the public ledger and the headers of objects.</summary>
+/// <summary>Calculates how much of each blob is still in use, from only the ledger and the objects' response headers.</summary>
 internal sealed class BlobCensus(Site site, Requests requests, Timeline timeline)
 {
-    // The ledger does not tell a quilt's padding from its deleted files, so this keeps the most bytes that each was seen with.
+    // The most file bytes ever seen in each quilt. A quilt's size on the ledger cannot be used instead, because it includes padding.
     private readonly Dictionary<string, long> _quiltBytes = [];
 
     /// <summary>The encoded sizes of all permanent blobs. They keep their space even after a restore has removed their versions.</summary>
@@ -30,7 +30,10 @@ internal sealed class BlobCensus(Site site, Requests requests, Timeline timeline
 
     public async Task<HashSet<string>> ListBlobIdsAsync() => [.. (await ListBlobsAsync()).Select(static blob => $"{blob.BlobId}")];
 
-    /// <summary>Finds the versions of one bucket, or of all. Call it before a deletion, to learn how full the quilts were.</summary>
+    /// <summary>
+    /// Locates the versions in one bucket, or in all buckets. Call this method before deleting versions, because it also records how full
+    /// each quilt is.
+    /// </summary>
     public async Task<IReadOnlyDictionary<ObjectVersion, Place>> LocateAsync(string? bucket = null)
     {
         IReadOnlyDictionary<ObjectVersion, Place> places =
@@ -40,7 +43,9 @@ internal sealed class BlobCensus(Site site, Requests requests, Timeline timeline
         return places;
     }
 
-    /// <summary>Returns the encoded bytes that are needed. The files of a blob share its metadata and its padding.</summary>
+    /// <summary>
+    /// Returns the number of encoded bytes still in use. A blob's metadata and padding are divided proportionally among its files.
+    /// </summary>
     public async Task<long> MeasureNeededAsync(IReadOnlyDictionary<ObjectVersion, Place> places, IReadOnlySet<string?> held)
     {
         Dictionary<string, long> live = SumByBlob(places);

@@ -5,8 +5,8 @@ using Walrus.Client.S3;
 namespace Walrus.S3.Tests.Simulation;
 
 /// <summary>
-/// Changes objects in batches. After each batch, <see cref="SettleAsync"/> compares the listing with the responses: an acknowledged change
-/// must have happened, and one that failed may have.
+/// Simulates S3 clients that change objects in batches. After each batch, <see cref="SettleAsync"/> checks the bucket listings. Every
+/// acknowledged change must be visible. A failed change may or may not be visible.
 /// </summary>
 internal sealed class Clients(int seed, Site site, Requests requests, Timeline timeline)
 {
@@ -68,7 +68,7 @@ internal sealed class Clients(int seed, Site site, Requests requests, Timeline t
     public Task DeleteAsync(IEnumerable<ObjectVersion> versions) =>
         SendAsync(versions.Select(version => new Change(() => requests.DeleteAsync(version), Removes: version)));
 
-    /// <summary>Checks the listing, adds it to the timeline, and describes the responses to the last batch.</summary>
+    /// <summary>Checks the bucket listings, adds them to the timeline, and returns a summary of the last batch's responses.</summary>
     public async Task<string> SettleAsync()
     {
         Moment before = timeline.Now;

@@ -5,9 +5,11 @@ internal sealed record Layout(int Shards, int NodeMiB, int InlineKiB, string Vau
 {
     public const int Nodes = 4, EpochDays = 14;
 
-    /// <summary>The buckets that start compact and full, and the one with versions and Object Lock.</summary>
+    /// <summary>
+    /// <c>Photos</c> starts as a compact bucket and <c>Documents</c> as a full one. <c>Vault</c> has versioning and Object Lock.
+    /// </summary>
     public const string Photos = "photos", Documents = "documents", Vault = "vault";
 
-    /// <summary>The bucket in which the free space is tried out. It is always full rather than compact.</summary>
+    /// <summary>The bucket that receives test uploads to check the free space. It always uses the full encoding.</summary>
     public const string Probes = "probes";
 }

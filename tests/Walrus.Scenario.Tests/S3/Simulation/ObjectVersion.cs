@@ -3,7 +3,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.S3.Tests.Simulation;
 
-/// <summary>The bytes of one put, which only its copies share.</summary>
+/// <summary>The content of an object. Each put has a unique payload, and a copy shares the payload of its source.</summary>
 internal sealed record Payload(int Seed, int Length)
 {
     public string ETag { get; } = $"\"{Convert.ToHexStringLower(MD5.HashData(Bytes.Random(Seed, Length)))}\"";
@@ -23,7 +23,7 @@ internal sealed class ObjectVersion(string bucket, string key, Payload payload)
     /// <summary>The id under which the version was last listed.</summary>
     public string? Id { get; set; }
 
-    /// <summary>Whether a client has asked for a lock. A request that fails may still take effect.</summary>
+    /// <summary>Whether a client has requested a lock on this version. Even a failed request may have locked it.</summary>
     public bool MayBeLocked { get; set; }
 
     public override string ToString() => $"{bucket}/{key} ({payload.Length} bytes)";

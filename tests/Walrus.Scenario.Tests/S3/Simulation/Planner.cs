@@ -1,8 +1,9 @@
 namespace Walrus.S3.Tests.Simulation;
 
 /// <summary>
-/// Draws a server's settings and all steps from a seed. Evenly drawn steps would rarely build on each other, so they come in rounds that
-/// mostly use one bucket: clients write, the operator may back up, things change, and then something is restored or the space is checked.
+/// Generates a server's settings and the simulation's steps from a seed. Independent random steps would rarely interact, so the steps are
+/// grouped into rounds that mostly use one bucket. Each round writes objects, may take a backup, makes changes, and ends with a restore or
+/// a space check.
 /// </summary>
 internal sealed class Planner(int seed)
 {
@@ -52,7 +53,7 @@ internal sealed class Planner(int seed)
 
     private Step DrawWrite(string bucket, Layout layout) => _random.Next(10) switch
     {
-        // Each of these objects is just large enough for a blob of its own.
+        // Each of these objects is just large enough to be stored in its own blob.
         < 4 when bucket == Layout.Vault => new Step.Put(bucket, Pick(30, 250, 250), Bytes: layout.InlineKiB * 1800, Clients: 1),
         < 2 => DrawFewPuts(bucket),
         < 3 => DrawSmallFiles(bucket, layout),

@@ -6,20 +6,20 @@ using Walrus.Client.S3;
 
 namespace Walrus.S3.Tests.Simulation;
 
-/// <summary>Where S3 says that a version is. The blob is null while the file waits in the database.</summary>
+/// <summary>The location that S3 reports for a version. <c>Blob</c> is null while the content is still in the database.</summary>
 internal sealed record Place(string? Blob, string? QuiltPatch, string? Offset)
 {
     public bool IsWholeBlob => Blob is not null && QuiltPatch is null && Offset is null;
 }
 
-/// <summary>Sends the S3 requests of a simulation. A refusal is an <see cref="S3ClientException"/>.</summary>
+/// <summary>Sends the S3 requests of a simulation. A rejected request throws <see cref="S3ClientException"/>.</summary>
 internal sealed class Requests(Site site)
 {
     private static readonly XNamespace Xml = "http://s3.amazonaws.com/doc/2006-03-01/";
 
     private readonly ConcurrentDictionary<(string Bucket, string Key, string ETag), ObjectVersion> _sent = [];
 
-    // Locks follow the machine's clock, so none ends during a simulation.
+    // Locks expire by the real clock, not the simulated one, so no lock expires during a simulation.
     private readonly string _lockEnd = $"{TimeProvider.System.GetUtcNow().AddDays(100):s}Z";
 
     public Task CreateBucketAsync(string bucket, string encoding) => SendAsync(new S3Call(HttpMethod.Put, bucket)
@@ -86,7 +86,9 @@ internal sealed class Requests(Site site)
         return places;
     }
 
-    /// <summary>Lists all buckets. They must have every required version, and no others than the allowed ones.</summary>
+    /// <summary>
+    /// Lists the versions in all buckets. Asserts that every required version is present, and that every version present is allowed.
+    /// </summary>
     public async Task<ImmutableHashSet<ObjectVersion>> ListAsync(IEnumerable<ObjectVersion> required, IEnumerable<ObjectVersion> allowed)
     {
         List<ObjectVersion> listed = [];

@@ -4,17 +4,19 @@ using Walrus.Client.S3;
 namespace Walrus.S3.Tests.Simulation;
 
 /// <summary>
-/// Takes and restores backups, and checks the promise of <c>docs/run/backup.md</c>: everything comes back that was stored before, and was
-/// never deleted or overwritten. Each call of <see cref="Archive.Uncover"/> stands for an exception in the manual.
+/// Takes and restores backups, and checks the guarantee in <c>docs/run/backup.md</c>: a restore recovers every version that was stored
+/// before the backup and not deleted or overwritten since. Each call to <see cref="Archive.Uncover"/> corresponds to a documented exception
+/// to that guarantee.
 /// </summary>
 internal sealed class Restores(Site site, Requests requests, Clients clients, Timeline timeline, BlobCensus census)
 {
-    // The manual promises 15 minutes. The network's clock also runs on between two rounds of maintenance.
+    // The manual guarantees a snapshot within 15 minutes. Allow two more, because the clock keeps running between maintenance rounds.
     private static readonly TimeSpan MaxSnapshotAge = TimeSpan.FromMinutes(17);
 
     private readonly List<Archive> _archives = [];
 
-    // The last restore of names, if locks or holds take space that its copied files may need. Any other must get its snapshot.
+    // The last restore, if it restored object names while locks or holds were using space that the restored files may need. Otherwise null.
+    // Only after such a restore may a snapshot fail for lack of space.
     private Step.RestoreArchive? _crowded;
 
     public async Task<string> TakeSnapshotAsync()
@@ -38,7 +40,7 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
         HashSet<string> blobs = await census.ListBlobIdsAsync();
         CommandRun run = await site.First.RunAsync(["backup", site.PathOf(name), .. hold]);
 
-        // A lost version with a lock cannot be deleted, and the command reports that it could not copy it.
+        // A locked version stays listed even if its data is lost. The backup cannot copy that version, so it exits with 1.
         Assert.True(run.ExitCode == 0 || (run.ExitCode == 1 && !timeline.Now.Lost.IsEmpty), run.Error);
         if (!blobs.IsSupersetOf(await census.ListBlobIdsAsync()))
             places.AddRange(await census.LocateAsync());
@@ -131,10 +133,13 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
         return await CheckContentAsync(names with { HasRestoredNames = !step.WithLedger }, promised);
     }
 
-    /// <summary>An archive with a hold is complete only until the hold ends.</summary>
+    /// <summary>Stops expecting an archive to recover the versions stored in blobs. Call this when the archive's hold ends.</summary>
     private static void UncoverHeldFiles(Archive archive) => archive.Uncover(static (_, place) => place.Blob is not null);
 
-    /// <summary>Earlier archives do not cover the large objects that move after a change of encoding. Copies move with them.</summary>
+    /// <summary>
+    /// Stops expecting the archives to recover a bucket's large objects or their copies, because changing the bucket's encoding moves those
+    /// objects to new blobs.
+    /// </summary>
     private void UncoverLargeObjects(string bucket, IEnumerable<Archive> archives)
     {
         ImmutableHashSet<ObjectVersion> all = timeline.ListedSince(timeline.At(DateTimeOffset.MinValue));
@@ -143,7 +148,10 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
             archive.Uncover((version, place) => place.IsWholeBlob && moving.Contains(version.Payload));
     }
 
-    /// <summary>A restore outdates later archives without a hold. Later holds keep every blob that the ledger still has.</summary>
+    /// <summary>
+    /// Updates the expectations for archives that are newer than the restored one. An archive without a hold no longer protects any blob.
+    /// An archive with a hold still protects the blobs that remain on the ledger.
+    /// </summary>
     private async Task NoteOlderRestoreAsync(Step.RestoreArchive step)
     {
         foreach (Archive later in _archives.Skip(step.Number + 1))
@@ -157,7 +165,7 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
         }
     }
 
-    /// <summary>Restored names set the encodings that the buckets had then.</summary>
+    /// <summary>Updates the archives' expectations for each bucket whose encoding a restore has changed back.</summary>
     private async Task NoteEncodingsAsync(Dictionary<string, string?> before, IEnumerable<Archive> archives)
     {
         foreach ((string bucket, _) in (await ListEncodingsAsync()).Except(before))
@@ -165,7 +173,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// Reads the promised versions. Every other one must either read too, or be reported by <c>walrus s3 verify</c>, and is then deleted.
+    /// Asserts that the promised versions are readable. Every other listed version must be readable or be reported by <c>walrus s3
+    /// verify</c>. Then tries to delete the reported versions.
     /// </summary>
     private async Task<string> CheckContentAsync(Moment restored, ImmutableHashSet<ObjectVersion> promised)
     {

@@ -9,15 +9,15 @@ using Walrus.Grains.Time;
 namespace Walrus.S3.Tests.Simulation;
 
 /// <summary>
-/// The servers of a simulation, and their development controls. Without a database, it is one server on SQLite. With one, it is a cluster
-/// on PostgreSQL whose first host has the nodes, and whose two gateways take turns.
+/// Runs the servers of a simulation and calls their development controls. By default, the site is one server on SQLite. Given a PostgreSQL
+/// database, it is a cluster: the first host runs the nodes, and requests alternate between two gateways.
 /// </summary>
 internal sealed class Site : IAsyncDisposable
 {
-    /// <summary>The time after which a request counts as hung. A step of the clock hangs if maintenance never runs out of work.</summary>
+    /// <summary>The request timeout. A request to advance the clock also times out if maintenance never finishes its work.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    // Maintenance runs after each step of the clock, and some tasks wait for the result of others.
+    // Advance the clock in small steps, because maintenance runs after each step and some tasks need the results of earlier ones.
     private static readonly TimeSpan ClockStep = TimeSpan.FromMinutes(10);
 
     private readonly TemporaryFolder _folder = TemporaryFolder.InMemory();
@@ -67,7 +67,7 @@ internal sealed class Site : IAsyncDisposable
             await host.StopAsync();
     }
 
-    /// <summary>Repeats the steps of the development clock that a restored ledger has lost, so that S3 never sees time go back.</summary>
+    /// <summary>Advances the development clock to its value before a ledger restore, so that S3 never sees time go backwards.</summary>
     public async Task RestoreClockAsync()
     {
         await First.StartAsync(withS3: false);
@@ -84,7 +84,7 @@ internal sealed class Site : IAsyncDisposable
 
     public Task AdvanceAsync(TimeSpan time) => ControlAsync("clock/advance", new { seconds = (long)Math.Ceiling(time.TotalSeconds) });
 
-    /// <summary>Stops a node, after starting the one that was stopped before.</summary>
+    /// <summary>Restarts the previously stopped node, if any, and then stops the given node.</summary>
     public async Task StopNodeAsync(int index)
     {
         await StartNodeAsync();

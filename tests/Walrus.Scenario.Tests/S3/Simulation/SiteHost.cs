@@ -44,7 +44,7 @@ internal sealed class SiteHost : IAsyncDisposable
 
     public Task<ServerProcessHandle> StartProcessAsync() => ServerProcessHandle.StartAsync(ListArguments(), Settings);
 
-    /// <summary>Prevents the snapshot at the next stop, which a machine that fails does not take either.</summary>
+    /// <summary>Disables the snapshot that the server takes at its next shutdown, to simulate a machine failure.</summary>
     public void SkipLastSnapshot() => Services!.GetRequiredService<S3Setup>().SavesAtStop = false;
 
     public Task StopAsync() => Interlocked.Exchange(ref _server, null)!.StopAsync();

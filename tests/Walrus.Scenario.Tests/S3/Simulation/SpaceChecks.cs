@@ -3,19 +3,19 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.S3.Tests.Simulation;
 
-/// <summary>Checks that deleting makes room, and that maintenance comes to rest.</summary>
+/// <summary>Checks that deleting objects frees space, and that maintenance eventually stops writing on an idle server.</summary>
 internal sealed class SpaceChecks(Layout layout, Site site, Clients clients, Timeline timeline, BlobCensus census)
 {
     private const int ProbeBytes = 1 << 20, QuietHours = 3, MaxBusyHours = 24;
 
-    // An upper bound for the rows of a version, its extent and its blob in the last snapshot.
+    // An upper bound on the snapshot bytes that one version uses, including the rows for its extent and its blob.
     private const int SnapshotBytesPerVersion = 400;
 
     private readonly RedStuffParameters _code = new(layout.Shards);
 
     /// <summary>
-    /// Stores objects in half of the capacity that nothing needs, less four minimum blobs, and deletes them again. The server's reserve of
-    /// up to a tenth counts as needed.
+    /// Asserts that half of the unused capacity, minus four minimum-size blobs, can be filled with objects, and then deletes them. The
+    /// server's reserve (up to 10% of the capacity) counts as used.
     /// </summary>
     public async Task<string> RequireRoomAsync(IReadOnlySet<string?> held)
     {
@@ -36,7 +36,7 @@ internal sealed class SpaceChecks(Layout layout, Site site, Clients clients, Tim
         return $"{figures}, and {promised >> 10} KiB fitted";
     }
 
-    /// <summary>Waits for some hours in a row in which S3 gets no new blob, and pays for none that it deletes again.</summary>
+    /// <summary>Waits until S3 has neither stored a blob nor paid for one for <c>QuietHours</c> consecutive hours.</summary>
     public async Task<string> RequireRestAsync()
     {
         int hours = 0;
@@ -54,7 +54,9 @@ internal sealed class SpaceChecks(Layout layout, Site site, Clients clients, Tim
         return $"at rest after {hours - QuietHours} hours";
     }
 
-    /// <summary>Returns null if all objects were stored. Like any S3 client, it goes on when it is told to slow down.</summary>
+    /// <summary>
+    /// Stores objects, and retries after <c>SlowDown</c> responses. Returns null on success, or a summary of the responses.
+    /// </summary>
     private async Task<string?> TryStoreAsync(int count, int length)
     {
         int expected = timeline.Now.Listed.Count + count;

@@ -6,8 +6,8 @@ using Walrus.Client.S3;
 namespace Walrus.S3.Tests.Simulation;
 
 /// <summary>
-/// Runs the steps of a seed on a small server that is often full. It acts only as clients and operators can, and never reads S3's database.
-/// A seed fixes the steps, but not the timing, so the files that share a blob differ between runs.
+/// Runs randomly generated steps on a small server that is often full. The simulation uses only what clients and operators can use, and
+/// never reads S3's database. The seed determines the steps but not their timing, so files are packed differently in each run.
 /// </summary>
 internal sealed class SpaceSimulation
 {
@@ -148,7 +148,7 @@ internal sealed class SpaceSimulation
         string outcome = await _clients.SettleAsync();
         await CheckReadsAsync();
 
-        // The clock may have jumped just before the kill. A real server would have had all that time for its maintenance.
+        // Let maintenance catch up, because the clock may have jumped just before the kill. A real server would have had that time.
         await _site.WaitAsync(TimeSpan.FromSeconds(1));
         return outcome;
     }

@@ -7,8 +7,8 @@ namespace Walrus.S3.Tests.Simulation;
 [LinuxOnly]
 public sealed class SpaceSimulationTests
 {
-    // These seeds thin out the packs of a full server, restore the ledger under new locks, and lose the database after a rewrite.
-    // A change to the planner changes their steps, so choose them anew.
+    // These seeds cover three cases: deleting some files from each pack on a full server, restoring a ledger that predates some locks, and
+    // losing the database after a rewrite. Choose new seeds if you change Planner, because their steps will change.
     [Theory]
     [InlineData(3807)]
     [InlineData(617)]
@@ -17,7 +17,9 @@ public sealed class SpaceSimulationTests
         TestContext.Current.TestOutputHelper!.WriteLine(await SpaceSimulation.RunAsync(seed));
 }
 
-/// <summary>Runs new seeds. To repeat one, set <c>WALRUS_TEST_SEED</c> and run <see cref="Configured_seed_passes"/>.</summary>
+/// <summary>
+/// Runs the simulation with random seeds. To repeat a seed, set <c>WALRUS_TEST_SEED</c> and run <see cref="Configured_seed_passes"/>.
+/// </summary>
 [Suite(Suite.Space), Needs(Tool.Postgres)]
 public sealed class SpaceSimulationCampaign(PostgresServer postgres)
 {

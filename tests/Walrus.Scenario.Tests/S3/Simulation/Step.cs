@@ -1,12 +1,14 @@
 namespace Walrus.S3.Tests.Simulation;
 
-/// <summary>Something that a client or an operator does, or a check. A percentage of a bucket means versions picked at random.</summary>
+/// <summary>
+/// A client action, an operator action or a check. A step that affects a percentage of a bucket picks the versions at random.
+/// </summary>
 internal abstract record Step
 {
-    /// <summary>Stores new objects until one is refused. Those of several clients share blobs.</summary>
+    /// <summary>Stores new objects, and stops early if one is rejected. Objects from concurrent clients may share a blob.</summary>
     internal sealed record Put(string Bucket, int Count, int Bytes, int Clients, bool IsLocked = false) : Step;
 
-    /// <summary>Stores new objects in a percentage of the room that the status shows, which may be over 100.</summary>
+    /// <summary>Fills a percentage of the reported free space with new objects. The percentage may exceed 100.</summary>
     internal sealed record Fill(string Bucket, int Percent, int Bytes, int Clients) : Step;
 
     internal sealed record Overwrite(string Bucket, int Percent) : Step;
@@ -29,7 +31,7 @@ internal abstract record Step
 
     internal sealed record Restart : Step;
 
-    /// <summary>Kills the server after some more blocks of the ledger, while clients write and maintenance runs.</summary>
+    /// <summary>Kills the server once the ledger has grown by <c>Blocks</c> blocks, while clients write and maintenance runs.</summary>
     internal sealed record Kill(Step During, int Blocks) : Step;
 
     internal sealed record Snapshot : Step;
@@ -38,7 +40,7 @@ internal abstract record Step
 
     internal sealed record ReleaseHold : Step;
 
-    /// <summary>Loses the database without a last snapshot, and runs <c>walrus s3 restore</c>.</summary>
+    /// <summary>Deletes the database without taking a final snapshot, and runs <c>walrus s3 restore</c>.</summary>
     internal sealed record RestoreSnapshot : Step;
 
     internal sealed record RestoreArchive(int Number, bool WithLedger, bool WithNames) : Step;

@@ -2,11 +2,11 @@ using System.Collections.Immutable;
 
 namespace Walrus.S3.Tests.Simulation;
 
-/// <summary>What the buckets held between two changes.</summary>
+/// <summary>The state of the buckets after a change.</summary>
 /// <param name="Time">A time on the network's clock by which the change was complete.</param>
-/// <param name="Listed">The versions that have a name.</param>
-/// <param name="Lost">Those that a restore was allowed to lose, and that <c>walrus s3 verify</c> has reported.</param>
-/// <param name="Locked">Those whose lock was acknowledged.</param>
+/// <param name="Listed">The versions that appear in bucket listings.</param>
+/// <param name="Lost">The listed versions that a restore was allowed to lose, and that <c>walrus s3 verify</c> reported.</param>
+/// <param name="Locked">The versions for which the server acknowledged a lock.</param>
 internal sealed record Moment(
     DateTimeOffset Time, ImmutableHashSet<ObjectVersion> Listed, ImmutableHashSet<ObjectVersion> Lost,
     ImmutableHashSet<ObjectVersion> Locked)
@@ -17,7 +17,7 @@ internal sealed record Moment(
     public ImmutableHashSet<ObjectVersion> Intact => Listed.Except(Lost);
 }
 
-/// <summary>The model: every state that the buckets have had. A restore adds a moment like any other change.</summary>
+/// <summary>The history of the buckets' states. Every change, including a restore, appends a <c>Moment</c>.</summary>
 internal sealed class Timeline
 {
     private readonly List<Moment> _moments = [new(DateTimeOffset.MinValue, [], [], [])];
@@ -28,11 +28,13 @@ internal sealed class Timeline
 
     public Moment At(DateTimeOffset time) => _moments.TakeWhile(moment => moment.Time <= time).Last();
 
-    /// <summary>Returns the versions that were intact then, and that no deletion, overwrite or restore has removed since.</summary>
+    /// <summary>Returns the versions that were intact at the given moment and have stayed intact ever since.</summary>
     public ImmutableHashSet<ObjectVersion> KeptSince(Moment first) =>
         Since(first).Aggregate(first.Intact, static (kept, moment) => kept.Intersect(moment.Intact));
 
-    /// <summary>Like <see cref="KeptSince"/>, but includes the versions that only the names of another archive have displaced.</summary>
+    /// <summary>
+    /// Like <see cref="KeptSince"/>, but also returns versions that were removed only by <c>walrus restore --only names</c>.
+    /// </summary>
     public ImmutableHashSet<ObjectVersion> HeldSince(Moment first) => first.Intact.Except(
         Since(first).Zip(Since(first).Skip(1)).SelectMany(
             static change => change.Second.HasRestoredNames ? change.Second.Lost : change.First.Intact.Except(change.Second.Intact)));

@@ -4,7 +4,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests.Backups;
 
-/// <summary>Tests declared and stored access keys on a server that is backed up and restored.</summary>
+/// <summary>Tests how backup and restore affect access keys, both those in the configuration and those in the database.</summary>
 public sealed class KeyRestoreTests(PostgresServer postgres) : IAsyncDisposable
 {
     private const string Declared = "Walrus__S3Keys__gallery__";
@@ -76,7 +76,7 @@ public sealed class KeyRestoreTests(PostgresServer postgres) : IAsyncDisposable
         _network.Environment[$"{Declared}Buckets"] = "private";
     }
 
-    /// <summary>Replaces the catalog's database, or with SQLite the whole data folder.</summary>
+    /// <summary>Switches the server to an empty data folder and, on PostgreSQL, to an empty catalog database.</summary>
     private async Task UseEmptyStorageAsync(Database database, string name)
     {
         _network.DataName = name;

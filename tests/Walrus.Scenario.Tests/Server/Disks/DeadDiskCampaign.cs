@@ -3,7 +3,7 @@ using Walrus.Client.Json;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>Leaves a disk of a nearly full production server dead for forty epochs of its real clock, and then replaces it.</summary>
+/// <summary>Kills a disk of a nearly full production server, waits 40 epochs in real time, and then replaces the disk.</summary>
 [Suite(Suite.Disks), Needs(Tool.Root, Tool.Ext4)]
 public sealed class DeadDiskCampaign : IAsyncLifetime
 {
@@ -12,7 +12,7 @@ public sealed class DeadDiskCampaign : IAsyncLifetime
 
     private readonly Ext4Server _server = new() { Options = ["--epoch", "5s"] };
 
-    // On smaller disks, the reserve for rewrites and snapshots would stop uploads before 85 %.
+    // Use 1 GiB disks. On smaller disks, the space reserved for rewrites and snapshots would stop uploads before they are 85% full.
     public async ValueTask InitializeAsync() => await _server.MountDisksAsync(bytes: 1 << 30);
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();

@@ -37,7 +37,9 @@ internal sealed class Ext4Server : IAsyncDisposable
 
     public string FolderOf(int disk) => Path.Combine(Disks[disk].Point, "walrus");
 
-    /// <summary>Mounts the disks below a shared mount, whose changes reach other mount namespaces as they do under systemd.</summary>
+    /// <summary>
+    /// Mounts the disks under a shared mount point, so that later mounts propagate to other mount namespaces, as they do under systemd.
+    /// </summary>
     public async Task MountDisksAsync(long bytes)
     {
         _diskBytes = bytes;
@@ -50,8 +52,9 @@ internal sealed class Ext4Server : IAsyncDisposable
     public Task<Ext4Disk> MountDataFolderAsync() => CreateAsync("ssd", bytes: 1L << 30);
 
     /// <summary>
-    /// Returns a shell command that runs the server as <c>ProtectSystem=strict</c> and <c>ReadWritePaths</c> would. systemd gives the
-    /// service a namespace that receives the host's mounts. It binds each writable path that is not a mount point onto itself.
+    /// Returns a shell command that isolates the server as systemd's <c>ProtectSystem=strict</c> and <c>ReadWritePaths</c> do. The server
+    /// gets its own mount namespace, which receives the host's mounts. Each writable path that is not already a mount point is bind-mounted
+    /// onto itself.
     /// </summary>
     public string IsolateLikeSystemd(string[] writable)
     {
@@ -99,7 +102,7 @@ internal sealed class Ext4Server : IAsyncDisposable
         }
         catch (HttpRequestException)
         {
-            // A server stops if its ledger cannot be saved.
+            // A connection error is expected here, because the server exits if it cannot save its ledger.
             return false;
         }
     }
@@ -127,7 +130,7 @@ internal sealed class Ext4Server : IAsyncDisposable
             status.ListJobs().Single(static entry => entry.Job.Name == "disk_swaps").Job.Steps;
     }
 
-    /// <summary>Does what the status advises. The unmount succeeds only once the server has closed its files.</summary>
+    /// <summary>Unmounts a disk and mounts a blank one, as the status advises. Waits for the server to close its files first.</summary>
     public async Task ReplaceDiskAsync(int disk)
     {
         await Disks[disk].UnmountAsync();

@@ -4,7 +4,10 @@ using Walrus.Server.Tests.Recovery;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>A server signs once for all its nodes. A compact blob needs every node, so its certificate shows who was counted.</summary>
+/// <summary>
+/// Tests the single signature that a server creates for all its nodes. A compact blob requires every node's confirmation, so storing one
+/// must fail if the signature omits a node.
+/// </summary>
 [LinuxOnly]
 public sealed class JointSignatureTests
 {

@@ -27,7 +27,7 @@ public sealed class OverfilledServerTests
         string node = before.Nodes.MinBy(static member => member.Shards)!.Name;
         int dead = Array.FindIndex(disks, disk => before.Disk(disk.Folder).Nodes.Contains(node));
 
-        // One shard takes 320 KB.
+        // Leave too little space for another shard, which takes 320 KB.
         Array.ForEach(disks, static disk => disk.Fill(leaving: 250_000));
         disks[dead].Unplug();
         await server.Gateway.WaitForAsync("the disk has failed", static status => status.Has("disk_failed"));

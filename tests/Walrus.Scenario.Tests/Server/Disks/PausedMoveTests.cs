@@ -4,8 +4,8 @@ using Walrus.Client.S3;
 namespace Walrus.Server.Tests.Disks;
 
 /// <summary>
-/// Two of four disks are replaced by blank ones, which loses a compact object. A full object and a small file survive, and both are due to
-/// move into compact blobs.
+/// Replaces two of four disks with blank ones, which destroys a compact object. A fully encoded object and a small file survive, and both
+/// are waiting to be moved into compact blobs.
 /// </summary>
 [LinuxOnly]
 public sealed class PausedMoveTests : IAsyncLifetime
@@ -37,7 +37,7 @@ public sealed class PausedMoveTests : IAsyncLifetime
         await S3.CallAsync($"PUT {Compact}", ContentOf(Compact));
         await _server!.DisposeAsync();
 
-        // Compact buckets get full blobs while a disk is missing.
+        // Unplug a disk so that the next object is stored as a full blob, even though its bucket is compact.
         _disks[3].Unplug();
         await RestartAsync();
         await S3.CallAsync($"PUT {Full}", ContentOf(Full));
@@ -97,7 +97,7 @@ public sealed class PausedMoveTests : IAsyncLifetime
         Assert.Equal((null, 0, 0), (status.MovesPaused, status.Buckets[0].Space!.FullBytes, status.Buckets[0].WaitingFiles));
     }
 
-    /// <summary>Lets enough time pass to move the objects, and to delete the blobs that they have left.</summary>
+    /// <summary>Advances the clock far enough for maintenance to move the objects and delete their old blobs.</summary>
     private async Task RunMaintenanceAsync()
     {
         for (int step = 0; step < 3; step++)

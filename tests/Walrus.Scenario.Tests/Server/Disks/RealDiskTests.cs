@@ -2,7 +2,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>Tests a production server whose disks fail in the kernel, below the runtime.</summary>
+/// <summary>Tests a production server on real file systems, where disk errors come from the kernel and not from a fake device.</summary>
 [Needs(Tool.Root, Tool.Ext4)]
 public sealed class RealDiskTests : IAsyncLifetime
 {
@@ -25,7 +25,7 @@ public sealed class RealDiskTests : IAsyncLifetime
             await disk.ExhaustPoolAsync();
         bool[] results = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => _server.TryPutAsync(1_000_000)));
 
-        // The data folder's files may have room for a few small records in blocks that they already own.
+        // A put may still succeed if only the data folder's disk fails, because small records can fit in already allocated blocks.
         if (!failsDataFolder)
             Assert.DoesNotContain("Healthy", await _server.Gateway.GetTextAsync("/health"), StringComparison.Ordinal);
         Assert.True(failsDataFolder || !results.Contains(true));
@@ -40,7 +40,8 @@ public sealed class RealDiskTests : IAsyncLifetime
     [Fact]
     public async Task A_service_takes_a_new_disk_into_service_or_advises_a_restart_if_it_cannot_see_it()
     {
-        // The first disk is writable as the manual says. The second has a mount of its folder, as the manual of release 1.3 said.
+        // For disk 0, the mount point is writable, as the manual recommends. For disk 1, only the folder inside it is writable, as the
+        // manual of release 1.3 recommended.
         string[] writable = [_server.Disks[0].Point, _server.FolderOf(1), _server.Disks[2].Point, _server.Disks[3].Point];
         await _server.StartAsync(_server.IsolateLikeSystemd(writable));
         Assert.True(await _server.TryPutAsync(2_000_000));

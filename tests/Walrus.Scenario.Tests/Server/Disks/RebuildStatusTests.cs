@@ -72,7 +72,7 @@ public sealed class RebuildStatusTests : IAsyncDisposable
         return disks;
     }
 
-    /// <summary>Checks that the first answer without a rebuild is true.</summary>
+    /// <summary>Waits until <c>/health</c> stops reporting the rebuild, and asserts that the disk really has its data by then.</summary>
     private async Task WaitUntilRebuiltAsync(SimulatedDisk disk)
     {
         await Until(

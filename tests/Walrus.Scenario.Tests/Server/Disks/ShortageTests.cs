@@ -9,7 +9,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>Tests that <c>/health</c> names what a disk has run out of, although it has free space.</summary>
+/// <summary>Tests that <c>/health</c> reports the cause when a disk has free space but is out of inodes or over its quota.</summary>
 [LinuxOnly]
 public sealed class ShortageTests
 {
@@ -74,7 +74,7 @@ public sealed class ShortageTests
             async () => (health = await server.Gateway.GetTextAsync("/health")).Contains(text, StringComparison.Ordinal), () => health);
     }
 
-    /// <summary>Lets one of the disks run out of something other than space.</summary>
+    /// <summary>Simulates one disk that is out of inodes or over its quota.</summary>
     private sealed class ScarceDisk(IDiskHardware inner, string disk) : IDiskHardware
     {
         public bool LacksInodes { get; set; }

@@ -18,7 +18,7 @@ internal enum DiskCalls
     Listing = 8,
     All = Reads | Writes | Opens | Listing,
 
-    /// <summary>Only the syncs of files, as on a thin pool that is full.</summary>
+    /// <summary>File syncs only. These fail on their own when a thinly provisioned pool is full.</summary>
     Syncs = 16,
 }
 

@@ -73,7 +73,7 @@ public sealed class SpaceStatusTests
         await server.RestartAsync(disks, "--capacity", "1TiB");
         NetworkStatusBody status = await server.WaitUntilHealthyAsync();
 
-        // Seven of the ten shards hold a compact blob's own bytes, and a twentieth of a disk is reserved.
+        // A compact blob stores 1/7 of its size on each shard, and the server reserves 5% of each disk.
         int shards = status.Nodes.Single(node => status.Disk(disks[3].Folder).Nodes.Contains(node.Name)).Shards;
         Assert.Equal(1, (ulong)status.Room!.CompactBytes!.Value / (0.95 * small * 7 / shards), tolerance: 0.01);
 

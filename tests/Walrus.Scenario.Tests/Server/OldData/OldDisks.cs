@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>The folders that a recorded network has as its <c>--disks</c>.</summary>
+/// <summary>Manages the <c>--disks</c> folders of a network recorded by an earlier release.</summary>
 internal static class OldDisks
 {
     public static void Create(OldNetwork network, int count)

@@ -8,8 +8,8 @@ using Walrus.Support.Servers;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// Tests that compact, merged and converted objects from earlier releases stay usable on their disks, together with their undelivered
-/// events and a backup that holds them.
+/// Tests that compact, merged and converted objects written by earlier releases are still usable. Also tests their undelivered events and a
+/// backup with a hold.
 /// </summary>
 [LinuxOnly]
 public sealed class OldMoveTests
@@ -128,7 +128,10 @@ public sealed class OldMoveTests
         return network;
     }
 
-    /// <summary>The inline limit is low, so that the objects with blobs of their own keep the archive small.</summary>
+    /// <summary>
+    /// Returns the server options. The inline limit is low so that even small objects get their own blobs, which keeps the recorded archive
+    /// small.
+    /// </summary>
     private static string[] Options(OldNetwork network, WebhookTarget target) =>
     [
         .. OldBuckets.ServerOptions(), .. OldDisks.Options(network, Disks),

@@ -4,7 +4,7 @@ using Walrus.Server.Tests.Disks;
 
 namespace Walrus.Server.Tests.Recovery;
 
-/// <summary>Tests what <c>walrus restore</c> and a start accept and refuse when the disks have recovery copies.</summary>
+/// <summary>Tests the checks that <c>walrus restore</c> and server startup make when the disks contain recovery copies.</summary>
 [LinuxOnly]
 public sealed class DiskRestoreTests : IAsyncDisposable
 {
@@ -116,7 +116,7 @@ public sealed class DiskRestoreTests : IAsyncDisposable
         await _site.Users.PutAsync("later", S3Users.Large);
         await _site.StopAsync();
 
-        // The second restore finds the ledger of the first, which lacks the copies' blocks.
+        // Restore twice. The second restore must succeed even though the ledger from the first is older than the recovery copies.
         (await _site.RunAsync("restore", _site.Archive, "--replace")).Succeeded();
         (await _site.RunAsync("restore", _site.Archive, "--replace")).Succeeded();
         await _site.RestartAsync();
@@ -136,7 +136,7 @@ public sealed class DiskRestoreTests : IAsyncDisposable
         Directory.Delete(Path.Combine(_site.Data, "ledger"), recursive: true);
         (await _site.RunAsync("restore", _site.Archive, "--replace")).WasRefused("add --discard-newer");
 
-        // A restore that is not told about the disks cannot give up their copies.
+        // Without --disks, the restore cannot discard the newer recovery copies, so the server then refuses to start.
         (await RecoveryChecks.RunAsync(["restore", _site.Archive, "--replace", "--data", _site.Data])).Succeeded();
         Assert.Contains("The ledger lacks blocks of the recovery copy", await _site.RefusalAsync(), StringComparison.Ordinal);
 

@@ -72,7 +72,7 @@ public sealed class FastRestoreTests(ITestOutputHelper output)
         string At(string name) => Path.Combine(root.Path, name);
     }
 
-    /// <summary>Restores into a new data folder, loads its ledger as a start does, and counts the replayed transactions.</summary>
+    /// <summary>Restores into a new data folder, loads the ledger as the server does, and counts the replayed transactions.</summary>
     private async Task<long> CountReplayedAsync(LongLedger original, string data, params string[] source)
     {
         long started = Stopwatch.GetTimestamp();

@@ -7,7 +7,10 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Server.Tests.Recovery;
 
-/// <summary>Tests the promise of the manual with a production server in its own process, on real file systems.</summary>
+/// <summary>
+/// Tests that a killed server can be rebuilt from its disks, and loses at most the last five seconds of changes. The server runs in
+/// production mode, in its own process and on real file systems.
+/// </summary>
 [Needs(Tool.Root, Tool.Ext4)]
 public sealed class KilledServerTests(ITestOutputHelper output) : IAsyncDisposable
 {
@@ -97,11 +100,13 @@ public sealed class KilledServerTests(ITestOutputHelper output) : IAsyncDisposab
         }
         catch (Exception broken) when (_isKilled && ConnectionFailure.IsBroken(broken))
         {
-            // The kill ends the load.
+            // Requests are expected to fail once the server has been killed.
         }
     }
 
-    /// <summary>Cuts the power, destroys the data folder and some disks with a copy, and gives all disks other paths.</summary>
+    /// <summary>
+    /// Cuts the power, deletes the data folder, wipes some disks that hold a recovery copy, and moves all disks to new paths.
+    /// </summary>
     private async Task DestroyAndMoveAsync(int destroyed)
     {
         await Task.WhenAll(_disks.Select(static disk => disk.CutPowerAsync()));

@@ -17,8 +17,8 @@ using Walrus.Support.Ledgers;
 namespace Walrus.Server.Tests.Recovery;
 
 /// <summary>
-/// Writes the data folder of a server that has registered and certified many blobs, and has the product keep a recovery copy of it. The
-/// committee's signatures are fakes, and there are no slivers.
+/// Generates a data folder whose ledger has many certified blobs, and uses the production code to write a recovery copy of it. The
+/// committee's signatures are fake, and no slivers are stored.
 /// </summary>
 internal sealed class LongLedger : IAsyncDisposable
 {

@@ -11,7 +11,7 @@ using Walrus.Server.Tests.Disks;
 
 namespace Walrus.Server.Tests.Recovery;
 
-/// <summary>Tests the loss of the data folder at awkward moments.</summary>
+/// <summary>Tests recovery when the data folder is lost while other operations are in progress.</summary>
 [LinuxOnly]
 public sealed class LostDataFolderTests : IAsyncDisposable
 {
@@ -23,7 +23,7 @@ public sealed class LostDataFolderTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
-    /// <summary>The copies hang, so the whole conversion falls into the moment before their next write.</summary>
+    /// <summary>Writes to the recovery copies are blocked, so the copies record nothing about the conversion.</summary>
     [Fact]
     public async Task An_object_survives_if_its_source_was_deleted_before_any_copy_knew_its_new_place()
     {
@@ -94,7 +94,10 @@ public sealed class LostDataFolderTests : IAsyncDisposable
         await _site.RecoverAsync();
     }
 
-    /// <summary>SQLite numbers the changes from 1 again once a snapshot has deleted them all.</summary>
+    /// <summary>
+    /// Once a snapshot has deleted all rows of the change log, SQLite numbers new rows from 1 again. The job that writes the recovery
+    /// copies must not skip those rows.
+    /// </summary>
     [Fact]
     public async Task A_step_that_starts_while_a_snapshot_forgets_its_changes_misses_no_later_change()
     {
@@ -164,7 +167,10 @@ public sealed class LostDataFolderTests : IAsyncDisposable
         Assert.InRange(_site.Ledger.Executed, 0, _site.Ledger.Position / 2);
     }
 
-    /// <summary>Keeps the catalog's writer busy, and starts a step if a snapshot is recorded while its changes still exist.</summary>
+    /// <summary>
+    /// Takes a snapshot, and tries to run the copy job after the snapshot is recorded but before the change log is cleared. Returns whether
+    /// the job started in that interval.
+    /// </summary>
     private async Task<bool> TryStepDuringSnapshotAsync(JobRunner copies)
     {
         CatalogDatabase catalog = _site.Services.GetRequiredService<CatalogDatabase>();
@@ -196,7 +202,10 @@ public sealed class LostDataFolderTests : IAsyncDisposable
     private async Task<BlobId> LocateAsync(string key) =>
         BlobId.Parse((await _site.Users.Management.GetPlacementAsync(S3Users.Bucket, key, CancellationToken.None)).BlobIds[0]);
 
-    /// <summary>Takes a snapshot and deletes an unused blob at once, as a full server does. The nodes then get to erase it.</summary>
+    /// <summary>
+    /// Takes a snapshot and immediately deletes an unused blob, as a full server does. Then runs the nodes' expiry task, which may erase
+    /// the blob's slivers.
+    /// </summary>
     private async Task DeleteOnLedgerAsync(BlobId blob)
     {
         await Snapshots.TakeAsync(CancellationToken.None);

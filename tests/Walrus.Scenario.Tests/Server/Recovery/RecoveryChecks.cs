@@ -34,7 +34,7 @@ internal static class RecoveryChecks
     public static JobRunner Job(this IServiceProvider server, string name) =>
         server.GetServices<IHostedService>().OfType<JobRunner>().Single(runner => runner.Job.Options.Name == name);
 
-    /// <summary>Waits until this many copies have everything that was acknowledged before the call.</summary>
+    /// <summary>Waits until the given number of recovery copies contain every change that was acknowledged before this call.</summary>
     public static async Task WaitForCopiesAsync(this IServiceProvider server, int count)
     {
         long now = server.GetRequiredService<NetworkClock>().Underlying.GetTimestamp();

@@ -6,7 +6,7 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Server.Tests.Recovery;
 
-/// <summary>Tests how a running server keeps its copies, and what it says about them.</summary>
+/// <summary>Tests how a running server updates its recovery copies and reports their status.</summary>
 [LinuxOnly]
 public sealed class RecoveryCopyTests
 {

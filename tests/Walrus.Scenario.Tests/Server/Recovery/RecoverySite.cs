@@ -6,7 +6,7 @@ using Walrus.Server.Tests.Disks;
 
 namespace Walrus.Server.Tests.Recovery;
 
-/// <summary>A production server with S3 on simulated disks, whose data folder can be lost.</summary>
+/// <summary>Runs a production server with S3 on simulated disks, for tests that delete its data folder.</summary>
 internal sealed class RecoverySite : IAsyncDisposable
 {
     private readonly TemporaryFolder _root = new();
@@ -25,7 +25,7 @@ internal sealed class RecoverySite : IAsyncDisposable
 
     public RecoveryHardware Hardware { get; }
 
-    /// <summary>The disks to list at the next start or command.</summary>
+    /// <summary>The disks to pass in <c>--disks</c> to the server and to commands.</summary>
     public List<SimulatedDisk> Disks { get; }
 
     public S3Users Users { get; }
@@ -34,7 +34,7 @@ internal sealed class RecoverySite : IAsyncDisposable
 
     public bool? KeysOnDisks { get; set; } = true;
 
-    /// <summary>Whether the next start has the development controls. The network keeps the rules of its first start.</summary>
+    /// <summary>Whether the next start enables the development controls. This does not change the rules of an existing network.</summary>
     public bool HasControls { get; set; }
 
     public RecoveryLimits Limits { get; set; } = new(Scrub: null) { Retry = TimeSpan.FromSeconds(1) };
@@ -75,7 +75,7 @@ internal sealed class RecoverySite : IAsyncDisposable
 
     public string PathOf(string name) => Path.Combine(_root.Path, name);
 
-    /// <summary>Founds the network, and stores one object of each size.</summary>
+    /// <summary>Creates the network and a bucket, and stores one small and one large object.</summary>
     public async Task FoundAsync()
     {
         await RestartAsync();
@@ -99,7 +99,7 @@ internal sealed class RecoverySite : IAsyncDisposable
             await _server.DisposeAsync();
     }
 
-    /// <summary>Stops the server so that nothing more reaches its disks.</summary>
+    /// <summary>Simulates a crash by making all disk writes fail while the server stops.</summary>
     public async Task CrashAsync()
     {
         Disks.ForEach(static disk => disk.Failing = DiskCalls.Writes);

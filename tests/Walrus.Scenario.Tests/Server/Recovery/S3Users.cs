@@ -8,7 +8,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Server.Tests.Recovery;
 
-/// <summary>Changes the buckets of a server, and remembers what it has acknowledged and when.</summary>
+/// <summary>Sends S3 requests to a server, and records which changes the server acknowledged and when.</summary>
 internal sealed class S3Users(string data) : IDisposable
 {
     public const string Bucket = "confidential";
@@ -71,10 +71,10 @@ internal sealed class S3Users(string data) : IDisposable
         _settings = (key, await ListVersionsAsync());
     }
 
-    /// <summary>Stops expecting anything of an object.</summary>
+    /// <summary>Excludes an object from later verification.</summary>
     public void Forget(string key) => _objects.TryRemove(key, out _);
 
-    /// <summary>Stops expecting the changes that were acknowledged shortly before a moment, or after it.</summary>
+    /// <summary>Excludes from verification the objects that were changed within <c>span</c> before <c>moment</c>, or later.</summary>
     public void ForgetLast(TimeSpan span, long moment)
     {
         foreach ((string key, _) in _objects.Where(known => Stopwatch.GetElapsedTime(known.Value.Acknowledged, moment) <= span))
@@ -83,7 +83,7 @@ internal sealed class S3Users(string data) : IDisposable
 
     public async Task<HttpStatusCode> FindAsync(string key) => (await SendAsync(HttpMethod.Get, $"/{Bucket}/{key}")).Status;
 
-    /// <summary>Waits until S3 has its names, and checks every acknowledged change.</summary>
+    /// <summary>Waits until S3 serves requests, and then verifies every acknowledged change.</summary>
     public async Task VerifyAsync()
     {
         await Until("S3 serves requests", async () => await FindAsync("any") != HttpStatusCode.ServiceUnavailable);

@@ -75,7 +75,7 @@ public sealed class JobProblemTests
         environment: null,
         services =>
         {
-            // This clock ends the grace period of job_failing at once.
+            // This clock advances a minute on every read, so the job_failing problem is reported without the usual delay.
             FakeTimeProvider hurried = new() { AutoAdvanceAmount = TimeSpan.FromMinutes(1) };
             services.AddSingleton(provider => ActivatorUtilities.CreateInstance<HealthRegistry>(provider, hurried));
             services.AddSingleton(provider =>

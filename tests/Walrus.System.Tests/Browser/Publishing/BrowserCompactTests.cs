@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>Reads compact content with the TypeScript client in Chromium, from a gateway whose responses are changed on the way.</summary>
+/// <summary>Tests that the TypeScript client in Chromium verifies compact content, by tampering with the gateway's responses.</summary>
 [Needs(Tool.Chromium, Tool.TypeScript)]
 [Collection(nameof(BrowserCollection))]
 public sealed class BrowserCompactTests(Browser browser, Network network) : IDisposable
@@ -12,7 +12,7 @@ public sealed class BrowserCompactTests(Browser browser, Network network) : IDis
     private const string Failed = "VerificationFailed";
     private const int Offset = 100_000, Length = 1000;
 
-    // Each function returns the SHA-256 of what it has read, or the error's code.
+    // The read functions return the SHA-256 of the content, or the error code if the read fails.
     private const string Application = """
         async gateway => {
           const { WalrusClient } = await import('./client.js');
@@ -52,7 +52,7 @@ public sealed class BrowserCompactTests(Browser browser, Network network) : IDis
         await page.RouteAsync($"**/v1/blobs/{id}", ChangeLastByteAsync);
         await AssertReadsAsync(Failed, Failed, Failed);
 
-        // A file of a collection has its own SHA-256, so it needs no metadata.
+        // Corrupt metadata does not affect reading a collection's file, because the client verifies the file by its own SHA-256.
         await page.UnrouteAsync($"**/v1/blobs/{id}");
         await page.RouteAsync($"**/v1/blobs/{id}/metadata", ChangeLastByteAsync);
         await AssertReadsAsync(Failed, Failed, whole);

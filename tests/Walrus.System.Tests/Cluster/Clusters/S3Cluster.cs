@@ -40,7 +40,7 @@ internal sealed class S3Cluster(string database, int nodes, int gateways) : IAsy
     public Task StartAllAsync(string assembly = ClusterPlan.PresentServer) =>
         Task.WhenAll(Enumerable.Range(0, _processes.Length).Select(process => StartAsync(process, assembly)));
 
-    /// <summary>Replaces a process with one of this or another release, and waits for its readiness probe.</summary>
+    /// <summary>Restarts a process from the given server assembly, which may be another release, and waits until it is ready.</summary>
     public async Task RestartAsync(int process, string assembly = ClusterPlan.PresentServer)
     {
         if (!this[process].HasExited)

@@ -6,7 +6,7 @@ using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
-/// <summary>Runs <c>walrus serve</c> on a host with disks and a <c>/var/lib</c> of its own, and uses it from another host.</summary>
+/// <summary>Runs <c>walrus serve</c> on a host that has its own disks and <c>/var/lib</c>, and connects to it from another host.</summary>
 [Needs(Tool.Hosts, Tool.Shell)]
 public sealed class ServeTests : IAsyncLifetime
 {
@@ -67,7 +67,7 @@ public sealed class ServeTests : IAsyncLifetime
             .Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal([false, false], secrets.Select(second.HasPrinted));
 
-        // The output ends only when the server has stopped too.
+        // Killing the command must also stop the server. KillAsync waits for the output to close, which requires both to exit.
         await second.KillAsync().WaitAsync(TimeSpan.FromMinutes(1));
     }
 
@@ -91,7 +91,7 @@ public sealed class ServeTests : IAsyncLifetime
             DashboardPort, HttpStatusCode.Unauthorized, "GET /", "GET /status", "GET /buckets", "GET /blobs", "GET /metrics",
             "GET /METRICS/", "POST /_blazor/negotiate", "GET /v1/network/status", "PUT /v1/blobs", "GET /dev/v1/s3");
 
-        // The link that the server has printed is a credential.
+        // The dashboard link that the server prints contains a token, which signs the client in.
         string link = (await _server.RunAsync($"cat {Data}/dashboard-link")).Trim();
         Assert.StartsWith($"http://{_server.Address}:{DashboardPort}/sign-in#", link, StringComparison.Ordinal);
         string signIn = $"curl -fsS -c cookies -d token={link.Split('#')[1]} http://server:{DashboardPort}/sign-in";

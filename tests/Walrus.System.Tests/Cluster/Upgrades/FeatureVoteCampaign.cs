@@ -21,7 +21,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
 
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
-    /// <summary>Release 1.0 is included because only its networks lack every rule that a vote can add.</summary>
+    /// <summary>Release 1.0 is included because it is the only release whose networks start with none of the votable features.</summary>
     [Theory]
     [InlineData(Release10)]
     [InlineData(Release12)]

@@ -3,7 +3,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Cluster.Tests.Upgrades;
 
-/// <summary>Tests access keys while a cluster is upgraded from release 1.3, and after one of its gateways has gone back.</summary>
+/// <summary>Tests access keys while a cluster is upgraded from release 1.3, and after one gateway is downgraded again.</summary>
 [Suite(Suite.Upgrades)]
 [Needs(Tool.Postgres, Tool.Shell)]
 [Collection(nameof(BusyClusterCollection))]

@@ -12,7 +12,9 @@ public enum Accident
     /// <summary>A disk dies, and is replaced after four epochs. That is long enough for an absent node to lose its shards.</summary>
     DeadForDays,
 
-    /// <summary>A disk dies, and is replaced after up to 60 epochs. That outlasts a declared repair and the lifetime of a blob.</summary>
+    /// <summary>
+    /// A disk dies, and is replaced after up to 60 epochs. That is long enough for a declared repair and for blobs to expire.
+    /// </summary>
     DeadForWeeks,
 
     /// <summary>The data folder is lost, perhaps with a disk, and is rebuilt from the disks.</summary>
@@ -21,10 +23,10 @@ public enum Accident
     /// <summary>The data folder is rebuilt from the disks, and the server is later started with the old one by mistake.</summary>
     OldDataFolderReturns,
 
-    /// <summary>A full and a compact bucket swap their encodings. A simulation with this scenario stores both from the start.</summary>
+    /// <summary>A full and a compact bucket swap encodings. A run that includes this scenario uses both encodings from the start.</summary>
     Convert,
 
-    /// <summary>Users fill up to 90 % of the capacity. The rest lasts for about two more scenarios.</summary>
+    /// <summary>Users fill up to 90% of the capacity. The remaining space is enough for about two more scenarios.</summary>
     Crowding,
 
     /// <summary>All disks are lost, which ends the simulation.</summary>

@@ -4,12 +4,14 @@ using Walrus.Client.Json;
 namespace Walrus.Server.Tests.Disks.Simulation;
 
 /// <summary>
-/// Makes the three checks of the simulation. Every acknowledged object is readable. A stable status never claims more than the disks hold.
-/// Once all disks work again, uploads succeed and the full margin returns without the operator's help.
+/// Checks the simulation's three invariants. First, every acknowledged object is readable. Second, once the status is stable, it never
+/// reports more redundancy than the disks provide. Third, once all disks work again, uploads succeed and full redundancy returns without
+/// operator action.
 /// </summary>
 internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
 {
-    // A node that has lost its shards becomes a candidate, is selected, and then fetches them. A suspension can add one more epoch.
+    // A node needs several epochs to regain its shards: it becomes a candidate, joins the committee, and then fetches the shards. A
+    // suspension can add one more epoch.
     private const int MaxEpochsToRegainShards = 3;
 
     // The status may take a minute to reflect a fault. It counts as stable once it has been accurate for a while.
@@ -25,7 +27,7 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
         [.. site.Listed.Except(unreadable ?? []).Where(static disk => disk.IsPluggedIn && !disk.Failing.HasFlag(DiskCalls.Reads))],
         isRecovering: false);
 
-    /// <summary>Checks that the server becomes healthy with its full margin, and then serves reads and uploads.</summary>
+    /// <summary>Checks that the server becomes healthy with full redundancy, and then serves reads and uploads.</summary>
     public async Task CheckRecoveryAsync()
     {
         // Check the status first, because reads trigger the repair of missing data.
@@ -37,7 +39,7 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
         await users.RunAsync();
     }
 
-    /// <summary>Lets epochs pass if a node has lost its shards. The status must stay accurate meanwhile.</summary>
+    /// <summary>Advances epochs until every node has its shards again. Checks that the status stays accurate in the meantime.</summary>
     private async Task WaitForShardsAsync()
     {
         for (int epochs = 0; !HasEveryNodeItsShare(await site.GetStatusAsync()); epochs++)
@@ -71,7 +73,7 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
             Verdict? before = verdict;
             NetworkStatusBody status = await site.GetStatusAsync();
 
-            // S3 retries a failed task only in its next round, which is minutes away.
+            // Advance the clock, because S3 retries a failed task only in its next maintenance round, which is minutes away.
             if (isRecovering && status.IsSettled() && status.Has("s3_maintenance_failing"))
                 await site.AdvanceClockAsync(seconds: 60);
             bool hasRecovered = status.IsSettled() && IsHealthy(status) && IsRedundancyGood(status);
@@ -91,7 +93,9 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
             disks.FindTolerance(site.Layout), site.Listed.Count - readable.Count, disks.CountIncompleteBlobs(site.Layout));
     }
 
-    /// <summary>Returns whether the server is healthy. A server that users have filled may rightly warn about its space.</summary>
+    /// <summary>
+    /// Returns whether the server is healthy. Warnings about low space are ignored if the workload has filled the server.
+    /// </summary>
     private bool IsHealthy(NetworkStatusBody status) => status.Status == NetworkStatusBody.Healthy
         || (users.HasFilled && status.Processes[0].Problems.All(static problem => problem.Name is "capacity_low" or "running_out"));
 
@@ -101,7 +105,7 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
     /// <summary>The real state of the disks.</summary>
     /// <param name="Tolerance">The number of disks that could fail.</param>
     /// <param name="LostDisks">The number of listed disks that cannot be read.</param>
-    /// <param name="IncompleteBlobs">The number of blobs of which a node lacks its share.</param>
+    /// <param name="IncompleteBlobs">The number of blobs for which at least one node is missing slivers.</param>
     private sealed record Truth(int Tolerance, int LostDisks, int IncompleteBlobs)
     {
         public bool IsWhole => LostDisks == 0 && IncompleteBlobs == 0;
@@ -110,7 +114,7 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
             $"Reads really survive {Tolerance}, {LostDisks} disks are lost, and {IncompleteBlobs} blobs are incomplete.";
     }
 
-    /// <summary>A status report, and the state of the disks at that time, which is null if the disks were not inspected.</summary>
+    /// <summary>A status report and the real state of the disks at that time. <c>Truth</c> is null if they were not inspected.</summary>
     private sealed record Verdict(NetworkStatusBody Status, Truth? Truth)
     {
         public int Claim => (Status.DiskTolerance ?? Status.Tolerance).Reads;

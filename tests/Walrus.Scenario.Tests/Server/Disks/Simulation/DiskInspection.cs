@@ -33,7 +33,7 @@ internal sealed class DiskInspection
         return tolerance;
     }
 
-    /// <summary>Counts the blobs that lack a shard, or of which a node holds less than its share.</summary>
+    /// <summary>Counts the blobs that are missing from some shard, or for which some node holds fewer shards than it should.</summary>
     public int CountIncompleteBlobs(Layout layout) => _blobs.Count(blob =>
     {
         HeldSliver[] held = [.. _disks.SelectMany(disk => disk[blob.Id])];
@@ -51,7 +51,10 @@ internal sealed class DiskInspection
         return intact.ToLookup(static sliver => sliver.Key.Blob);
     }
 
-    /// <summary>Lists the intact primary slivers of a store. Bad sectors count only once the server has met one of them.</summary>
+    /// <summary>
+    /// Lists a store's intact primary slivers. Bad sectors are ignored until the server has tried to read one, because it cannot know about
+    /// them earlier.
+    /// </summary>
     private static async Task<SliverKey[]> ReadStoreAsync(string folder, SimulatedSectors sectors)
     {
         DeviceFaultRates readOnly = new(seed: 0) { ReadOnly = true };

@@ -11,10 +11,10 @@ internal sealed class DiskSimulation : IAsyncDisposable
 {
     private const string ReplacedFlag = "--disks-were-replaced";
 
-    // The disks of a server that gets crowded have this size in all. Others are large enough never to fill up.
+    // The total size of all disks. Runs that include Accident.Crowding use the smaller size. Other runs never fill their disks.
     private const long CrowdedBytes = 256 << 20, SpaciousBytes = 4L << 30;
 
-    // While a disk is dead, users upload only if the status promises this much room. The rest is left for the uploads after the recovery.
+    // While a disk is dead, users upload only if the status reports this much free space. This saves room for uploads after recovery.
     private const ulong MinRoom = 2 << 20;
 
     private readonly Story _story;
@@ -136,7 +136,9 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await _auditor.CheckTruthAsync();
     }
 
-    /// <summary>Spoils some stretches of a disk, and lets users read in ranges. The disk is replaced before or after it dies.</summary>
+    /// <summary>
+    /// Adds bad sectors to a disk and runs range reads. Then replaces the disk, either while it still works or after it dies.
+    /// </summary>
     private async Task SpoilAsync(SimulatedDisk disk)
     {
         await _users.PutVideoAsync();
@@ -145,7 +147,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
             int size = (int)new FileInfo(segment).Length;
             for (int stretches = _story.Pick(1, 1, 3); stretches > 0; stretches--)
             {
-                // A real disk remaps a bad sector when it is written, so the bytes that are appended later must be readable.
+                // Keep the damage within the file's current length. A real disk remaps bad sectors on write, so appended bytes must be
+                // readable.
                 int start = _story.PickBetween(0, size);
                 disk.Sectors.Spoil(segment, start, length: Math.Min(_story.Pick(4096, size / 20, size / 4), size - start));
             }
@@ -157,7 +160,10 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await (_story.Pick(true, false) ? ReplaceWorkingDiskAsync(disk) : DieAsync(disk, epochs: 0));
     }
 
-    /// <summary>Kills a disk for good, and replaces it after some epochs. No epoch passes if the other disks are not a quorum.</summary>
+    /// <summary>
+    /// Kills a disk permanently, and replaces it after the given number of epochs. If the remaining disks do not form a quorum, epochs
+    /// cannot advance, so the disk is replaced without waiting.
+    /// </summary>
     private async Task DieAsync(SimulatedDisk disk, int epochs)
     {
         await RestoreAnyBackupAsync();
@@ -254,7 +260,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
         old.Unplug();
         await _site.RestartAsync();
 
-        // A disk with bad sectors never counts as empty, because its index cannot be compared with its log.
+        // The server never reports a disk with bad sectors as empty, because it cannot compare the disk's index with its log. For such a
+        // disk, accept the advice to unmount it instead.
         bool MayBeUnmounted(NetworkStatusBody status) => status.Disk(old.Folder).State == DiskBody.Empty
             || (old.Sectors.WereMet && status.ListProblems().Any(AdvisesUnmounting));
 
@@ -308,7 +315,9 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await _site.RestartAsync();
     }
 
-    /// <summary>Loses the data folder in a crash or after a stop, and rebuilds it. Returns the path of the old folder.</summary>
+    /// <summary>
+    /// Crashes or stops the server, moves its data folder away, and rebuilds the folder. Returns the old folder's new path.
+    /// </summary>
     private async Task<string> LoseDataFolderAsync()
     {
         await _site.Gateway.WaitForAsync("every disk has the new blobs and the keys", status =>
@@ -350,7 +359,10 @@ internal sealed class DiskSimulation : IAsyncDisposable
         _hasBackup = true;
     }
 
-    /// <summary>Starts conversions, which the next scenarios interrupt. An earlier backup would no longer cover the buckets.</summary>
+    /// <summary>
+    /// Starts conversions for later scenarios to interrupt. Restores any pending backup first, because converting the buckets would
+    /// invalidate it.
+    /// </summary>
     private async Task ConvertAsync()
     {
         await RestoreAnyBackupAsync();
@@ -364,7 +376,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await _users.FillAsync(percent);
     }
 
-    /// <summary>Restores the backup that is waiting, if any. A backup does not outlast scenarios that delete blobs.</summary>
+    /// <summary>Restores the pending backup, if any. Call this before a scenario that deletes blobs that the backup needs.</summary>
     private async Task RestoreAnyBackupAsync()
     {
         if (!_hasBackup)

@@ -88,7 +88,9 @@ public sealed class DiskSimulationCampaign
         Assert.True(failures.IsEmpty, string.Join("\n\n", failures));
     }
 
-    /// <summary>Runs eight random scenarios. In half of the runs, the last two hit a crowded server, and one is a dead disk.</summary>
+    /// <summary>
+    /// Runs eight random scenarios. In half of the runs, the server is nearly full for the last two, one of which is a dead disk.
+    /// </summary>
     private static Task<string> RunAsync(int seed)
     {
         Random random = new(~seed);
@@ -99,14 +101,16 @@ public sealed class DiskSimulationCampaign
         {
             accidents[^random.Next(1, 3)] = random.Next(2) == 0 ? Accident.DeadForDays : Accident.DeadForWeeks;
 
-            // Two epochs free the former shards. They also undo the capacity that a killed process has measured on the machine's real disk.
+            // Advance two epochs before filling the server, so that nodes delete the shards they no longer own. This also resets the
+            // capacity, which a server in the Kill scenario measures on the real disk instead of the simulated ones.
             accidents.InsertRange(accidents.Count - 2, [Accident.Time, Accident.Time, Accident.Crowding]);
 
-            // An unpaid node would lose a leftover shard by rounding, and the ledger does not check such a move for room.
+            // Give every node the same number of shards. Otherwise, rounding could move an extra shard away from an unpaid node, and the
+            // ledger does not check that the receiving node has room for it.
             layout = layout with { Shards = layout.Nodes == 4 ? 12 : layout.Shards };
         }
 
-        // S3 does not store compact blobs on two disks, because they would not survive the loss of either.
+        // Skip conversions on two disks. S3 stores no compact blobs there, because they would not survive the loss of either disk.
         for (int conversions = layout.WriteMargin > 0 ? random.Next(3) : 0; conversions > 0; conversions--)
             accidents.Insert(random.Next(accidents.Count), Accident.Convert);
         return DiskSimulation.RunAsync(seed, layout, [.. accidents, Accident.TotalLoss]);

@@ -2,13 +2,17 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Server.Tests.Disks.Simulation;
 
-/// <summary>The nodes and disks of a <see cref="SimulatedSite"/>, and the failures that they survive while nothing is wrong.</summary>
+/// <summary>
+/// The numbers of nodes, disks and shards of a <see cref="SimulatedSite"/>, and the disk failures that a healthy site tolerates.
+/// </summary>
 internal sealed record Layout(int Nodes, int Disks, int Shards = 10)
 {
-    /// <summary>The number of shards that every node has at least.</summary>
+    /// <summary>The minimum number of shards per node.</summary>
     public int Share => Shards / Nodes;
 
-    /// <summary>The number of disks that uploads and epochs can do without. They need as many shards as a compact blob does.</summary>
+    /// <summary>
+    /// The number of disks that can fail without stopping uploads or epoch changes. Both require as many shards as reading a compact blob.
+    /// </summary>
     public int WriteMargin => FindMargin(isCompact: true);
 
     public int CountNeededShards(bool isCompact)
@@ -17,7 +21,9 @@ internal sealed record Layout(int Nodes, int Disks, int Shards = 10)
         return isCompact ? parameters.SecondarySymbols : parameters.PrimarySymbols;
     }
 
-    /// <summary>Returns the number of disks whose loss a blob survives. A node with several disks is lost with any of them.</summary>
+    /// <summary>
+    /// Returns the number of disks that can fail without losing a blob. A node with several disks counts as lost if any of them fails.
+    /// </summary>
     public int FindMargin(bool isCompact)
     {
         int groups = Math.Min(Nodes, Disks);

@@ -38,7 +38,7 @@ internal sealed class SimulatedSite : IAsyncDisposable
 
     public HttpClient Gateway { get; }
 
-    /// <summary>The epoch that <see cref="AdvanceEpochAsync"/> has reached last.</summary>
+    /// <summary>The latest epoch that <see cref="AdvanceEpochAsync"/> has reached.</summary>
     public uint Epoch { get; private set; }
 
     public IServiceProvider Services => _server!.Services;
@@ -77,7 +77,7 @@ internal sealed class SimulatedSite : IAsyncDisposable
 
     public async Task RestartAsync(params string[] options)
     {
-        // The first start founds the network, which then keeps the rules of that mode.
+        // Create the network in production mode first. It keeps the production rules when it is restarted in development mode.
         _server ??= await HostedServer.StartAsync(ListArguments(isDevelopment: false), environment: null, hardware: Hardware);
         await StopAsync();
         _server = await HostedServer.StartAsync([.. ListArguments(), .. options], environment: null, hardware: Hardware);
@@ -120,7 +120,7 @@ internal sealed class SimulatedSite : IAsyncDisposable
 
     public Task RestoreFromDisksAsync() => RunAsync("restore", "--from-disks");
 
-    /// <summary>Moves the data folder away, and returns its new path. Another folder may take its place.</summary>
+    /// <summary>Renames the data folder and returns its new path. Moves the replacement folder, if given, to the original path.</summary>
     public string ExchangeDataFolder(string? replacement = null)
     {
         string away = Path.Combine(_root.Path, $"data-{++_paths}");

@@ -16,7 +16,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
 {
     private const string Blobs = "/v1/blobs", Bucket = "/bucket", SecondBucket = "/bucket-2", Archive = "/archive";
 
-    // This is the size of a frame of S3's cipher, so that no range needs the bytes of another.
+    // Each range is exactly one frame of S3's encryption, so reading a range never reads the bytes of another range.
     private const int RangeBytes = 64 << 10;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2), Hopeless = TimeSpan.FromMinutes(1);
@@ -46,7 +46,9 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
             await Connect().CreateBucketAsync(SecondBucket[1..], isPublic: false, CancellationToken.None, "compact");
     }
 
-    /// <summary>Starts a conversion in each direction, and does not wait for them. The archive is too large to be converted.</summary>
+    /// <summary>
+    /// Starts converting full buckets to compact and vice versa, without waiting. Skips the archive bucket, which is too large to convert.
+    /// </summary>
     public async Task SwapEncodingsAsync()
     {
         foreach (S3BucketBody bucket in (await ListBucketsAsync()).Where(static bucket => bucket.Name != Archive[1..]))
@@ -65,7 +67,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
             bucket is { Encoding: "full", Space.CompactBytes: 0 } or { Encoding: "compact", Space.FullBytes: 0 };
     }
 
-    /// <summary>Adds large objects to the archive until this share of the network's capacity is used.</summary>
+    /// <summary>Adds large objects to the archive bucket until the given percentage of the network's capacity is used.</summary>
     public async Task FillAsync(int percent)
     {
         _capacityWhenFilled = (ulong)(await site.GetStatusAsync()).Capacity.TotalBytes;
@@ -81,11 +83,11 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
         }
     }
 
-    /// <summary>Stores an object that takes many ranges to read, unless the archive is full of such objects.</summary>
+    /// <summary>Stores a large object for range reads. Does nothing if <c>FillAsync</c> has already stored large objects.</summary>
     public Task PutVideoAsync() => HasFilled ? Task.CompletedTask : ArchiveAsync(length: 48 * RangeBytes);
 
-    /// <summary>Sends each kind of request once, in a random order. All must succeed, unless users have bought all space.</summary>
-    /// <param name="isDiskDead">Whether to omit the store of a compact blob over HTTP, which needs every node.</param>
+    /// <summary>Sends each kind of request once, in random order. Each must succeed, unless the network is out of capacity.</summary>
+    /// <param name="isDiskDead">True to skip storing a compact blob over HTTP, because that requires every node.</param>
     public async Task RunAsync(bool isDiskDead = false)
     {
         foreach (Request request in Draw().Where(request => !isDiskDead || request != Request.StoreCompactBlob))
@@ -194,7 +196,9 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
         return response;
     }
 
-    /// <summary>Returns whether the ledger has refused a store for lack of space, although the capacity has not fallen.</summary>
+    /// <summary>
+    /// Returns true if a store was rejected because the workload filled the network, and not because its capacity shrank.
+    /// </summary>
     private async Task<bool> IsSoldOutAsync(Response response)
     {
         string refusal = $"{response}";
