@@ -25,7 +25,10 @@ public sealed partial class LedgerMachine
         where ExpectedBalance(node, ActiveSetRules.Horizon(_state)) > 0
         select FindNode(node)!;
 
-    /// <summary>Whether a node has stake, is not considered for selection, and would be as soon as its account asked.</summary>
+    /// <summary>
+    /// Returns true if a node has stake and is not a committee candidate, but is eligible to become one again on request. Always returns
+    /// false if <c>Feature.OpenNetwork</c> is active.
+    /// </summary>
     internal bool CouldRejoin(ObjectId node) =>
         !IsActive(Feature.OpenNetwork)
         && _state.ActiveSet.Value is { Entries.Length: < Committees.ActiveSet.MaxSize } candidates

@@ -212,7 +212,7 @@ public sealed record PublishOptions
     public Epoch? KeepUntil { get; init; }
 
     /// <summary>
-    /// The encoding of the files' packs, on which the collection's id depends. The default is that of the previous version, or else
+    /// The encoding of the file packs, which affects the collection's id. The default is the previous version's encoding, or else
     /// <see cref="EncodingType.RS2"/>. <see cref="EncodingType.Compact"/> takes a third of the space, but survives fewer lost nodes, and
     /// can be published only while every node is up.
     /// </summary>

@@ -61,7 +61,7 @@ export class WalrusClient {
     const network = this.#network;
     const { encryption } = network.options;
     return async function* (signal: AbortSignal | undefined) {
-      // Tags do not replace the check of the blob id: a gateway could send another blob that was encrypted with the same key.
+      // Verify the blob id even for encrypted content, because a gateway could send another blob that was encrypted with the same key.
       const blob = await openBlob(network, id, isTrusted, signal);
       yield* encryption ? encryption.decrypt(blob, range) : blob.read(range);
     };

@@ -10,7 +10,7 @@ export interface Range {
 /** Random access to the stored bytes of a blob. */
 export interface StoredBlob {
   read(range: Range): AsyncIterable<Bytes>;
-  /** Undefined if the gateway does not report the size. */
+  /** Returns the blob's size, or undefined if the gateway does not report it. */
   findSize(): Promise<number | undefined>;
 }
 

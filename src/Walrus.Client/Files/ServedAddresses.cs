@@ -3,7 +3,7 @@ using Walrus.Client.Text;
 
 namespace Walrus.Client.Files;
 
-/// <summary>Where commands on the same machine reach a server of <c>walrus serve</c>.</summary>
+/// <summary>The addresses at which commands on the same machine can reach a server started by <c>walrus serve</c>.</summary>
 /// <param name="Certificate">The PEM file with the server's certificate, or null for cleartext.</param>
 internal sealed record ServedAddresses(Uri Gateway, Uri S3, string? Certificate)
 {
@@ -23,7 +23,8 @@ internal sealed record ServedAddresses(Uri Gateway, Uri S3, string? Certificate)
     public string Format() => $"GATEWAY={Gateway}\nS3={S3}\n{(Certificate is null ? "" : $"CERTIFICATE={Certificate}\n")}";
 
     /// <summary>
-    /// Makes a handler connect directly, and accept only the server's own certificate. That needs no authority, and no name in DNS.
+    /// Configures a handler to bypass proxies and to accept only the server's own certificate, if it has one. No certificate authority or
+    /// DNS name is needed.
     /// </summary>
     public void Configure(SocketsHttpHandler handler)
     {

@@ -5,12 +5,12 @@ namespace Walrus.Client.Files;
 /// <summary>The data folder of <c>walrus serve</c>. The server writes its files, and commands use them to find that server.</summary>
 internal sealed record ServedFolder(string Root)
 {
-    /// <summary>The settings lie among the keys, so that backups and the disks' shares include them.</summary>
+    /// <summary>The name of the settings file. It is stored in the keys folder, so that backups and key shares include it.</summary>
     public const string SettingsName = "serve.json";
 
     public const string SystemRoot = "/var/lib/walrus";
 
-    // The default data folder of every other server.
+    // The default data folder of servers that are not started by walrus serve.
     private const string LocalRoot = "data";
 
     /// <summary>The folder that <c>walrus serve</c> uses without <c>--data</c>.</summary>
@@ -44,7 +44,9 @@ internal sealed record ServedFolder(string Root)
 
     public bool HasSettings => File.Exists(SettingsFile);
 
-    /// <summary>Returns the folder that a command means, or null if <c>walrus serve</c> has not founded that folder.</summary>
+    /// <summary>
+    /// Returns the data folder that a command should use, or null if <c>walrus serve</c> has not initialized that folder.
+    /// </summary>
     /// <param name="data">The value of <c>--data</c>, or null if it was not given.</param>
     public static ServedFolder? Find(string? data)
     {
@@ -53,7 +55,9 @@ internal sealed record ServedFolder(string Root)
         return folder.HasSettings ? folder : null;
     }
 
-    /// <summary>Returns the addresses of the last start, or null if the server has not started in this folder.</summary>
+    /// <summary>
+    /// Returns the addresses that the server recorded when it last started, or null if it has not started in this folder.
+    /// </summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
     public ServedAddresses? FindAddresses()
     {

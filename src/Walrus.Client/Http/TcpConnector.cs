@@ -13,7 +13,7 @@ internal static class TcpConnector
     private const int SecondsBetweenProbes = 10;
     private const int Probes = 3;
 
-    // The time after which the next address is tried too.
+    // How long to wait for a connection attempt before trying the next address in parallel.
     private static readonly TimeSpan AttemptDelay = TimeSpan.FromMilliseconds(250);
 
     public static async ValueTask<Stream> ConnectAsync(DnsEndPoint host, CancellationToken cancellationToken)
@@ -31,7 +31,9 @@ internal static class TcpConnector
         orderby entry.Index
         select entry.Item;
 
-    /// <summary>Returns the first connection that succeeds. An attempt starts after a short delay, or when another fails.</summary>
+    /// <summary>
+    /// Returns the first connection that succeeds. Each further attempt starts after a short delay, or as soon as an earlier attempt fails.
+    /// </summary>
     public static async Task<Socket> ConnectToAnyAsync(IPEndPoint[] endpoints, TimeProvider time, CancellationToken cancellationToken)
     {
         using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -53,7 +55,7 @@ internal static class TcpConnector
                 if (finished.Exception?.InnerException is not SocketException error)
                     return await finished.ConfigureAwait(false);
 
-                // A refusal shows that the host is reachable, so it explains more than the errors of other addresses.
+                // Prefer to report "connection refused", because it shows that the host is reachable.
                 failure = failure?.SocketErrorCode == SocketError.ConnectionRefused ? failure : error;
             }
 

@@ -22,10 +22,10 @@ internal sealed record DiskBody(
 
     public bool IsInUse() => State is not (Failed or Missing or Empty);
 
-    /// <summary>Whether its data cannot be read.</summary>
+    /// <summary>Returns true if the disk's data cannot be read.</summary>
     public bool IsOut() => State is Failed or Missing or Hung;
 
-    /// <summary>Returns a sentence such as "disk-2 at /mnt/b has failed", or null if the disk works and holds its share.</summary>
+    /// <summary>Returns a sentence such as "disk-2 at /mnt/b has failed", or null if the disk works and is not being rebuilt.</summary>
     public string? DescribeTrouble()
     {
         string? trouble = State switch
@@ -39,7 +39,7 @@ internal sealed record DiskBody(
         return trouble is null ? null : $"{Name}{(Folder is null ? "" : $" at {Folder}")} {trouble}";
     }
 
-    /// <summary>Says what to do about the trouble.</summary>
+    /// <summary>Returns advice for the problem that <c>DescribeTrouble</c> reports.</summary>
     public string DescribeRemedy() => Advice ?? (IsOut() || State == ReadOnly
         ? "The server's log says what to do."
         : "Keep the other disks and nodes in service until the rebuild ends.");

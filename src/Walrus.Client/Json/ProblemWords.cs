@@ -1,9 +1,9 @@
 namespace Walrus.Client.Json;
 
-/// <summary>Sentences for the problems that follow from a failed or full disk. They name no hosts or folders.</summary>
+/// <summary>User-facing descriptions of problems caused by a failed or full disk. They contain no host names or paths.</summary>
 internal static class ProblemWords
 {
-    /// <summary>Returns a problem in words, or null if it is known only by its name in <c>/health</c>.</summary>
+    /// <summary>Returns the description for a problem's name in <c>/health</c>, or null if there is none.</summary>
     public static string? Find(string name, string? node = null) => name switch
     {
         "disk_failed" => "A disk has failed.",
@@ -29,7 +29,7 @@ internal static class ProblemWords
         _ => null,
     };
 
-    /// <summary>Returns the state of the disks that a problem is about, or null if it is not about a disk that does not work.</summary>
+    /// <summary>Returns the disk state that causes a problem, such as "failed" for <c>disk_failed</c>, or null if there is none.</summary>
     public static string? FindDiskState(string name) => name switch
     {
         "disk_failed" => DiskBody.Failed,

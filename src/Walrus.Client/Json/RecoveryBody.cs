@@ -3,7 +3,7 @@ using Walrus.Client.Text;
 
 namespace Walrus.Client.Json;
 
-/// <summary>Says what a process could be rebuilt from if its data folder, or its cluster's database, were lost now.</summary>
+/// <summary>Describes how a process could be recovered if its data folder, or its cluster's database, were lost now.</summary>
 internal sealed record RecoveryBody(
     [Description("ready: the disks have the data folder; needs_keys: also a backup of the keys; needs_backup: too few disks; "
         + "behind: no copy is current; cluster: the process copies only the ledger.")]
@@ -15,13 +15,13 @@ internal sealed record RecoveryBody(
 {
     public const string Ready = "ready", NeedsKeys = "needs_keys", NeedsBackup = "needs_backup", Behind = "behind", Cluster = "cluster";
 
-    /// <summary>The number of shares that reveal the keys.</summary>
+    /// <summary>The number of key shares needed to reconstruct the keys.</summary>
     public const int SharesNeeded = 2;
 
-    /// <param name="sliverMargin">The number of disks whose loss the blobs survive.</param>
+    /// <param name="sliverMargin">The number of disks that can fail without losing blobs.</param>
     public string Describe(int sliverMargin) => DescribeLoss(AfterLoss(sliverMargin));
 
-    /// <param name="sliverMargin">The number of disks whose loss the blobs survive.</param>
+    /// <param name="sliverMargin">The number of disks that can fail without losing blobs.</param>
     public bool NeedsNoBackup(int sliverMargin) => State == Cluster ? Copies > 0 : State == Ready && AfterLoss(sliverMargin) >= 0;
 
     private int AfterLoss(int sliverMargin) => HasSlivers ? sliverMargin - 1 : sliverMargin;

@@ -34,7 +34,7 @@ internal sealed record NetworkStatusBody(
         process.Answers ? Processes.Max(static other => other.Height) - process.Height : null;
 
     /// <summary>Lists the problems of all processes. Identical problems of several processes are listed once.</summary>
-    /// <param name="omitted">The name of a problem that the caller shows in another way.</param>
+    /// <param name="omitted">The name of a problem to leave out, because the caller displays it separately.</param>
     public IReadOnlyList<(string Where, string What)> ListProblems(string? omitted = null) =>
     [
         .. from process in Processes
@@ -58,7 +58,7 @@ internal sealed record NetworkStatusBody(
     public IEnumerable<(string Process, DiskBody Disk)> ListDisks() =>
         from process in Processes from disk in process.Disks ?? [] select (process.Name, disk);
 
-    /// <summary>Lists the disks that have failed or are being rebuilt, each with a sentence that says so.</summary>
+    /// <summary>Lists the disks that are not working or are being rebuilt, each with a description of its problem.</summary>
     public IEnumerable<(string Trouble, DiskBody Disk)> ListTroubledDisks() =>
         from entry in ListDisks()
         let trouble = entry.Disk.DescribeTrouble()
@@ -73,7 +73,10 @@ internal sealed record NetworkStatusBody(
         ? $"{DiskTolerance.Describe("disk")} The ledger's disk is not counted."
         : DiskTolerance?.Describe("disk");
 
-    /// <summary>Says whether a lost data folder or database can be rebuilt from the disks. Returns null if no process reports it.</summary>
+    /// <summary>
+    /// Describes whether a lost data folder or database can be rebuilt from the disks. Returns null if no process reports its recovery
+    /// state.
+    /// </summary>
     public string? DescribeRecovery()
     {
         RecoveryBody[] reports = [.. Processes.Select(static process => process.Recovery).OfType<RecoveryBody>()];
@@ -85,11 +88,11 @@ internal sealed record NetworkStatusBody(
             : $"The ledger can be rebuilt without its database. {HumanText.Count(hosts, "host has", "hosts have")} a current copy.";
     }
 
-    /// <summary>Whether <see cref="DescribeRecovery"/> says that the disks alone are enough.</summary>
+    /// <summary>Returns true if a lost data folder or database can be rebuilt from the disks, without a backup.</summary>
     public bool CanRebuildFromDisks() =>
         Processes.Any(process => process.Recovery?.NeedsNoBackup((DiskTolerance ?? Tolerance).Reads) ?? false);
 
-    /// <summary>Says when the last backup was taken. Returns null if no process reports it.</summary>
+    /// <summary>Describes when the last backup was taken. Returns null if no process reports its recovery state.</summary>
     public string? DescribeBackup() => Processes.Min(static process => process.Recovery?.BackupSecondsAgo) switch
     {
         { } seconds => $"The last backup was taken {HumanText.RoundDuration(seconds)} ago.",
@@ -220,7 +223,9 @@ internal sealed record ProcessStatusBody(
 {
     public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
 
-    /// <summary>Describes a problem of this process. If its reason is hidden, the affected disks still say what to do.</summary>
+    /// <summary>
+    /// Describes a problem of this process. If the problem's reason was withheld, describes the affected disks and their remedies instead.
+    /// </summary>
     public string Describe(ActiveProblemBody problem)
     {
         DiskBody[] affected = Array.FindAll(Disks ?? [], disk => disk.State == ProblemWords.FindDiskState(problem.Name));

@@ -78,7 +78,10 @@ public sealed class BlobRead : IAsyncDisposable
     /// <summary>The whole blob, if slivers were missing and it had to be decoded. It is valid until the read is disposed.</summary>
     internal NativeBlobTarget? Rebuilt => _rebuilt?.Bytes;
 
-    /// <summary>Whether the read may decode the whole blob in memory. If not, it throws a <see cref="MemoryBudgetException"/>.</summary>
+    /// <summary>
+    /// Whether the read may decode the whole blob in memory. If false, a read that needs to do so throws a
+    /// <see cref="MemoryBudgetException"/>.
+    /// </summary>
     internal bool MayRebuild { get; set; } = true;
 
     /// <summary>Whether this read shares a rebuild of the blob with reads of other ranges.</summary>

@@ -101,7 +101,7 @@ public sealed class BlobReader
         return new BlobRead(metadata, fetcher, _rebuilds, work, _options, _time, whole, ConsistencyCheck.Skip);
     }
 
-    /// <summary>Creates a fetcher of verified slivers for a node that is repairing its own.</summary>
+    /// <summary>Creates a fetcher that downloads and verifies slivers for a node's repair.</summary>
     internal SliverFetcher CreateFetcher(
         VerifiedBlobMetadata metadata, CommitteeSnapshot committee, ObjectId? healing, BoundedWork work) =>
         new(metadata, committee, _clients, work, Reputation) { Healing = healing };

@@ -15,7 +15,7 @@ internal static class S3Extensions
     /// <summary>The header that chooses the encoding of a new bucket: <c>compact</c> or <c>full</c>.</summary>
     public const string EncodingHeader = "x-walrus-encoding";
 
-    /// <summary>What a change of a bucket's encoding does.</summary>
+    /// <summary>The message that explains the effect of changing a bucket's encoding.</summary>
     public const string EncodingEffect = "The bucket's objects will move to new blobs. Earlier backups will no longer cover them, and "
         + "links to their blob ids will stop working.";
 
@@ -37,7 +37,7 @@ internal sealed record S3StatusBody(
     /// <summary>The reason why compact buckets currently get full blobs.</summary>
     public string? Fallback { get; init; }
 
-    /// <summary>The reason why objects are not packed, merged or converted now. Only the root key gets it.</summary>
+    /// <summary>The reason why packing, merging and converting objects is paused. It is sent only to callers with the root key.</summary>
     public string? MovesPaused { get; init; }
 
     /// <summary>The capacity that the network has not sold.</summary>
@@ -61,7 +61,10 @@ internal sealed record S3StatusBody(
 /// <param name="HasUrl">False if buckets name this target, but the server's options do not.</param>
 internal sealed record S3WebhookBody(string Name, bool HasUrl, long Waiting)
 {
-    /// <summary>The host and port of the URL. Only the root key gets them, and nobody gets the rest, which may be secret.</summary>
+    /// <summary>
+    /// The host and port of the webhook's URL, sent only to callers with the root key. The full URL is never sent, because it may contain a
+    /// secret.
+    /// </summary>
     public string? Host { get; init; }
 
     /// <summary>The buckets whose rules name this target.</summary>
@@ -82,7 +85,7 @@ internal sealed record S3WebhookBody(string Name, bool HasUrl, long Waiting)
 
     public DateTimeOffset? LastErrorAt { get; init; }
 
-    /// <summary>Whether a restore may have lost events without counting them. Clearing the webhook resets it.</summary>
+    /// <summary>Whether a restore may have lost events that <c>Lost</c> does not count. Clearing the webhook resets this flag.</summary>
     public bool WasRestored { get; init; }
 
     /// <summary>The event types that buckets have selected for this webhook, but that the server never sends.</summary>
@@ -214,10 +217,10 @@ internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool 
     /// <summary>The lowest rate at which the content can be read, in bytes per second.</summary>
     public const long MinReadRate = 64 << 10;
 
-    /// <summary>The bytes that have been read so far. It is absent unless the content is read.</summary>
+    /// <summary>The number of bytes read so far, or null if the check does not read content.</summary>
     public long? ReadBytes { get; init; }
 
-    /// <summary>An estimate of all bytes to read. Only the first line has it, and only if the content is read.</summary>
+    /// <summary>The estimated total number of bytes to read. It is set only in the first line of a check that reads content.</summary>
     public long? TotalBytes { get; init; }
 }
 

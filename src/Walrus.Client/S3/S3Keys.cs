@@ -12,7 +12,7 @@ internal sealed record S3KeyBody(
 {
     public string? Name { get; init; }
 
-    /// <summary>All buckets of a key that is limited to more than one.</summary>
+    /// <summary>The buckets that the key is limited to. It is set only if there is more than one.</summary>
     public string[]? Buckets { get; init; }
 
     /// <summary>The text of the key's own policy.</summary>
@@ -24,7 +24,9 @@ internal sealed record S3KeyBody(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDeclared { get; init; }
 
-    /// <summary>The parts of the policy that have no effect. Only the response that creates the key has them.</summary>
+    /// <summary>
+    /// Warnings about parts of the policy that have no effect. They are included only in the response that creates the key.
+    /// </summary>
     public string[]? Warnings { get; init; }
 
     public bool Includes(string bucket) => Bucket is null || Bucket == bucket || Buckets?.Contains(bucket) == true;
@@ -45,8 +47,8 @@ internal sealed record S3KeyBody(
 }
 
 /// <summary>
-/// The properties of a new or declared access key, and the body of <c>PUT /_walrus/keys</c>. The catalog stores this too. Unknown
-/// properties are rejected, because they could be limits.
+/// The properties of an access key that is being created or is declared in the configuration. This is the body of <c>PUT /_walrus/keys</c>,
+/// and is also stored in the catalog. Unknown properties are rejected, because ignoring one could drop a restriction.
 /// </summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 internal sealed record S3KeyOrder(

@@ -67,7 +67,9 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
             request.Path, request.Pairs.Count * request.EntryLength(symbolSize), options.TransferTimeout, cancellationToken),
         hasBody: false);
 
-    /// <summary>Lists the slivers of a blob that the node holds. Returns null if it lacks the route, as before release 1.4.</summary>
+    /// <summary>
+    /// Lists the slivers of a blob that the node holds. Returns null if the node lacks this route, which was added in release 1.4.
+    /// </summary>
     public async Task<SliverInventory?> TryListAsync(BlobId blob, int shards, CancellationToken cancellationToken)
     {
         using PooledBytes? answer = await _inventory.TryAsync(

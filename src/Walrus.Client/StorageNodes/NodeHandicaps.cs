@@ -12,7 +12,9 @@ internal static class NodeHandicaps
 
     public static bool StopsReads(string name) => name is DiskHung or DiskFailed or ForeignData;
 
-    /// <summary>Describes a node's problems in a few words. A failed disk explains all the others.</summary>
+    /// <summary>
+    /// Describes a node's problems in a few words. If its disk has failed, the other problems are omitted as mere consequences.
+    /// </summary>
     public static string Describe(string[] names) => names.Contains(DiskFailed)
         ? "disk failed"
         : string.Join(", ", names.Select(static name => name switch

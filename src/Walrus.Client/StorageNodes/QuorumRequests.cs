@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Limits the first requests to as many nodes as are needed. A node that does not help is replaced by the next one.</summary>
+/// <summary>
+/// Limits the first requests to as many nodes as are needed. If a response leaves too few shards, the next node is queried.
+/// </summary>
 /// <param name="Missing">Returns the number of shards that the caller still needs.</param>
 /// <param name="Weigh">Returns the number of a node's shards.</param>
 /// <param name="Patience">The time after which all remaining nodes are asked.</param>

@@ -3,7 +3,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// The slivers of one blob that a node holds. It has one byte for each pair, with bit 0 for the primary sliver and bit 1 for the secondary.
+/// Records which slivers of a blob a node holds. Each sliver pair has one byte, in which bit 0 stands for the primary sliver and bit 1 for
+/// the secondary sliver.
 /// </summary>
 internal sealed class SliverInventory(byte[] bytes)
 {

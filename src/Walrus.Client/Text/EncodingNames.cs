@@ -13,6 +13,6 @@ internal static class EncodingNames
         _ => null,
     };
 
-    /// <summary>Returns the name that the command's options and reports use.</summary>
+    /// <summary>Returns the encoding's name as it appears in command-line options and output.</summary>
     public static string Of(EncodingType encoding) => encoding == EncodingType.Compact ? "compact" : "full";
 }

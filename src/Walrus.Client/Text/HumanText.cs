@@ -7,7 +7,7 @@ namespace Walrus.Client.Text;
 /// <summary>Formats sizes, amounts and times for the command line, the status and the dashboard.</summary>
 internal static class HumanText
 {
-    /// <summary>Where either unit may be used, amounts below this many FROST are shown in FROST and the others in WAL.</summary>
+    /// <summary>Amounts below this many FROST are displayed in FROST by default. Larger amounts are displayed in WAL.</summary>
     public const ulong WalThreshold = 10_000_000;
 
     public const ulong FrostPerWal = 1_000_000_000;

@@ -118,7 +118,9 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
                 await client.GetConfirmationAsync(Blob, job.Persistence, job.Options.RegistrationWait, token).ConfigureAwait(false))),
         cancellationToken);
 
-    /// <summary>Asks an in-process node without HTTP. Returns null for any other node, and if the node fails or hangs.</summary>
+    /// <summary>
+    /// Requests a confirmation from a node in this process, without HTTP. Returns null if the node is remote, fails or hangs.
+    /// </summary>
     private async Task<NodeConfirmation?> TryConfirmDirectlyAsync(CancellationToken stop)
     {
         if (client.FindInProcess() is not { } node)

@@ -43,7 +43,9 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
     }
 
     /// <summary>Returns the cause of the node's outage, or null if an upload is worth trying. Only a failed node gets a request.</summary>
-    /// <param name="probeWait">Callers wait only this long from the start of a probe, so a frozen node delays few of them.</param>
+    /// <param name="probeWait">
+    /// How long to wait for a probe. It is measured from the probe's start, so a frozen node delays only the first callers.
+    /// </param>
     public async Task<string?> FindOutageAsync(TimeSpan probeWait, CancellationToken cancellationToken)
     {
         string outage;
@@ -65,7 +67,10 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
         return probe.IsCompleted && await probe.ConfigureAwait(false) ? null : outage;
     }
 
-    /// <summary>A node that has passed a probe and failed again is also asked about its disk, which may stay dead for days.</summary>
+    /// <summary>
+    /// Returns true if the node responds. If the node failed again after passing an earlier probe, its health is checked too, because a
+    /// node with a failed disk can keep responding for days.
+    /// </summary>
     private async Task<bool> ProbeAsync(bool hasRelapsed)
     {
         try

@@ -46,7 +46,10 @@ internal sealed unsafe class CompactEncoding : IUnitWorker, IDisposable
         ParallelWork.Run(units, options, () => new CompactEncoding(geometry, source, output, hashes, firstBlock: 0), progress);
     }
 
-    /// <summary>Encodes some rows, and reads only those from the source. They must be whole blocks, except at the blob's end.</summary>
+    /// <summary>
+    /// Encodes a range of rows, and reads only that range from the source. The range must consist of whole blocks, except at the end of the
+    /// blob.
+    /// </summary>
     public static void RunRows(
         CompactGeometry geometry, int first, int count, IBlobSource source, SliverOutput output, CompactHashes hashes,
         EncodingOptions options)

@@ -9,7 +9,9 @@ namespace Walrus.Core.Compact;
 /// <summary>Decodes a compact blob from whole columns and encodes it again, one row at a time.</summary>
 internal static class CompactRepair
 {
-    /// <summary>Writes the wanted columns to a sink, and hashes nothing. The caller must check them against their roots.</summary>
+    /// <summary>
+    /// Writes the wanted columns to a sink without verifying them. The caller must check them against their Merkle roots.
+    /// </summary>
     /// <exception cref="NotEnoughSliversException">There are fewer than k distinct columns.</exception>
     public static void DecodeColumns(
         VerifiedBlobMetadata metadata, IEnumerable<Sliver> columns, IEnumerable<SliverPairIndex> wanted, ISliverSink sink,
@@ -22,8 +24,8 @@ internal static class CompactRepair
     }
 
     /// <summary>
-    /// Writes the wanted columns to a sink. If the blob is inconsistent, returns false, and they must not be used. The input must be
-    /// columns that <see cref="SliverVerifier"/> accepted. Otherwise a damaged column would make a correct blob look inconsistent.
+    /// Writes the wanted columns to a sink. Returns false if the blob is inconsistent, in which case the output must not be used. The input
+    /// columns must have passed <see cref="SliverVerifier"/>, because a damaged column would make a correct blob look inconsistent.
     /// </summary>
     /// <exception cref="NotEnoughSliversException">There are fewer than k distinct columns.</exception>
     public static bool TryRebuild(

@@ -4,7 +4,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>Decodes a stripe of a full blob: the same consecutive symbols of all source slivers of one axis.</summary>
+/// <summary>Decodes one stripe of a full blob. A stripe is the same range of symbols in every sliver of one axis.</summary>
 internal sealed class StripeDecoding : IUnitWorker, IDisposable
 {
     private readonly ErasurePattern _pattern;
@@ -20,7 +20,9 @@ internal sealed class StripeDecoding : IUnitWorker, IDisposable
         _decoder = new LineDecoder(pattern, pieces, _packing);
     }
 
-    /// <param name="pieces">The stripe of exactly as many slivers as decoding requires, sorted by index.</param>
+    /// <param name="pieces">
+    /// The stripe's part of each input sliver, sorted by index. There must be exactly as many as decoding requires.
+    /// </param>
     /// <param name="sources">Receives the stripe of each source sliver.</param>
     public static void Run(RedStuffParameters parameters, Sliver[] pieces, Memory<byte>[] sources, EncodingOptions options)
     {

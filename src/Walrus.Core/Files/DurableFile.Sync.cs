@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Core.Files;
 
-// The runtime's Flush(true) and FlushToDisk return normally on Linux when fsync has failed, so this part calls the system directly.
+// This file calls the operating system directly, because on Linux .NET's Flush(true) and FlushToDisk do not report a failed fsync.
 public static partial class DurableFile
 {
     private const int Interrupted = 4, InvalidArgument = 22, NoSuchControl = 25, NotSupportedOnMacOS = 45;
@@ -19,8 +19,8 @@ public static partial class DurableFile
     }
 
     /// <summary>
-    /// Makes a file's contents durable. After a failure, the caller must write the data again or give it up. The system reports each lost
-    /// write only once, so a second sync would succeed without it, and reads may still return it from the cache.
+    /// Makes a file's contents durable. After a failure, the caller must write the data again or treat it as lost. Retrying the sync is not
+    /// enough: the system reports a lost write only once, and reads may still return the lost data from the cache.
     /// </summary>
     /// <param name="name">The file's name, for the error message.</param>
     /// <exception cref="IOException">The data may not have reached the disk. The HResult is the system's error code.</exception>
@@ -46,7 +46,7 @@ public static partial class DurableFile
     /// <summary>Returns 0 on success, otherwise the system's error code.</summary>
     private static int TrySync(SafeFileHandle file)
     {
-        // On macOS, fsync leaves the data in the drive's cache. Some network file systems support nothing stronger.
+        // On macOS, use F_FULLFSYNC, because fsync leaves the data in the drive's cache. Fall back to fsync on file systems without it.
         if (OperatingSystem.IsMacOS())
         {
             int error = Control(file, FullSync) == 0 ? 0 : Marshal.GetLastPInvokeError();

@@ -3,8 +3,8 @@ using Walrus.Core.Signatures;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// A node's statement that it holds a blob and has synced it. A node in the uploader's own process gives its key instead of a signature, so
-/// that the process can sign once for all its nodes.
+/// A node's statement that it has stored a blob durably. A node in the uploader's own process provides its key instead of a signature, so
+/// that the process can compute one signature for all its nodes.
 /// </summary>
 internal sealed class NodeConfirmation
 {

@@ -27,7 +27,10 @@ internal sealed class BlobGrains(IGrainFactory grains, ILocalSiloDetails silo, I
         });
     }
 
-    /// <summary>Deactivates idle blob grains after a minute. Every store leaves one, and Orleans would keep it for 15 minutes.</summary>
+    /// <summary>
+    /// Deactivates idle blob grains after a minute. Storing a blob leaves an idle grain behind, which Orleans would keep for 15 minutes by
+    /// default.
+    /// </summary>
     public static void CollectSoon(GrainCollectionOptions options)
     {
         options.CollectionQuantum = TimeSpan.FromSeconds(10);

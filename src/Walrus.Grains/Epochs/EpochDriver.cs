@@ -15,7 +15,7 @@ internal sealed class EpochDriver(LedgerReplica replica, LedgerWakeUps wakeUps, 
 
     public JobOptions Options { get; } = new("epochs") { RetriesOnWakeUp = true };
 
-    // The first retry comes soon, because a round of a short epoch must open within a second or two.
+    // The first retry delay is short, because a challenge round in a short epoch must open within a second or two.
     public TimeSpan Period => TimeSpan.FromMilliseconds(250);
 
     public Task NextWakeUp() => wakeUps.Next();
@@ -29,7 +29,7 @@ internal sealed class EpochDriver(LedgerReplica replica, LedgerWakeUps wakeUps, 
         if (wait > TimeSpan.Zero)
             return StepResult.DueIn(wait < MaxWait ? wait : MaxWait, clock);
 
-        // A step that is still due was rejected by the ledger. Waking the grain again is harmless, because it applies its own backoff.
+        // If the step is still due, the ledger rejected it, so retry. Frequent retries are harmless, because the grain has its own backoff.
         TimeSpan retry = position == _retriedPosition ? LaterRetry : Period;
         _retriedPosition = position;
         return StepResult.DueIn(retry, clock.Underlying);

@@ -41,7 +41,10 @@ internal static class ActiveSetRules
         return outsiders.Take(ActiveSet.MaxSize).Aggregate(state.ActiveSet.Value, static (set, entry) => set.With(entry.Node, entry.Stake));
     }
 
-    /// <summary>Whether a node is excluded from selection. Two failed storage challenges in a row exclude it from one selection.</summary>
+    /// <summary>
+    /// Whether a node is excluded from committee selection, because it is absent or suspended. A node that fails two storage challenges in
+    /// a row is suspended for one selection.
+    /// </summary>
     public static bool IsBarred(LedgerState state, ObjectId node) =>
         state.Challenge.Value.Suspended.Contains(node) || state.Attendance.Value.Absent.Contains(node);
 }

@@ -9,10 +9,10 @@ namespace Walrus.Ledger.Committees;
 /// <summary>The reason why the shards of an excluded member do not move.</summary>
 internal enum KeepReason
 {
-    /// <summary>Nodes lack room for the shards that they would get.</summary>
+    /// <summary>The receiving nodes do not have room for the shards.</summary>
     NoRoom,
 
-    /// <summary>A node would hold a third of all shards.</summary>
+    /// <summary>A receiving node would hold at least a third of all shards.</summary>
     Third,
 }
 
@@ -28,8 +28,8 @@ internal static class KeepingRules
         state.IsActive(Feature.KeptShards) && state.IsActive(Feature.OpenNetwork) && !state.OrdersByCommittee;
 
     /// <summary>
-    /// Returns the members that a selection would keep now. They are judged one after another, so that two moves never count on the same
-    /// room.
+    /// Returns the excluded members that would keep their shards if a committee were selected now. Members are evaluated one at a time, so
+    /// that the same free space is not counted for two moves.
     /// </summary>
     public static IReadOnlyList<KeptNode> FindKept(LedgerState state, ActiveSet candidates)
     {
@@ -60,13 +60,15 @@ internal static class KeepingRules
         && Apply(state)
         && epochs.Current.Members.Any(member => next.Find(member.Node) is null);
 
-    /// <summary>Whether a member forfeits the reward of the ending epoch, because it is absent or has failed twice in a row.</summary>
+    /// <summary>
+    /// Whether a member forfeits this epoch's reward, because it is absent or has failed two storage challenges in a row.
+    /// </summary>
     public static bool IsUnpaid(LedgerState state, ObjectId node, bool isFailing) =>
         Apply(state) && (state.Attendance.Value.Absent.Contains(node) || (isFailing && state.Challenge.Value.Failing.Contains(node)));
 
     /// <summary>
-    /// Lists the excluded members, ordered by id, with the shards that each may keep. Its stake must still earn them. One more is allowed,
-    /// because the others' rewards would otherwise win a tie and move a single shard.
+    /// Lists the excluded members, ordered by id, with the number of shards that each may keep. A member may keep as many shards as its
+    /// stake earns, plus one. The extra shard prevents a single shard from moving only because other members' rewards break a tie.
     /// </summary>
     private static ShardTarget[] ListExcluded(LedgerState state, Committee seated, ActiveSet candidates)
     {
@@ -101,7 +103,8 @@ internal static class KeepingRules
                 crowded.Add(receiver);
         }
 
-        // Filling a much smaller node does less harm than keeping the member. Otherwise anyone could block all moves with a little stake.
+        // Keep the member only if the nodes without room would together hold at least a quarter as many shards as the member. Without this
+        // threshold, anyone could block all moves by staking a little on a very small node.
         bool isHarmful = 4 * crowded.Sum(static receiver => receiver.Count) >= member.Count;
         return isHarmful ? new KeptNode(member.Node, member.Count, KeepReason.NoRoom, crowded[0].Node) : null;
     }

@@ -55,8 +55,8 @@ public enum Feature : ushort
     ImmediateCapacity = 10,
 
     /// <summary>
-    /// Lets an absent or failing member keep its shards, unpaid, while the others lack room for them or one would get a third of all
-    /// shards. It has no effect without <see cref="OpenNetwork"/>, or if the committee orders the ledger.
+    /// Lets an absent or failing member keep its shards, unpaid, if the other members have no room for them or if moving them would give
+    /// one member a third of all shards. It has no effect without <see cref="OpenNetwork"/>, or if the committee orders the ledger.
     /// </summary>
     KeptShards = 11,
 }
@@ -80,8 +80,9 @@ public static class Features
     public static bool IsKnown(Feature feature) => All.Contains(feature);
 
     /// <summary>
-    /// Returns the new rules that suit a network. Independent operators vote for compact blobs separately, because one absent member
-    /// prevents every compact store. Absent members must not keep their seats in a committee that orders, nor in a development network.
+    /// Returns the features that a new network starts with. If the committee orders the ledger, compact blobs are left to a separate vote,
+    /// because one absent member prevents storing them. <c>KeptShards</c> is included only for production networks whose ledger is not
+    /// ordered by the committee.
     /// </summary>
     internal static IEnumerable<Feature> NewRulesFor(bool ordersByCommittee, bool isProduction) => NewRules.Where(feature => feature switch
     {

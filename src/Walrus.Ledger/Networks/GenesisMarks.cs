@@ -32,7 +32,10 @@ internal static class GenesisMarks
         return genesis.WithMark([.. FeaturePrefix, .. number]);
     }
 
-    /// <summary>Returns a copy of the genesis with the features of a new network, which depend on its purpose and its orderer.</summary>
+    /// <summary>
+    /// Returns a copy of the genesis with the features of a new network. They depend on whether it is a production network, and on whether
+    /// its committee orders the ledger.
+    /// </summary>
     public static Genesis WithNewRules(this Genesis genesis, bool isProduction = false)
     {
         bool ordersByCommittee = genesis.Parameters.Contains(new GenesisParameter(GovernedParameter.CommitteeOrdering, 1));

@@ -92,7 +92,9 @@ public sealed record NodeAnswers(ImmutableArray<ShardAnswers> Shards, ImmutableA
     /// <summary>The picked columns of compact blobs that the node lacks. Their shards still answer, and report them as absent.</summary>
     internal ImmutableArray<SliverKey> Absent { get; init; } = [];
 
-    /// <summary>The damaged columns that were read. They include columns that were not picked, but lie between picked ones.</summary>
+    /// <summary>
+    /// The columns that were found to be damaged. This includes columns that were read only because they lie between challenged ones.
+    /// </summary>
     internal ImmutableArray<SliverKey> Damaged { get; init; } = [];
 
     /// <summary>The slivers of either encoding that the node must recover.</summary>

@@ -91,7 +91,8 @@ public sealed partial class BlobRebuilder(
         {
             Unreadable.Add(node, unavailable, IsCompact(blob));
 
-            // The blob may lack only the entries that this node has hidden after a passing error.
+            // Retry the entries that this node hid after a read error. The error may have been transient, and they may make the blob
+            // readable.
             foreach (ILocalStore store in node.Store.ListParts().OfType<ILocalStore>())
                 await store.RetryUnreadableAsync(blob);
             throw;
@@ -198,7 +199,10 @@ public sealed partial class BlobRebuilder(
             .Except(node.Store.ListSlivers(metadata.BlobId)),
     ];
 
-    /// <summary>Runs a step within the budget, except while it waits for a stalled disk of the node.</summary>
+    /// <summary>
+    /// Runs a repair step within the shared budget. If one of the node's disks stalls, the step releases its share of the budget and keeps
+    /// running.
+    /// </summary>
     private async Task RunStepAsync(LocalNode node, long bytes, Func<BoundedWork, Task> step)
     {
         Task? running = null;

@@ -95,13 +95,13 @@ public sealed partial class NodeHealer(
     /// </summary>
     internal bool TryQueue(BlobId blob) => Add(blob, TimeSpan.Zero);
 
-    /// <summary>Updates a shard's row for one blob, and queues the blob if the shard lacks it.</summary>
+    /// <summary>Records in the shard table whether a shard lacks a blob, and queues the blob for healing if it does.</summary>
     internal void Recheck(ShardIndex shard, BlobId blob)
     {
         ShardRow row = node.Shards.Open(shard);
         lock (row.CheckLock)
         {
-            // The row is updated first, because it is read when the healing ends.
+            // Mark the blob as missing before queuing it, because the healer reads that mark when it finishes the blob.
             bool lacks = Lacks(shard, blob);
             if (lacks)
                 row.AddMissing(blob);
@@ -120,7 +120,7 @@ public sealed partial class NodeHealer(
         await Repair.EndAbsenceAsync();
         foreach (CertifiedBlob blob in replica.ListCertified(Repair.Cursor.Followed, ulong.MaxValue))
         {
-            // A quorum certifies a blob while the other nodes are still receiving it. The queue checks later that it has arrived.
+            // The slivers may still be on their way, because certification needs only a quorum. Queue the blob to be checked again later.
             if (!node.Store.HoldsAll(replica, blob.BlobId, Repair.Cursor.Shards))
                 AddByAge(blob.BlobId);
             Repair.MovePast(blob);

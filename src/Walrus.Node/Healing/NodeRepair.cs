@@ -14,7 +14,8 @@ namespace Walrus.Node.Healing;
 
 /// <summary>
 /// Maintains a node's <see cref="RepairCursor"/>. It runs background passes over the ranges that may be incomplete after a disk loss,
-/// downtime or a new shard assignment. It is thread-safe, but only the node's follower enters an epoch, starts over or moves past a blob.
+/// downtime or a new shard assignment. It is thread-safe, but only the node's follower may call <c>Enter</c>, <c>StartOver</c> and
+/// <c>MovePast</c>.
 /// </summary>
 internal sealed partial class NodeRepair(
     LocalNode node, BlobRebuilder rebuilder, LedgerReplica replica, IGrainFactory grains, TimeProvider time, ILogger logger)
@@ -38,7 +39,7 @@ internal sealed partial class NodeRepair(
 
     public RepairCursor Cursor => _cursor;
 
-    /// <summary>Whether the cursor was resumed or has entered an epoch.</summary>
+    /// <summary>Whether the cursor is initialized, either from saved state or by a call to <c>Enter</c>.</summary>
     public bool IsKnown => _isKnown;
 
     /// <summary>Completes when the node must check more blobs than it knew of when the current pass began.</summary>
@@ -63,8 +64,8 @@ internal sealed partial class NodeRepair(
     public bool IsComplete => _isKnown && _cursor.OwedUntil == 0;
 
     /// <summary>
-    /// Whether the node has gained shards that its disk does not accept. The node must still have its earlier data, and most of its shards
-    /// must be earlier ones.
+    /// Whether the node cannot store its newly assigned shards because its disk refuses writes. This is true only if the new shards are
+    /// fewer than half of its shards, and the node still holds at least half of the certified blobs.
     /// </summary>
     public bool CannotTakeGainedShards => _cursor is { Incoming.IsEmpty: false } cursor
         && 2 * cursor.Incoming.Count(cursor.Shards.Contains) < cursor.Shards.Count
@@ -123,7 +124,8 @@ internal sealed partial class NodeRepair(
             Update(Assign);
             if (missedEpochs)
                 CoverAbsence(owes: true);
-            // A waiting repair may be able to finish without the shards that were lost.
+            // Wake a waiting repair when the assignment changes, because it may be able to finish without the shards that the node has
+            // lost.
             if (!owned.SetEquals(before.Shards))
                 Volatile.Read(ref _newWork).TrySetResult();
         }
@@ -150,7 +152,7 @@ internal sealed partial class NodeRepair(
         EnsureRunning();
     }
 
-    /// <summary>If the node was absent, leaves the blobs that were certified in the meantime to a pass.</summary>
+    /// <summary>If the node was stopped, defers the blobs that were certified in the meantime to a background pass.</summary>
     public Task EndAbsenceAsync() =>
         Interlocked.Exchange(ref _wasAbsent, false) ? Task.Run(() => CoverAbsence(owes: false)) : Task.CompletedTask;
 

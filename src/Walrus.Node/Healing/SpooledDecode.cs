@@ -11,10 +11,10 @@ using Walrus.Storage.Spooling;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Decodes a full blob that does not fit in memory. It collects verified slivers in one temporary file, and decodes them stripe by stripe
-/// into another, from which the blob can then be read.
+/// Decodes a full blob that does not fit in memory. Verified slivers are collected in a temporary file, and then decoded stripe by stripe
+/// into a second temporary file that holds the blob.
 /// </summary>
-/// <param name="stripeBytes">The size of a stripe. The decode holds two in memory.</param>
+/// <param name="stripeBytes">The size of a stripe. Two stripes are in memory at a time.</param>
 internal sealed class SpooledDecode(VerifiedBlobMetadata metadata, SliverFetcher fetcher, string folder, long stripeBytes)
     : IBlobSource, IAsyncDisposable
 {
@@ -61,7 +61,9 @@ internal sealed class SpooledDecode(VerifiedBlobMetadata metadata, SliverFetcher
 
     public ValueTask DisposeAsync() => _sources?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    /// <summary>Appends slivers to the spool until there are enough or too few remain, and returns their indices in that order.</summary>
+    /// <summary>
+    /// Downloads slivers into the spool until it has enough or cannot get enough. Returns their indices in the order written.
+    /// </summary>
     private async Task<List<SliverIndex>> FetchAsync(BlobSpool spool, CancellationToken cancellationToken)
     {
         List<SliverIndex> fetched = [], untried = [.. SliverIndices.Between(0, metadata.Parameters.Shards)];

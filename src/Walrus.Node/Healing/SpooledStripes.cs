@@ -4,8 +4,8 @@ using Walrus.Storage.Spooling;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Slivers in a temporary file, for a repair that does not fit in memory. They are written one stripe at a time, which is the same range of
-/// every sliver. Once all stripes are written, any threads may read.
+/// Holds slivers in a temporary file, for a repair that does not fit in memory. They are written one stripe at a time, where a stripe is
+/// the same byte range of every sliver. Concurrent reads are safe once all stripes are written.
 /// </summary>
 /// <param name="slivers">The number of slivers.</param>
 /// <param name="pieceLength">The number of bytes of each sliver in a stripe.</param>

@@ -5,21 +5,24 @@ using Walrus.Storage.Disks;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Keeps a hung disk from holding the <see cref="RepairBudget"/> that all nodes share. A step that waits for such a disk leaves the budget,
-/// but keeps its buffers. To bound that memory, the disk's nodes start no steps until those have ended. This class is thread-safe.
+/// Prevents a hung disk from using up the <see cref="RepairBudget"/> that all nodes share. A repair step that waits for a stalled disk
+/// releases its share of the budget, but keeps its buffers. To limit that memory, the nodes on that disk start no new steps until the
+/// stalled steps have ended. This class is thread-safe.
 /// </summary>
 internal sealed class StalledDisks(TimeProvider time)
 {
     private static readonly TimeSpan SlowCall = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Recheck = TimeSpan.FromMilliseconds(250);
 
-    // The number of running steps that have left the budget because of each disk.
+    // For each disk, the number of running steps that released their share of the budget because the disk stalled.
     private readonly ConcurrentDictionary<DiskStore, int> _leftSteps = new();
 
-    /// <summary>Returns whether the node must not start a step now.</summary>
+    /// <summary>
+    /// Returns true if one of the node's disks is stalled or still has stalled steps, so the node must not start a new step.
+    /// </summary>
     public bool Affect(LocalNode node) => DisksOf(node).Any(disk => IsSlow(disk) || _leftSteps.GetValueOrDefault(disk) > 0);
 
-    /// <summary>Waits until the node may start a step. Call this outside the budget.</summary>
+    /// <summary>Waits until the node may start a step. Do not call this while holding a share of the budget.</summary>
     /// <exception cref="IOException">A disk of the node is hung.</exception>
     public async Task WaitAsync(LocalNode node)
     {

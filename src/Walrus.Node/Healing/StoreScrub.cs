@@ -31,7 +31,7 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
 
     private bool IsDue => IsScheduled && (HasRested || HasNewDamage);
 
-    // If a read has found damage, there is probably more.
+    // New damage triggers a scrub, because a disk with some damage probably has more.
     private bool HasNewDamage => store.GetStatistics().DamagedRecords > _knownDamage || SegmentsWithErrors > _knownErrors;
 
     private int SegmentsWithErrors => (store as ILocalStore)?.SegmentsWithErrors ?? 0;
@@ -80,7 +80,8 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
 
     private async Task<ScrubReport?> AdvanceAsync(ScrubCallbacks callbacks, CancellationToken cancellationToken)
     {
-        // An error during a pass may be in a segment that the pass has left behind, so it stays new.
+        // Update _knownErrors only when a pass starts. A later error may be in a segment that was already checked, so it needs another
+        // pass.
         if (Cursor.Pass is null)
             (_cursor, _isRequested, _knownErrors) = (Cursor with { Pass = new ScrubPass() }, false, SegmentsWithErrors);
         ScrubPass pass = await _walk.StepAsync(Cursor.Pass!, callbacks, cancellationToken);

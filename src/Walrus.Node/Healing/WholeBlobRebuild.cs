@@ -20,7 +20,7 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
 {
     private static readonly long GroupBytes = RepairBudget.MaxBytes / 4;
 
-    /// <summary>The size above which a blob passes through temporary files.</summary>
+    /// <summary>The size above which a blob is rebuilt in temporary files instead of in memory.</summary>
     internal int MaxBlobInMemory { get; init; } = (int)(RepairBudget.MaxBytes / 4);
 
     /// <summary>Rebuilds and stores the sliver pairs of the given shards.</summary>
@@ -63,7 +63,8 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
         }
         catch (Exception failure) when (!fitsInMemory && failure is InvalidSliverException or MemoryBudgetException)
         {
-            // A node may have sent wrong data, or too many slivers are missing to stream the blob. This decode verifies its slivers.
+            // Fall back to decoding from verified slivers, because a node may have sent wrong data or too many slivers are missing for
+            // streaming.
             SliverFetcher fetcher = reader.CreateFetcher(metadata, committee, self, pool);
             await using SpooledDecode blob = new(metadata, fetcher, spoolFolder, stripeBytes: MaxBlobInMemory / 2);
             await blob.RunAsync(pool, cancellationToken);

@@ -7,7 +7,9 @@ namespace Walrus.Node.Http;
 /// <summary>A storage node that can list its slivers of a blob from its index, without reading them.</summary>
 internal interface IListingNode
 {
-    /// <summary>Lists the slivers in any shard, including former ones. It omits the slivers that were found to be damaged.</summary>
+    /// <summary>
+    /// Lists the blob's slivers in all shards, including shards that the node no longer owns. Damaged slivers are omitted once detected.
+    /// </summary>
     SliverInventory ListSlivers(BlobId blob);
 }
 

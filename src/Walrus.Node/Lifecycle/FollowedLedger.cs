@@ -51,8 +51,8 @@ internal sealed partial class FollowedLedger(
 
     /// <summary>
     /// Moves the bookmark to the replica's head. This happens immediately when an epoch begins, a disk is replaced or
-    /// <paramref name="now"/> is set, and otherwise soon after a block that may affect slivers. Losing other blocks cannot harm slivers, so
-    /// idle disks are not written to.
+    /// <paramref name="now"/> is set, and otherwise soon after a block that may affect slivers. Other blocks do not move the bookmark,
+    /// which avoids writing to idle disks.
     /// </summary>
     public async Task KeepAsync(bool now = false)
     {

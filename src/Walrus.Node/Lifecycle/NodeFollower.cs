@@ -35,7 +35,7 @@ internal sealed partial class NodeFollower(
     // The height at which the node entered the epoch. It is set while old shards are waiting to be released.
     private ulong? _releaseAt;
     private ulong _signedHeight;
-    // When a new owner last failed to report a former shard as ready, or zero.
+    // The timestamp of the last release attempt that had to wait for a shard's new owner, or zero if no release is waiting.
     private long _releaseDelayedAt;
 
     /// <summary>The node's status, as named in HTTP API 7.7.</summary>
@@ -100,8 +100,9 @@ internal sealed partial class NodeFollower(
     }
 
     /// <summary>
-    /// Only a later epoch can take shards away from a full node, so the epoch must not wait for it. Where the committee orders, the
-    /// attestation remains a promise to the other operators.
+    /// Returns true if the node may attest even though its disk has no room for its new shards. Waiting would block the epoch change, which
+    /// is the only way to reassign those shards. This is not allowed if the committee orders the ledger, because other operators rely on
+    /// the attestation.
     /// </summary>
     private bool MayAttestWithoutGainedShards() => _repair.CannotTakeGainedShards && !HasOtherStore() && !replica.OrdersByCommittee;
 
@@ -176,8 +177,8 @@ internal sealed partial class NodeFollower(
     }
 
     /// <summary>
-    /// Releases the shards that the node owns in neither the current nor the previous committee. A full node also releases those that it
-    /// has just lost.
+    /// Releases the shards that the node owns in neither the current nor the previous committee. A node with a full disk also releases the
+    /// shards that it lost in this epoch, once their handover is confirmed.
     /// </summary>
     private async Task ReleaseOldShardsAsync()
     {

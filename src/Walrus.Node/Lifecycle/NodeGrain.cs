@@ -138,7 +138,9 @@ internal sealed class NodeGrain : Grain, INodeGrain, IOwnNode
             });
     }
 
-    /// <summary>A newly gained shard is not ready, even before the node has entered the epoch and begun to fetch it.</summary>
+    /// <summary>
+    /// Reports the status of an owned shard. A newly assigned shard is reported as in transfer even before the node starts fetching it.
+    /// </summary>
     private ShardReport ReportOfOwned(ShardIndex shard) =>
         _node.Shards.Repair.Covered?.Contains(shard) == false ? new ShardReport(shard, ShardStatus.InTransfer, 0) : _node.ReportOf(shard);
 

@@ -87,7 +87,7 @@ internal sealed partial class NodeProblems(
             registry.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name} {text}" : null);
     }
 
-    // A failed disk has a problem of its own, which gives the cause and the remedy.
+    // If no disk is in service, omit the cause and the remedy, because the failed disk is reported as a separate problem.
     private static string? FindUploadProblem(LocalNode node) => node switch
     {
         { Store: MultiDiskStore { Disks.InService: [] } } => "refuses uploads until it has a working disk.",
@@ -108,7 +108,7 @@ internal sealed partial class NodeProblems(
         if (node.Account != local.Account.Address)
             return "has different keys from the registered node of this name. Start it with that node's keys, or under another name.";
 
-        // A member's suspension alone is not a problem, because it lasts until the next selection even if the node has been rebuilt.
+        // Do not report a member that is only suspended, because the suspension lasts until the next selection even after a repair.
         if (machine.CurrentCommittee.Find(node.Id) is not null && !machine.IsAbsent(node.Id))
             return null;
         CommitteeStanding standing = CommitteeStanding.Of(machine, node);

@@ -38,7 +38,7 @@ internal sealed partial class NodeStatements(
 
     public Task NextWakeUp() => wakeUps.Next();
 
-    // The orderer may be in another process, which can fail in any way.
+    // Treat every failure as an outage, because the orderer may be in another process and can throw any exception.
     public bool IsOutage(Exception failure) => true;
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
@@ -106,8 +106,9 @@ internal sealed partial class NodeStatements(
     }
 
     /// <summary>
-    /// Whether failed challenges have removed a node with <c>--disks</c> from the candidates. Without <see cref="Feature.OpenNetwork"/>, it
-    /// is not marked as absent, but must still return when its disk is replaced. Other nodes of such a network stay out, as tests expect.
+    /// Returns true if a node that uses <c>--disks</c> was expelled for failed challenges and can rejoin. Without
+    /// <see cref="Feature.OpenNetwork"/>, the ledger does not mark the node as absent, but the node must still rejoin after its disk is
+    /// replaced. Nodes without <c>--disks</c> stay expelled, because tests rely on that.
     /// </summary>
     private bool WasExpelledFromDisks(LedgerMachine machine, ObjectId id) => local.Store is MultiDiskStore && machine.CouldRejoin(id);
 

@@ -38,7 +38,7 @@ internal sealed partial class RuleAdoption(
         return StepResult.More;
     }
 
-    // Tests rely on a development network to expel its dead nodes.
+    // KeptShards is never adopted automatically, because tests rely on a development network expelling its dead nodes.
     private static IEnumerable<Feature> ListMissing(LedgerMachine machine) => machine.MissingRules().Except([Feature.KeptShards]);
 
     private Ballot? FindNext(LedgerMachine machine)

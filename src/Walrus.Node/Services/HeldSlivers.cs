@@ -42,8 +42,8 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
     }
 
     /// <summary>
-    /// Reads the same range of several slivers, and returns whether each was read. A sliver whose range cannot be read is read whole, which
-    /// either succeeds or finds the damage.
+    /// Reads the same range of several slivers, and returns whether each read succeeded. If a range cannot be read, the whole sliver is
+    /// read instead, which either succeeds or detects the damage.
     /// </summary>
     public async ValueTask<bool[]> ReadPartsAsync(
         IPartialReads store, SliverKey[] keys, int offset, Memory<byte>[] targets, CancellationToken cancellationToken)
@@ -54,7 +54,7 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
             if (isRead[i] || !(node.Store.FindSliverLength(keys[i]) >= offset + targets[i].Length))
                 continue;
 
-            // A failing disk is slow, so the reader may have given up already. The first sliver is examined even then.
+            // Check for cancellation only after this read. A failing disk is slow, so callers often cancel before the damage is detected.
             using IMemoryOwner<byte>? whole = await ReadAsync(keys[i], CancellationToken.None);
             whole?.Memory.Slice(offset, targets[i].Length).CopyTo(targets[i]);
             isRead[i] = whole is not null;

@@ -338,7 +338,10 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         throw Refuse(StorageNodeReason.MetadataNotFound, $"this node has no metadata of blob {blob}");
     }
 
-    /// <summary>Returns null after a refusal. The request over HTTP then stores any pending slivers, or names the cause.</summary>
+    /// <summary>
+    /// Returns null if the node refuses to confirm. The uploader then retries over HTTP, which stores any pending slivers or reports why
+    /// the node refused.
+    /// </summary>
     private async Task<NodeConfirmation?> ConfirmUnsignedAsync(BlobId blob, BlobPersistence persistence)
     {
         ConfirmationReply reply = await OwnGrain.ConfirmUnsignedAsync(blob, persistence.DeletableObject);

@@ -15,15 +15,17 @@ internal sealed class ColumnHandover
 
     public FormerShard[] Unconfirmed => [.. _shards.Values.Where(static shard => !shard.IsConfirmed)];
 
-    /// <summary>Whether the node entered this epoch with a full disk, and with lost shards whose deletion would make room.</summary>
+    /// <summary>
+    /// Whether the node entered this epoch with a full disk, and can free space by deleting the shards that it has just lost.
+    /// </summary>
     public bool IsUrgent { get; private set; }
 
-    /// <summary>A sentence that says what the handover is waiting for, or null.</summary>
+    /// <summary>A description of what the handover is waiting for, or null if it is not waiting.</summary>
     public string? Obstacle { get; set; }
 
     /// <summary>
-    /// Sets the former shards for a new epoch. A confirmation lasts until the shard returns to the node, because a store may free the bytes
-    /// long after the deletion.
+    /// Updates the list of former shards for a new epoch. A confirmed shard stays in the list until it is assigned to this node again,
+    /// because the store may free its space long after the deletion.
     /// </summary>
     /// <param name="urgent">The lost shards that are handed over in this epoch instead of the next.</param>
     public void Track(ShardPlan plan, ulong nextEventPosition, params IEnumerable<ShardIndex> urgent)

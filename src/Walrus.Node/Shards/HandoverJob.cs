@@ -49,7 +49,9 @@ internal sealed class HandoverJob(
         return StepResult.Done;
     }
 
-    /// <summary>Holds the development clock until the full nodes have made room, as they would have in the time that it skips.</summary>
+    /// <summary>
+    /// Delays a jump of the development clock until nodes with full disks have freed space, as they would have during the skipped time.
+    /// </summary>
     public async Task<StepResult> SettleAsync(CancellationToken cancellationToken)
     {
         Epoch epoch = replica.Read(static machine => machine.Epoch);

@@ -8,8 +8,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Nodes.Shards;
 
 /// <summary>
-/// Asks the owners of a node's former shards whether they have them. An attestation does not prove that, because a full node attests
-/// without the shards that it has gained (control plane 5.4).
+/// Checks whether the new owners of a node's former shards have received them. An attestation does not prove this, because a node with a
+/// full disk attests without its new shards (control plane 5.4).
 /// </summary>
 internal sealed partial class NewOwners(
     LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, ILogger<NewOwners> logger)
@@ -19,7 +19,8 @@ internal sealed partial class NewOwners(
     /// <summary>Returns the shards that their owners report as ready.</summary>
     public async Task<ShardIndex[]> ListArrivedAsync(IEnumerable<ShardIndex> shards)
     {
-        // Here a node attests only with all its shards. Asking it would let its operator keep the others from deleting theirs.
+        // Skip the check if the committee orders the ledger, because a node then attests only when it has all its shards. The check would
+        // also let one operator stop the others from deleting their former shards.
         if (replica.OrdersByCommittee)
             return [.. shards];
         CommitteeSnapshot committee = committees.Current;

@@ -6,11 +6,11 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Grains.Nodes.Shards;
 
-/// <summary>Deletes the former shards of a node that have arrived at their new owners (control plane 5.3).</summary>
+/// <summary>Deletes a node's former shards after their new owners have received them (control plane 5.3).</summary>
 internal sealed partial class ShardRelease(NewOwners owners, IGrainFactory grains, ILogger<ShardRelease> logger)
 {
     /// <param name="restored">The epoch in which the ledger was last restored from a backup, or zero.</param>
-    /// <returns>Whether every shard has arrived.</returns>
+    /// <returns>True if the new owners have received all the shards.</returns>
     public async Task<bool> ReleaseAsync(LocalNode node, ShardIndex[] shards, Epoch restored)
     {
         bool hasDeleted = false;
@@ -23,7 +23,7 @@ internal sealed partial class ShardRelease(NewOwners owners, IGrainFactory grain
             }
             catch (StoreUnwritableException refusal)
             {
-                // A disk that refuses a deletion must not keep the node from attesting.
+                // Only log the failure, so that a failed deletion does not prevent the node from attesting.
                 LogRefused(logger, node.Name, shard, refusal.Message);
             }
         }

@@ -33,8 +33,9 @@ internal interface IOwnShard : IGrainWithStringKey
 }
 
 /// <summary>
-/// One shard at one node. It queues damaged slivers for healing, answers storage challenges, and deletes the shard once a later owner has
-/// it. Its state is the shard's row in the <see cref="ShardTable"/>, and is not persisted. Slivers are read and written outside its turns.
+/// One shard at one node. The grain queues damaged slivers for healing, answers storage challenges, and deletes the shard once a later
+/// owner has it. Its state is the shard's row in the <see cref="ShardTable"/>, and is not persisted. Sliver reads and writes do not go
+/// through the grain.
 /// </summary>
 [NodePinned, Immovable, KeepAlive]
 internal sealed class SliverGrain(
@@ -101,8 +102,9 @@ internal sealed class SliverGrain(
     }
 
     /// <summary>
-    /// Returns whether the node may delete this shard. A shard that was reassigned is kept until a later owner has attested, however long
-    /// that takes (control plane 5.3). Its compact blobs must also be confirmed, as must a shard that was lost in this epoch.
+    /// Returns whether the node may delete this shard. A reassigned shard is kept until a later owner has attested, however long that takes
+    /// (control plane 5.3). If the network has compact blobs, or the shard was reassigned in this epoch, the new owner must also have
+    /// confirmed the handover.
     /// </summary>
     private bool MayDelete(Epoch restored)
     {

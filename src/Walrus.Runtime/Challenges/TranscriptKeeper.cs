@@ -63,7 +63,9 @@ public sealed partial class TranscriptKeeper(
         return endMs > clock.GetUnixMilliseconds() ? DateTimeOffset.FromUnixTimeMilliseconds((long)endMs) : null;
     }
 
-    /// <summary>Collects the transcript for the development clock. A failure is only logged, so that the clock moves on.</summary>
+    /// <summary>
+    /// Collects the transcript when the development clock advances. Failures are only logged, so that they do not stop the clock.
+    /// </summary>
     internal async Task GatherAsync(CancellationToken cancellationToken)
     {
         try
@@ -110,7 +112,10 @@ public sealed partial class TranscriptKeeper(
             Save(transcript with { Events = transcript.Events.Add(TranscriptGatherer.Describe(settlement)!) });
     }
 
-    /// <summary>Leaves a failure for the job to report, so that other transcripts are still gathered and served.</summary>
+    /// <summary>
+    /// Saves a transcript. A write failure is recorded for the job to report instead of being thrown, so that other transcripts are still
+    /// collected and served.
+    /// </summary>
     private void Save(ChallengeTranscript transcript)
     {
         try

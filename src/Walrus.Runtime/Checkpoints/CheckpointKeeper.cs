@@ -86,7 +86,7 @@ public sealed partial class CheckpointKeeper(
 
     Task IWakingJob.NextWakeUp() => replica.NextMove();
 
-    // The signatures come from other processes, which can fail in any way.
+    // Treat every failure as an outage, because the signatures come from other processes, which can throw any exception.
     bool IJob.IsOutage(Exception failure) => true;
 
     bool IJob.IsFatal(Exception failure) => HasFailed;
@@ -95,7 +95,7 @@ public sealed partial class CheckpointKeeper(
     {
         if (!_isJournalVerified)
             await RequireSignedJournalAsync(cancellationToken);
-        // Light clients are waiting for the hand-over, so an epoch change skips the delay.
+        // An epoch change ends the delay early, because light clients are waiting for the hand-over to the new committee.
         Task rest = Task.WhenAny(Task.Delay(Interval, clock.Underlying, cancellationToken), replica.Headers.NextTurn());
         bool isComplete = await TryHandOverAsync() & await TryCertifyHeadAsync();
         if (_saving.IsFaulted)

@@ -7,7 +7,7 @@ namespace Walrus.Grains.Nodes;
 /// </summary>
 internal interface IErasureGate
 {
-    /// <summary>Returns whether the node may erase the blobs that had ended at this block.</summary>
+    /// <summary>Returns whether the node may erase the blobs that had expired or been deleted as of this block.</summary>
     bool AllowsBlock(ulong height);
 
     /// <summary>Returns whether the node may erase the shards that it lost when this epoch began.</summary>

@@ -76,7 +76,7 @@ public sealed class LocalNode
 
     internal RunningDeletions Deletions { get; } = new();
 
-    /// <summary>Delays deletions until the recovery copies know about them. Null if the process keeps no copies.</summary>
+    /// <summary>Delays deletions until the ledger's recovery copies include them. Null if the process keeps no recovery copies.</summary>
     internal IErasureGate? ErasureGate { get; set; }
 
     /// <summary>The reason why the node is not following the ledger, or null if it is.</summary>

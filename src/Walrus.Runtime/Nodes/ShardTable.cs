@@ -8,8 +8,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// The in-memory state of one node's shards. Each shard's grain writes its own row, but the node's healer lists the missing blobs
-/// and repair counters. A shard without a row has no work in progress, so a node can start without activating any shard grains.
+/// The in-memory state of one node's shards. Each shard's grain updates its own row, except for the missing blobs and repair counters,
+/// which the node's healer updates. A shard without a row has no work in progress, so a node can start without activating any shard grains.
 /// </summary>
 internal sealed class ShardTable(LocalNode node)
 {
@@ -73,7 +73,9 @@ internal sealed class ShardRow
     private readonly List<ShardResponse> _responses = [];
     private volatile ShardPhase _phase;
 
-    /// <summary>Held from checking the store for a blob until the row has the result. Readers of the row do not wait for it.</summary>
+    /// <summary>
+    /// The lock that makes checking the store for a blob and updating this row one atomic step. Reading the row does not require it.
+    /// </summary>
     public Lock CheckLock { get; } = new();
 
     public ShardPhase Phase

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Sdk;
 
-/// <summary>The largest blob that the gateway accepts, the largest that it serves, and whether its packs may be compact.</summary>
+/// <summary>A gateway's maximum blob sizes for uploads and for downloads, and whether it supports compact packs.</summary>
 internal sealed record GatewayLimits(long Accepted, long Served, bool HasCompactPacks)
 {
     // With smaller packs, most of the cost would be overhead.

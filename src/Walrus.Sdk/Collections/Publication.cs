@@ -52,7 +52,7 @@ internal sealed class Publication
         _need = new Need(end, options.Permanent || isKept, parts.Account is not null) { WillBeKept = isKept };
     }
 
-    /// <summary>The encoding of the packs of files. The root and the packs of pages are always full blobs.</summary>
+    /// <summary>The encoding of the file packs. The root and the page packs are always full blobs.</summary>
     public EncodingType Encoding { get; private set; }
 
     public long FileCount { get; private set; }
@@ -202,7 +202,9 @@ internal sealed class Publication
         }
     }
 
-    /// <summary>Adopts the earlier version's encoding unless the options name one, and returns the usable packs that fit it.</summary>
+    /// <summary>
+    /// Adopts the earlier version's encoding unless the options specify one, and returns the packs that can be reused with that encoding.
+    /// </summary>
     private async Task<HashSet<BlobId>> SelectPacksAsync(ManifestRoot earlier, CancellationToken cancellationToken)
     {
         HoldingBody[] packs = await FindUsableAsync(earlier.Blobs.Select(static blob => blob.Id), cancellationToken).ConfigureAwait(false);
@@ -236,7 +238,9 @@ internal sealed class Publication
         return holdings;
     }
 
-    /// <summary>Whether the nodes hold a blob. After a restore, the ledger may list blobs that they have deleted.</summary>
+    /// <summary>
+    /// Returns false if the nodes have lost a blob. A ledger that was restored from a backup may list blobs that the nodes have deleted.
+    /// </summary>
     private static bool IsReadable(HoldingBody blob) => blob.Unreadable is not true;
 
     private BlobId? FindStored(Pack pack, EncodingType encoding) =>
@@ -314,7 +318,8 @@ internal sealed class Publication
             return id;
 
         // Derive the idempotency key from the content, so that an interrupted upload is not paid for twice. If an earlier copy cannot be
-        // reused, the key must differ from that copy's key. A lost copy keeps its key, so that the gateway restores it for free.
+        // reused, the key must differ from that copy's key. If the nodes have only lost the copy, reuse its key, so that the gateway
+        // restores it for free.
         string suffix = holding.EndEpoch is null || IsUsable() ? "" : $"/{_need.End}";
         StoreOptions options = new()
         {

@@ -9,7 +9,7 @@ namespace Walrus.Sdk;
 /// </summary>
 internal sealed class PublishState
 {
-    // Compact packs have a word of their own, so that an earlier release does not mistake them for full ones.
+    // Compact packs are saved under a different keyword, so that an earlier release does not mistake them for full packs.
     private const string FullPack = "pack", CompactPack = "compact-pack";
 
     private readonly string? _path;
@@ -38,7 +38,7 @@ internal sealed class PublishState
 
     public BlobId? Collection { get; }
 
-    /// <summary>The encoding of that collection's packs, which the network may no longer know.</summary>
+    /// <summary>The encoding of the last published collection's packs. It is saved because the network may no longer have them.</summary>
     public EncodingType? Encoding { get; }
 
     public IReadOnlyDictionary<(Bytes32 Digest, EncodingType Encoding), BlobId> Packs => _packs;

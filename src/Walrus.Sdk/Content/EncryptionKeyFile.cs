@@ -3,7 +3,7 @@ using Walrus.Client.Text;
 
 namespace Walrus.Sdk;
 
-/// <summary>Reads an encryption key from a file's content: 32 bytes that are raw, in hex, or in Base64 with either alphabet.</summary>
+/// <summary>Parses the content of a key file, which holds a 32-byte key as raw bytes, hex, Base64 or Base64url.</summary>
 internal static partial class EncryptionKeyFile
 {
     public const int KeyBytes = 32, MaxBytes = 1024;
@@ -11,7 +11,8 @@ internal static partial class EncryptionKeyFile
     /// <summary>Returns the key, or null if the content is not a key.</summary>
     public static byte[]? Parse(ReadOnlySpan<byte> content)
     {
-        // Random bytes are practically never all printable, so such a file holds a password or half of a key.
+        // Reject 32 printable bytes. Random bytes are almost never all printable, so the file probably holds a password or half of a hex
+        // key.
         if (content.Length == KeyBytes)
             return IsPrintable(content) ? null : content.ToArray();
         if (content.Length > MaxBytes)
@@ -22,7 +23,7 @@ internal static partial class EncryptionKeyFile
         if (Hex().IsMatch(joined))
             return Convert.FromHexString(joined[^(2 * KeyBytes)..]);
 
-        // Without padding, white space is not allowed, because the words of a passphrase could then pass for Base64.
+        // Unpadded Base64 must not contain white space, so that a passphrase of several words is not mistaken for a key.
         string padded = joined.EndsWith('=') ? joined : $"{text}=";
         return Base64().IsMatch(padded) ? Convert.FromBase64String(padded.Replace('-', '+').Replace('_', '/')) : null;
     }
@@ -33,7 +34,7 @@ internal static partial class EncryptionKeyFile
     [GeneratedRegex("^(0x)?[0-9a-fA-F]{64}$")]
     private static partial Regex Hex();
 
-    // The last letter carries two bits of padding, which are zero.
+    // The last character before "=" ends in two zero bits, so only 16 characters are valid there.
     [GeneratedRegex("^[A-Za-z0-9+/_-]{42}[AEIMQUYcgkosw048]=$")]
     private static partial Regex Base64();
 }

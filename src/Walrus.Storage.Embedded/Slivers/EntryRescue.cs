@@ -5,12 +5,12 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// Saves entries whose payload is intact although their record is not, by appending them to the log again. They stay readable meanwhile,
-/// and no other node is needed.
+/// Rescues entries that have an intact payload in a damaged record, by appending them to the log again. The entries stay readable
+/// throughout, and no data from other nodes is needed.
 /// </summary>
 internal static class EntryRescue
 {
-    /// <summary>Copies those of a blob's entries that can be read, and returns their number. The caller flushes the store.</summary>
+    /// <summary>Copies the given entries if they are readable, and returns the number copied. The caller must flush the store.</summary>
     /// <exception cref="StoreUnwritableException">The disk rejects the copies.</exception>
     /// <exception cref="IOException">An entry cannot be read.</exception>
     public static async ValueTask<int> RescueAsync(this StoreWriter writer, BlobId blob, IEnumerable<IndexRow> rows)

@@ -13,7 +13,7 @@ namespace Walrus.Storage.Slivers;
 /// </summary>
 internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
 {
-    // Errors in this many bytes are more than a few bad sectors. In a smaller store, so are errors in half of its bytes.
+    // Read errors count as widespread once they affect this many bytes, or half of the store's bytes if that is less.
     private const long WidespreadBytes = 64 << 20;
 
     private readonly ConcurrentDictionary<BlobId, bool> _damagedBlobs = new();
@@ -28,15 +28,18 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
     /// <inheritdoc cref="ILocalStore.SegmentsWithErrors"/>
     public int SegmentsWithErrors => _segmentsWithErrors.Count;
 
-    /// <summary>Records an I/O error in a read of several entries. The bad sector may belong to an entry between them.</summary>
+    /// <summary>
+    /// Records an I/O error in a read that spans several entries. Only the segment is recorded, because the bad sector may belong to an
+    /// entry that was not requested.
+    /// </summary>
     public void RecordError(uint segment) => _segmentsWithErrors[segment] = true;
 
     /// <inheritdoc cref="ILocalStore.TakeDamagedBlobs"/>
     public BlobId[] TakeDamagedBlobs() => [.. _damagedBlobs.Keys.Where(blob => _damagedBlobs.TryRemove(blob, out _))];
 
     /// <summary>
-    /// Examines an entry after a read of it has failed. This cannot be canceled, because a failing disk is slow, and its readers have
-    /// usually turned to other nodes by now.
+    /// Examines an entry after reading it has failed. This method cannot be canceled, because a failing disk is slow and callers would
+    /// usually cancel before the damage is detected.
     /// </summary>
     /// <returns>Null if a retry may succeed, because the entry has moved or the error was transient.</returns>
     /// <exception cref="StoreUnreachableException">The disk is failing.</exception>

@@ -176,7 +176,9 @@ internal sealed class StoreRewriter : IAsyncDisposable
         return copy;
     }
 
-    /// <summary>Counts damage, which starts a scrub. The scrub finds the affected entries, and has them healed.</summary>
+    /// <summary>
+    /// Increments the damage count, which triggers a scrub. The scrub finds the affected entries and queues them for healing.
+    /// </summary>
     private void ReportDamage(LogSegment segment)
     {
         if (!segment.IsReportedDamaged)

@@ -61,7 +61,7 @@ internal sealed class StoreWriter : IAsyncDisposable
     /// <summary>The reason why the last write was rejected, or null while writes succeed.</summary>
     public string? Refusal => _log.Broken ?? _refusal;
 
-    /// <summary>The number of damaged records that reads have found. The node starts a scrub when it grows.</summary>
+    /// <summary>The number of damaged records that reads have found. The node starts a scrub when this number increases.</summary>
     public long Damaged => Interlocked.Read(ref _damaged);
 
     public void CountDamaged(int records) => Interlocked.Add(ref _damaged, records);
@@ -208,7 +208,7 @@ internal sealed class StoreWriter : IAsyncDisposable
         }
         catch (Exception error) when (error is StorageException or IOException or UnauthorizedAccessException or IndexFailedException)
         {
-            // Only flushed writes are guaranteed to be durable, and the next start brings the index up to date.
+            // The error can be ignored: only flushed writes are guaranteed to be durable, and the next start brings the index up to date.
         }
         finally
         {
@@ -218,7 +218,9 @@ internal sealed class StoreWriter : IAsyncDisposable
         }
     }
 
-    /// <summary>Persists the index. A failure starts no rebuild, because that would read the whole disk before closing it.</summary>
+    /// <summary>
+    /// Persists the index when the store closes. A failure does not trigger a rebuild, which would have to read the whole disk.
+    /// </summary>
     private ValueTask PersistIndexAsync()
     {
         Index.ChangeOrThrow(contents =>

@@ -23,7 +23,7 @@ internal sealed class DiskThreads(TimeSpan idleTimeout)
         return call.Task;
     }
 
-    /// <summary>Runs a method on a thread for disk calls, until it first waits.</summary>
+    /// <summary>Starts an asynchronous method on a disk thread. The method runs there until its first incomplete await.</summary>
     public async Task StartAsync(Func<Task> work)
     {
         Task started = Task.CompletedTask;

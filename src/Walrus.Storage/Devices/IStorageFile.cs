@@ -36,7 +36,7 @@ public interface IStorageFile : IDisposable
         }
     }
 
-    /// <summary>Works like <see cref="ReadRunAsync"/>, but asks the disk even if the range is cached, where the system can.</summary>
+    /// <summary>Works like <see cref="ReadRunAsync"/>, but bypasses the page cache if the system supports that.</summary>
     internal ValueTask<IMemoryOwner<byte>?> ReadUncachedAsync(long offset, int length, CancellationToken cancellationToken) =>
         ReadRunAsync(offset, length, cancellationToken);
 

@@ -2,10 +2,12 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Storage.Devices;
 
-/// <summary>Detects a file system that cannot create another file, whatever space it has.</summary>
+/// <summary>Detects a file system that has run out of inodes, and so cannot create files even if it has free space.</summary>
 internal static partial class Inodes
 {
-    /// <summary>Returns false if the file system has no such limit, or if the system does not tell.</summary>
+    /// <summary>
+    /// Returns true if no inodes are left. Returns false if the file system has no inode limit, or if the count is unavailable.
+    /// </summary>
     public static bool AreExhausted(string folder) =>
         OperatingSystem.IsLinux() && Environment.Is64BitProcess
         && GetStatus(folder, out FileSystemStatus status) == 0 && status is { Total: > 0, Available: 0 };

@@ -10,7 +10,7 @@ internal sealed partial record Mount(string Point, string FileSystem, string Dis
 {
     private const string LinuxTable = "/proc/self/mountinfo";
 
-    /// <summary>Whether the mount shows only a subfolder of its file system, as those of a service or a container often do.</summary>
+    /// <summary>Whether the mount exposes only a subfolder of its file system, as is common for services and containers.</summary>
     public bool IsSubfolder { get; init; }
 
     /// <summary>Finds the mount of a folder, which need not exist. This reads the system's mount table, so cache the result.</summary>

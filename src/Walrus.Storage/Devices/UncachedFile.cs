@@ -3,8 +3,8 @@ using System.Buffers;
 namespace Walrus.Storage.Devices;
 
 /// <summary>
-/// A view of a file that reads what is on the disk. After a failed write-back, the page cache keeps bytes that the disk never received. The
-/// view does not evict them, because they may be the only copy.
+/// A view of a file that bypasses the page cache. After a failed write-back, the cache holds bytes that the disk never received. The view
+/// does not evict those bytes, because they may be the only copy.
 /// </summary>
 internal sealed class UncachedFile(IStorageFile inner) : IStorageFile
 {

@@ -59,8 +59,8 @@ internal sealed class DiskSet
     }
 
     /// <summary>
-    /// Takes an empty store into service, in place of any closed store in the same folder. The id changes, so the node starts its recovery
-    /// at once instead of waiting for its next retry.
+    /// Adds an empty store, replacing any closed store in the same folder. This changes the set's id, so the node starts its recovery
+    /// immediately instead of waiting for its next retry.
     /// </summary>
     public void Add(DiskStore disk)
     {
@@ -120,8 +120,8 @@ internal sealed class DiskSet
     }
 
     /// <summary>
-    /// Flushes a disk. If that fails, later flushes would fail too, so the disk then serves only reads. The last writable disk keeps
-    /// failing its flushes instead, so that the node confirms nothing more.
+    /// Flushes a disk. If the flush fails, the disk becomes read-only, because later flushes would fail too. The last writable disk is an
+    /// exception: it stays writable so that its flushes keep failing, which stops the node from confirming more blobs.
     /// </summary>
     public async Task FlushAsync(DiskStore disk, CancellationToken cancellationToken)
     {
@@ -153,7 +153,8 @@ internal sealed class DiskSet
             if (disk.IsReadOnly || !_inService.Any(other => other != disk && other is { IsLeaving: false, IsReadOnly: false }))
                 return;
 
-            // The unsynced slivers are gone. Change the id first, so that a flush which skips this disk cannot confirm them.
+            // The unsynced slivers are lost. Change the set's id before making the disk read-only, so that the node cannot confirm those
+            // slivers after a flush that skips this disk.
             RecordLoss();
             disk.StopWrites(reason);
         }

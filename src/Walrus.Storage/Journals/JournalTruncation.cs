@@ -42,7 +42,9 @@ internal static class JournalTruncation
         return walk.Point;
     }
 
-    /// <summary>Writes both slots, because a head beyond the end would look like damage.</summary>
+    /// <summary>
+    /// Writes the new head to both slots of the head file, because an old head beyond the journal's end would look like damage.
+    /// </summary>
     private static async Task MoveHeadAsync(IStorageDevice device, JournalPoint end, CancellationToken cancellationToken)
     {
         using JournalHeadFile head = new(device);

@@ -17,16 +17,16 @@ internal interface ILocalStore
     /// <summary>A description of widespread read errors, or null. The store keeps serving the entries that it can read.</summary>
     string? ReadProblem { get; }
 
-    /// <summary>The number of segments that have given an I/O error, even if the read got its slivers in another way.</summary>
+    /// <summary>The number of segments in which a read has hit an I/O error, even if a retry then succeeded.</summary>
     int SegmentsWithErrors { get; }
 
-    /// <summary>Returns the blobs that have lost an entry since the last call, whichever read found the damage.</summary>
+    /// <summary>Returns the blobs in which any read has found a damaged entry since the last call.</summary>
     BlobId[] TakeDamagedBlobs();
 
     /// <summary>Lists a blob's entries that are reported as missing after a failed read, but may still be intact.</summary>
     IEnumerable<EntryKey> ListUnreadable(BlobId blob);
 
-    /// <summary>Reads a blob's unreadable entries again, and makes them available if the error has passed.</summary>
+    /// <summary>Reads a blob's unreadable entries again, and makes them available if the read now succeeds.</summary>
     ValueTask RetryUnreadableAsync(BlobId blob);
 
     /// <summary>Rebuilds the index from the log. Returns false if the old index lacked entries.</summary>

@@ -32,7 +32,8 @@ internal sealed record ScrubCursor
 {
     private const byte Version = 3;
 
-    // Release 1.3 wrote the same fields. It did not notice a failed sync, so it may have lost writes that its passes did not cover.
+    // The version that release 1.3 wrote, with the same fields. That release did not detect failed syncs, so its stores may have lost
+    // writes and need a new pass.
     private const byte UnsyncedVersion = 2;
 
     /// <summary>When the last complete pass ended; null before the first.</summary>
@@ -48,7 +49,8 @@ internal sealed record ScrubCursor
     public ScrubPass? Pass { get; init; }
 
     /// <summary>
-    /// Parses a saved cursor. A cursor from another store or an unknown version is treated as empty. One from release 1.3 gets a new pass.
+    /// Parses a saved cursor. A cursor from another store or an unknown version is treated as empty. A cursor from release 1.3 starts a new
+    /// pass.
     /// </summary>
     public static ScrubCursor Parse(ReadOnlySpan<byte> bytes, Guid storeId)
     {

@@ -1,4 +1,4 @@
-// The row hashes of a compact blob define its content, so checking it needs no erasure code (compact 1.3 and 1.4).
+// A compact blob's content is verified against its row hashes, so no erasure coding is needed (compact 1.3 and 1.4).
 
 import { batches, itemAt } from '../arrays.js';
 import { BcsReader } from '../encoding/bcs-reader.js';
@@ -23,12 +23,12 @@ export interface CompactMetadata {
   readonly rowHashes: readonly Uint8Array[];
 }
 
-/** No metadata of either encoding is longer on a network with this many shards. */
+/** Returns an upper bound on the size of a blob's metadata, in either encoding, on a network with this many shards. */
 export function maxMetadataSize(shards: number): number {
   return HASH_SIZE * (2 + 2 * shards + compactGeometry(maxBlobSize(shards), shards).rows);
 }
 
-/** Parses a response, which begins with a blob id that proves nothing. Returns undefined if it names another encoding. */
+/** Parses a metadata response and verifies that it hashes to the blob id. Returns undefined if the blob is not compact. */
 export function parseCompactMetadata(response: Uint8Array, blobId: string, shards: number): CompactMetadata | undefined {
   if (response[HASH_SIZE + 1] !== COMPACT) return undefined;
   return BcsReader.whole(response, (reader) => {
@@ -42,14 +42,15 @@ export function parseCompactMetadata(response: Uint8Array, blobId: string, shard
     const rowHashes = reader.vector(() => reader.fixed(HASH_SIZE));
     const { rows, symbolSize, rowSize } = compactGeometry(size, shards);
     demand(columnRoots.length === shards && rowHashes.length === rows, `it does not fit a network of ${shards} shards`);
-    // Appending the tree's padding keeps the root. A gateway that also overstated the shards could thus shift every row by one.
+    // Reject a last row hash that equals the Merkle tree's padding, because appending padding does not change the root. A gateway that also
+    // overstated the number of shards could use that to shift every row by one.
     demand(toHex(itemAt(rowHashes, rows - 1)) !== toHex(NO_SIBLING), 'its last row has no hash');
     demand(toBlobId(ledgerHash(typeAndSize, rootOf([...columnRoots, ...rowHashes]))) === blobId, 'it does not hash to the blob id');
     return { size, symbolSize, rowSize, rowHashes };
   });
 }
 
-/** The last row may be short, and is then padded with zeros. */
+/** Returns true if a row's bytes match its hash. A short last row is padded with zeros first. */
 export function matchesRow({ symbolSize, rowSize, rowHashes }: CompactMetadata, index: number, bytes: Uint8Array): boolean {
   const row = new Uint8Array(rowSize);
   row.set(bytes);

@@ -17,7 +17,10 @@ export class CompactBlob {
     this.#metadata = metadata;
   }
 
-  /** Undefined if the gateway describes a full blob, or has no metadata. The caller must then check the blob in another way. */
+  /**
+   * Fetches and verifies a blob's metadata. Returns undefined if the gateway reports a full blob or has no metadata, in which case the
+   * caller must verify the blob in another way.
+   */
   static async find(gateway: Gateway, blobId: string, shards: number, signal: AbortSignal | undefined): Promise<CompactBlob | undefined> {
     const response = await fetchMetadata(gateway, blobId, maxMetadataSize(shards), signal);
     if (!response) return undefined;
@@ -59,7 +62,8 @@ async function fetchMetadata(gateway: Gateway, blobId: string, limit: number, si
   try {
     return await gateway.retries(signal).run(async () => (await gateway.send(`v1/blobs/${blobId}/metadata`, { signal })).bytes(limit));
   } catch (error) {
-    // Gateways before release 1.4 lack the route, and a proxy may hide it. If the blob is missing or blocked, reading it says so.
+    // Treat a permanent HTTP error as "no metadata": gateways before release 1.4 lack this route, and a proxy may hide it. If the blob is
+    // missing or blocked, the read that follows reports that.
     if (error instanceof WalrusError && error.status !== undefined && !error.isTransient) return undefined;
     throw error;
   }

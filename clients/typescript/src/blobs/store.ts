@@ -18,7 +18,7 @@ export interface StoreOptions extends CallOptions, LifetimeOptions, TrustOptions
   readonly contentType?: string | undefined;
   /** If true, not even its owner can delete the blob before it expires. */
   readonly permanent?: boolean | undefined;
-  /** The blob's id depends on it. The default is `full`. */
+  /** The encoding of the blob, which affects its id. The default is `full`. */
   readonly encoding?: BlobEncoding | undefined;
   /** 1 to 255 visible ASCII characters. Calls with the same key and content are paid for once. Retries within a call need no key. */
   readonly idempotencyKey?: string | undefined;
@@ -101,7 +101,10 @@ export async function storeBlob(network: Network, content: Content, options: Sto
   }
 }
 
-/** Uploads, and requires that the gateway reports the content's own id. A full blob's id is computed before anything is paid. */
+/**
+ * Uploads content and, unless `isTrusted` is set, verifies that the blob id from the gateway matches the content. A full blob's id is
+ * computed before anything is paid.
+ */
 export async function uploadChecked(
   network: Network,
   source: Source,
@@ -116,7 +119,7 @@ export async function uploadChecked(
   const blobId = encoding === 'full' ? await network.computeBlobId(bytes, order.signal) : undefined;
   const receipt = await upload(inMemory(bytes));
   return afterPayment(async () => {
-    // The id of a compact blob depends on the erasure code, but its metadata shows which content it has.
+    // Computing a compact blob's id would require erasure coding, so compare the content with the blob's verified metadata instead.
     const isOwn = blobId ? receipt.blobId === blobId : (await network.findCompactBlob(receipt.blobId, order.signal))?.hasContent(bytes);
     if (isOwn) return receipt;
     const actual = blobId ? `the content is blob ${blobId}` : 'its metadata does not match the content';

@@ -38,7 +38,7 @@ export function isUsable(holding: Holding, term: Term): boolean {
   return findOwnCopy(holding, term.permanent) !== undefined || assuredEnd(holding, term) >= term.endEpoch;
 }
 
-/** Also asks the nodes, because a restored ledger may list blobs that they have deleted. */
+/** Gets the holdings and has the gateway check the nodes too, because a restored ledger may list blobs that the nodes have deleted. */
 export function probeHoldings(network: Network, blobIds: readonly string[], signal: AbortSignal | undefined): Promise<Holding[]> {
   return getHoldings(network.gateway, blobIds, network.address, signal, { probe: true });
 }

@@ -13,7 +13,7 @@ const PACKS_AT_ONCE = 3;
 /** The journal's key for the collection that was last published with it. */
 export const LAST_PUBLISHED = 'collection';
 
-/** The journal's key for the encoding of that collection, which the network may no longer know. */
+/** The journal key for the last published collection's encoding. It is saved because the network may no longer have the packs. */
 export const LAST_ENCODING = 'encoding';
 
 export interface PackOrder extends CallOptions {
@@ -24,7 +24,7 @@ export interface PackOrder extends CallOptions {
   readonly onProgress: (bytes: number, totalBytes: number) => void;
 }
 
-/** The same bytes are another blob in each encoding. */
+/** Returns a pack's key. The key depends on the encoding, because the same bytes have a different blob id in each encoding. */
 function keyOf({ digest }: Pack, encoding: BlobEncoding): string {
   return encoding === 'compact' ? `compact/${digest}` : digest;
 }

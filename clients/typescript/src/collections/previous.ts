@@ -18,13 +18,13 @@ import { type EarlierVersion, findReusable, groupByPack } from './reuse.js';
 import type { Root } from './root.js';
 
 export interface Basis {
-  /** The encoding of the new version's packs of files. */
+  /** The encoding of the new version's file packs. */
   readonly encoding: BlobEncoding;
-  /** Undefined if there is none, or if it is gone, lost, blocked, priced or false. */
+  /** The previous version. Undefined if none was given, or if it cannot be read or fails verification. */
   readonly earlier?: EarlierVersion;
 }
 
-/** Unless the options name an encoding, the new version keeps that of the previous one. */
+/** Reads the previous version and chooses the new version's encoding, which stays the same unless the options specify one. */
 export async function readPrevious(network: Network, files: readonly HashedFile[], term: Term, options: PublishOptions): Promise<Basis> {
   const { previous, allowLeftovers, journal, signal } = options;
   const wasCompact = (await journal?.get(LAST_ENCODING)) === 'compact';
@@ -43,7 +43,7 @@ export async function readPrevious(network: Network, files: readonly HashedFile[
     if (allowLeftovers && term.permanent) network.warn('Leftovers of removed or changed files become permanent with this version.');
     return { encoding, earlier };
   } catch (error) {
-    // A blob that the nodes have lost stays unavailable, however often the call is repeated.
+    // Continue without the previous version if the nodes have lost one of its blobs, because retrying would not help.
     if (!(error instanceof WalrusError) || (error.isTransient && error.reason !== 'BLOB_UNAVAILABLE')) throw error;
     network.warn(`Everything counts as new, because the previous version is not used. ${error.message}`);
     return { encoding };
@@ -56,7 +56,7 @@ function findEncoding(packs: readonly Holding[]): BlobEncoding | undefined {
   return known.some(isCompact) ? 'compact' : 'full';
 }
 
-/** The packs that the new version could have written. Packs of pages are always full. */
+/** Returns the packs that have the encoding the new version needs: `encoding` for file packs, and always `full` for page packs. */
 function inEncoding(packs: readonly Holding[], root: Root, encoding: BlobEncoding): Holding[] {
   const ofPages = new Set(root.pages.flatMap(({ content }) => (content instanceof Uint8Array ? [] : [content.blobId])));
   return packs.filter((pack) => isCompact(pack) === (encoding === 'compact' && !ofPages.has(pack.blobId)));

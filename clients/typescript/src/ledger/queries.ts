@@ -144,7 +144,7 @@ export async function getLimits(gateway: Gateway, signal: AbortSignal | undefine
 
 const support = json.record({ compactPacks: json.optional(json.flag) });
 
-/** An earlier gateway would store compact blobs, but could neither prove their content nor serve files from them. */
+/** Throws unless the gateway supports compact packs. An older gateway would store them, but could not prove or serve their content. */
 export async function requireCompactSupport(gateway: Gateway, signal: AbortSignal | undefined): Promise<void> {
   if ((await gateway.get('v1/holdings', { blobs: ANY_BLOB }, support, signal)).compactPacks) return;
   throw new WalrusError('Refused', 'The compact encoding needs a gateway of release 1.4, on a network that has adopted compact blobs.');

@@ -23,7 +23,10 @@ export function refusingKeys(source: ContentSource, path: string): ContentSource
   return { ...source, read };
 }
 
-/** An encryption key looks like a hash, so it counts only in a file named `*.key`. Raw random bytes are never all printable. */
+/**
+ * Detects an encryption key. Only `*.key` files are checked, because a key looks like a hash. A file of 32 printable bytes is treated as
+ * text, because random bytes are almost never all printable.
+ */
 function isEncryptionKey(path: string, content: Uint8Array): boolean {
   if (!/\.key$/i.test(path)) return false;
   const isShortText = content.length === KEY_SIZE && /^[ -~\r\n]*$/.test(String.fromCharCode(...content));

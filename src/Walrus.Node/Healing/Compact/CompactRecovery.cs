@@ -36,7 +36,7 @@ internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees readi
     /// <summary>The number of decodes since startup.</summary>
     public long Decodes => Interlocked.Read(ref _decodes);
 
-    /// <summary>The memory for one decode. A blob whose columns exceed it is decoded in windows.</summary>
+    /// <summary>The memory limit for one decode. A blob whose columns exceed the limit is decoded one window of rows at a time.</summary>
     public long MaxBytes { get; set; } = RepairBudget.MaxBytes;
 
     /// <summary>Returns the memory needed for the columns that are read, and for those that are rebuilt.</summary>
@@ -58,11 +58,12 @@ internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees readi
     /// <summary>Works like <see cref="CheckAsync"/>, but within the repair budget.</summary>
     public Task<CompactVerdict> CheckAsRepairAsync(BlobId blob) => JoinCheck(blob, repairs);
 
-    /// <summary>Decodes lost columns. Returns false if the blob is inconsistent, in which case they must not be stored.</summary>
+    /// <summary>Decodes lost columns. Returns false if the blob is inconsistent, in which case the columns must not be stored.</summary>
     /// <exception cref="BlobUnavailableException">Too few valid columns are available.</exception>
     public async Task<bool> RebuildAsync(BlobId blob, IColumnDecode decode, HashSet<ObjectId> incompleteNodes, BoundedWork work)
     {
-        // A column that matches its root is right, whatever it was decoded from. This says nothing about the rest of the blob.
+        // Try decoding only the wanted columns first. A column that matches its Merkle root is correct even if the input was not verified.
+        // This does not prove that the whole blob is consistent.
         bool isInconsistent = FindVerdict(blob) == CompactVerdict.Inconsistent;
         if (isInconsistent || !await decode.TryDecodeWantedAsync(reading.For(blob), incompleteNodes, work))
             return await DecodeAllAsync(blob, decode, incompleteNodes, work);

@@ -6,17 +6,20 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Healing;
 
-/// <summary>Decodes one compact blob, encodes it again, and keeps the columns of some shards until it is disposed.</summary>
+/// <summary>Decodes and re-encodes one compact blob. It keeps the rebuilt columns of the requested shards until it is disposed.</summary>
 internal interface IColumnDecode : IAsyncDisposable
 {
     /// <summary>
-    /// Decodes only the wanted columns, from unverified ones. Returns true if they match their roots. A mismatch may be the fault of a node
-    /// or of the blob's writer, and only <see cref="TryRunAsync"/> can tell which.
+    /// Decodes only the wanted columns, without verifying the input. Returns true if the results match their Merkle roots. After a
+    /// mismatch, call <see cref="TryRunAsync"/> to find out whether a node sent bad data or the blob is inconsistent.
     /// </summary>
     /// <exception cref="BlobUnavailableException">Too few columns are available.</exception>
     Task<bool> TryDecodeWantedAsync(CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work);
 
-    /// <summary>Returns false if the blob is inconsistent, in which case the columns must not be stored. It may be run again.</summary>
+    /// <summary>
+    /// Decodes and re-encodes the whole blob from verified input. Returns false if the blob is inconsistent, in which case the columns must
+    /// not be stored. This method can be called more than once.
+    /// </summary>
     /// <exception cref="BlobUnavailableException">Too few valid columns are available.</exception>
     Task<bool> TryRunAsync(CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work);
 

@@ -12,8 +12,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Decodes a compact blob that does not fit in memory, one window of rows at a time. The rebuilt columns grow in a temporary file, because
-/// they can be stored only when they are whole and the blob has proven consistent.
+/// Decodes a compact blob that does not fit in memory, one window of rows at a time. The rebuilt columns are collected in a temporary file,
+/// because they can be stored only after they are complete and the blob is known to be consistent.
 /// </summary>
 internal sealed class WindowedColumnDecode : IColumnDecode, ISliverSink
 {
@@ -27,7 +27,7 @@ internal sealed class WindowedColumnDecode : IColumnDecode, ISliverSink
     private readonly Dictionary<SliverPairIndex, int> _positions = [];
     private SpooledStripes? _columns;
 
-    /// <param name="windowBytes">The size of a window. The decode holds about five in memory.</param>
+    /// <param name="windowBytes">The size of a window. About five windows are in memory at a time.</param>
     public WindowedColumnDecode(
         BlobReader reader, VerifiedBlobMetadata metadata, IEnumerable<ShardIndex> wanted, string folder, long windowBytes)
     {
@@ -41,7 +41,7 @@ internal sealed class WindowedColumnDecode : IColumnDecode, ISliverSink
 
     private int WindowLength => _rowsPerWindow * _geometry.RowLength;
 
-    // Reading in windows verifies every row anyway.
+    // This shortcut is not supported, because a windowed read always verifies every row.
     public Task<bool> TryDecodeWantedAsync(CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work) =>
         Task.FromResult(false);
 
@@ -81,7 +81,7 @@ internal sealed class WindowedColumnDecode : IColumnDecode, ISliverSink
     void ISliverSink.Write(SliverPairIndex pair, Axis axis, int offset, ReadOnlySpan<byte> bytes) =>
         bytes.CopyTo(_columns!.NextPieceOf(_positions[pair]).Span[(offset % PieceLength)..]);
 
-    /// <summary>Encodes the rows as they arrive, and returns the id of that encoding.</summary>
+    /// <summary>Encodes the rows as they arrive, and returns the resulting blob id.</summary>
     private async Task<BlobId> EncodeAsync(CompactRead read, SpooledStripes columns, BoundedWork work)
     {
         using CompactHashes hashes = new(_geometry);
@@ -104,7 +104,7 @@ internal sealed class WindowedColumnDecode : IColumnDecode, ISliverSink
         EncodingOptions Options() => new() { MaxDegreeOfParallelism = work.AvailableThreads };
     }
 
-    /// <summary>A blob of which only the range from <paramref name="start"/> can be read.</summary>
+    /// <summary>A blob source that holds only one window of the blob, beginning at <paramref name="start"/>.</summary>
     private sealed class Window(long start, Memory<byte> bytes, long blobLength) : IBlobSource
     {
         public long Length => blobLength;

@@ -5,7 +5,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Grains.Health;
 
-/// <summary>The reason why the selection of a committee passes over a node.</summary>
+/// <summary>The reason why a node is not selected for the committee.</summary>
 internal enum Exclusion
 {
     None,
@@ -15,13 +15,15 @@ internal enum Exclusion
     LowStake,
 }
 
-/// <summary>Says whether a node keeps, loses or lacks shards, why, and what to do. The status and the dashboard both use it.</summary>
+/// <summary>
+/// Describes whether a node keeps, loses or has no shards, with the reason and the remedy. It is used by both the status and the dashboard.
+/// </summary>
 /// <param name="Epoch">The current epoch.</param>
 internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
 {
     public bool IsMember { get; init; }
 
-    /// <summary>Whether the node is in the next committee, as chosen or as forecast.</summary>
+    /// <summary>Whether the node is in the next committee, or is expected to be if that committee has not been selected yet.</summary>
     public bool IsInNext { get; init; }
 
     /// <summary>Whether the node keeps its shards although it is excluded, because moving them would do harm.</summary>
@@ -39,7 +41,7 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
     public static CommitteeStanding Of(LedgerMachine machine, StorageNode node) =>
         Of(machine, node, machine.ForecastCommittee(), machine.IsKept(node.Id));
 
-    /// <param name="planned">The committee that today's stakes would give.</param>
+    /// <param name="planned">The committee that would be selected with the current stakes.</param>
     public static CommitteeStanding Of(LedgerMachine machine, StorageNode node, Committee planned, bool isKept)
     {
         bool isSelected = planned.Find(node.Id) is not null && !isKept;
@@ -54,7 +56,7 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
         };
     }
 
-    /// <summary>Whether the selection ignores a node's stake, and will do so until the node is brought back.</summary>
+    /// <summary>Whether a node is excluded from committee selection regardless of its stake, until it rejoins.</summary>
     public static bool IsShutOut(LedgerMachine machine, ObjectId node) =>
         machine.IsActive(Feature.OpenNetwork) ? machine.IsAbsent(node) : IsExpelled(machine, node);
 
@@ -68,7 +70,7 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
         _ => throw new ArgumentOutOfRangeException(nameof(exclusion)),
     };
 
-    /// <summary>Returns a sentence without its subject, or null if the node stays in the committee or joins it.</summary>
+    /// <summary>Returns a description that follows the node's name, or null if the node stays in the committee or joins it.</summary>
     public string? Describe() => this switch
     {
         { IsKept: true } => "keeps its shards, but is not paid until it works and holds their data.",
@@ -82,8 +84,8 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
         _ => $"has no shards, because {Explain(Exclusion)}.",
     };
 
-    /// <summary>Says how the node gets paid shards again, or returns null if nothing has to be done.</summary>
-    /// <param name="hasDisks">Whether the node runs with <c>--disks</c>. Such a node asks to return by itself.</param>
+    /// <summary>Returns advice on how the node can get shards and rewards again, or null if no action is needed.</summary>
+    /// <param name="hasDisks">Whether the node runs with <c>--disks</c>, in which case it rejoins automatically.</param>
     public string? Advise(bool hasDisks) => this switch
     {
         { IsKept: true } => "Repair it, or add a node.",
@@ -104,7 +106,7 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
         : IsExpelled(machine, node.Id) ? Exclusion.Expelled
         : Exclusion.LowStake;
 
-    // Anyone can register a URL, so one that a shell could interpret is not offered for pasting.
+    // Use a placeholder if the URL contains special characters. Anyone can register a URL, and users paste this command into a shell.
     private string FormatReturnCommand()
     {
         bool isPlain = Url.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is ':' or '/' or '.' or '-' or '_');

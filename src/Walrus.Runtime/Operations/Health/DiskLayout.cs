@@ -2,7 +2,7 @@ using Walrus.Client.Json;
 
 namespace Walrus.Grains.Health;
 
-/// <summary>The disks of a cluster, as far as they affect the <see cref="Margin"/>.</summary>
+/// <summary>The information about a cluster's disks that is needed to compute the <see cref="Margin"/>.</summary>
 /// <param name="Devices">The disks that each node has in service.</param>
 internal sealed record DiskLayout(NodeDeviceBody[] Devices)
 {
@@ -15,7 +15,7 @@ internal sealed record DiskLayout(NodeDeviceBody[] Devices)
     /// <summary>Whether a listed disk has failed, is missing or does not respond.</summary>
     public bool HasDiskOut { get; init; }
 
-    /// <summary>Whether any disk does not hold its share of the data.</summary>
+    /// <summary>Whether a disk is out of service, or a node is still rebuilding lost data.</summary>
     public bool IsIncomplete => HasDiskOut || Rebuilding.Length > 0;
 
     public static DiskLayout Of(ProcessStatusBody[] processes) => new([.. processes.SelectMany(static process => process.Devices ?? [])])

@@ -4,8 +4,8 @@ using Walrus.Core.Parameters;
 namespace Walrus.Grains.Health;
 
 /// <summary>
-/// How many more disks and nodes can fail, in the worst case. The status, <c>/health</c>, the dashboard and the alerts all ask this class.
-/// A disk's failure is assumed to lose all shards of the nodes on that disk.
+/// Computes how many more disks and nodes can fail, in the worst case. The status, <c>/health</c>, the dashboard and the alerts all use
+/// this class. A disk's failure is assumed to lose all shards of the nodes on that disk.
 /// </summary>
 /// <param name="Members">The nodes that have shards.</param>
 /// <param name="Shards">The number of shards in the network.</param>
@@ -13,41 +13,43 @@ namespace Walrus.Grains.Health;
 /// <param name="Layout">The disks of the nodes.</param>
 internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompactBlobs, DiskLayout Layout)
 {
-    /// <summary>The blobs that nodes have found to be unreadable. The counts of shards cannot show this.</summary>
+    /// <summary>The kind of blobs that nodes have found to be unreadable. Shard counts alone cannot reveal unreadable blobs.</summary>
     public UnreadableKind Unreadable { get; init; }
 
     /// <summary>The number of shards that are reachable and hold their data.</summary>
     public int Held => Members.Sum(static member => member.Held);
 
-    /// <summary>The number of shards that count toward a store, which needs both votes and uploads.</summary>
+    /// <summary>The number of shards available for storing a blob, which requires both voting and accepting uploads.</summary>
     public int Writable => Math.Min(CountShards(static member => member.Votes), CountShards(static member => member.AcceptsUploads));
 
-    /// <summary>The number of shards that the weakest stored blob needs.</summary>
+    /// <summary>The number of shards needed to read every stored blob.</summary>
     public int ToRead => StoredEncodings.ShardsToRead(Shards, HasCompactBlobs);
 
-    /// <summary>Whether every shard holds its data, and every listed disk holds its share.</summary>
+    /// <summary>Whether every shard holds its data, no disk is out of service, and no node is rebuilding.</summary>
     public bool IsWhole => Held == Shards && !Layout.IsIncomplete;
 
     /// <summary>Whether some blobs cannot be read now.</summary>
     public bool IsBroken => Held < ToRead || Unreadable != UnreadableKind.None;
 
     /// <summary>
-    /// Whether failures have used up the margin, so that one more can make blobs unreadable. A layout that never had a margin, such as a
-    /// single disk, does not count while its disks are complete.
+    /// Whether blobs are unreadable, or one more failure could make them so. A layout that never had redundancy, such as a single disk, is
+    /// not considered exhausted while its disks are healthy.
     /// </summary>
     public bool IsExhausted => IsBroken || IsUsedUp(GroupByDisk(Layout.Devices)) || IsUsedUp(GroupByDisk([]));
 
-    /// <summary>Whether the margin is exhausted, or fewer shards hold their data than a store needs.</summary>
+    /// <summary>Whether the margin is exhausted, or fewer than a quorum of shards hold their data.</summary>
     public bool IsLow => IsExhausted || Held < ShardWeights.MinCorrect(Shards);
 
     public int CountShards(Func<MemberState, bool> counts) => Members.Where(counts).Sum(static member => member.Shards);
 
     public ToleranceBody OfNodes() => Tolerate(GroupByDisk([]));
 
-    /// <summary>A node whose disks are unknown counts as one disk.</summary>
+    /// <summary>Returns how many disks can fail. A node whose disks are unknown counts as one disk.</summary>
     public ToleranceBody OfDisks() => Tolerate(GroupByDisk(Layout.Devices));
 
-    /// <summary>Names a node, disk or host whose loss full blobs would survive but compact blobs would not, or returns null.</summary>
+    /// <summary>
+    /// Returns a warning if losing a single node, disk or host would lose compact blobs but not full blobs. Otherwise returns null.
+    /// </summary>
     public static string? FindCompactRisk((string Name, int Shards)[] nodes, NodeDeviceBody[] devices)
     {
         int total = nodes.Sum(static node => node.Shards);
@@ -67,7 +69,10 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
             select ($"The {kind} of {string.Join(", ", names.Order(StringComparer.Ordinal))}", shards);
     }
 
-    /// <summary>Counts only lasting losses. Under load, many nodes are briefly missing a blob, which must not raise an alarm.</summary>
+    /// <summary>
+    /// Returns true if no further group can fail safely. Only lasting data loss counts, because under load many nodes briefly lack a blob,
+    /// which must not raise an alarm.
+    /// </summary>
     private bool IsUsedUp(List<HashSet<string>> groups) =>
         Count(groups, ToRead, member => Layout.Rebuilding.Contains(member.Name) ? 0 : member.Held) <= 0
         && (Layout.IsIncomplete || Count(groups, ToRead, static member => member.Shards) > 0);
@@ -82,7 +87,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
         if (Unreadable == UnreadableKind.None)
             return new ToleranceBody(writes, reads, fullReads);
 
-        // The examples cannot show that full blobs are intact. A positive tolerance does, because it counts only nodes without repairs.
+        // Nodes report only a sample of the unreadable blobs, so a sample without full blobs does not prove that they are intact. Also
+        // require a positive tolerance, which counts only nodes without pending repairs.
         bool areFullIntact = fullReads is null || (Unreadable == UnreadableKind.Compact && fullReads > 0);
         return new ToleranceBody(writes, Reads: -1, areFullIntact ? fullReads : -1);
 
@@ -92,7 +98,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
             int complete = CountOf(
                 needed, member => member is { ServesReads: true, HasRepairs: false } && !Layout.Rebuilding.Contains(member.Name));
 
-            // A node with repairs may lack any blob, which does not by itself make reads fail.
+            // Nodes with pending repairs add no tolerance, because they may lack any blob. They still serve reads, so they can raise a
+            // negative result to zero.
             return Math.Max(complete, Math.Min(0, CountOf(needed, static member => member.ServesReads)));
         }
 

@@ -9,13 +9,13 @@ internal sealed record MemberState(string Name, int Shards, bool Responds = true
     /// <summary>The number of its shards that lack data.</summary>
     public int Incomplete { get; init; }
 
-    /// <summary>Its <see cref="NodeHandicaps"/>.</summary>
+    /// <summary>The node's problems, as named in <see cref="NodeHandicaps"/>.</summary>
     public string[] Problems { get; init; } = [];
 
     /// <summary>Whether it has blobs left to check or to heal.</summary>
     public bool HasRepairs { get; init; }
 
-    /// <summary>Whether it is recovering or stalled behind the ledger, so that it does not know which blobs it lacks.</summary>
+    /// <summary>Whether the node is recovering or has fallen behind the ledger, and therefore does not know which blobs it lacks.</summary>
     public bool IsOutdated { get; init; }
 
     public int Held => Responds ? Shards - Incomplete : 0;

@@ -13,7 +13,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Health;
 
-/// <summary>The network's status, and the margin that its tolerances are taken from.</summary>
+/// <summary>The network's status, and the margin from which its fault tolerances were computed.</summary>
 internal sealed record SurveyResult(NetworkStatusBody Status, Margin Margin);
 
 /// <summary>
@@ -30,7 +30,7 @@ internal sealed class NetworkSurvey(
     /// </summary>
     public static readonly Problem BlobsUnreadable = new("blobs_unreadable") { Grace = TimeSpan.FromSeconds(10) };
 
-    /// <summary>The problem of a node from a loss of data until it holds its share again.</summary>
+    /// <summary>The problem that is reported while a node is rebuilding lost data.</summary>
     public static readonly Problem NodeRebuilding = new("node_rebuilding");
 
     private const string JournalPeer = "the ledger's journal";
@@ -110,7 +110,9 @@ internal sealed class NetworkSurvey(
         };
     }
 
-    /// <summary>Adds what only the prober knows, because a node may not notice that it is behind the ledger.</summary>
+    /// <summary>
+    /// Combines a node's own report with the problems that the probe found, because a node may not notice that it is behind the ledger.
+    /// </summary>
     private static MemberState ToMember(NodeStatusBody node, ProbeResult result)
     {
         string[] problems = node.Problems ?? [];
@@ -201,8 +203,8 @@ internal sealed class NetworkSurvey(
         ProbeResult[] withDuties = await probe.QueryAsync(NodesWithDuties, CancellationToken.None);
         ProbeResult[] former = await asking;
 
-        // A member attests without the compact blobs that it cannot recover, and without the shards that do not fit on its disk. Any former
-        // member may have them.
+        // If a member is missing data, also query recent former members, which may still have it. A member can attest without the compact
+        // blobs that it cannot recover, and without the shards that do not fit on its disk.
         if (replica.Read(machine => withDuties.Any(
             result => IsIncompleteMember(machine, result) && (result.IsReachable || machine.HasCompactBlobs()))))
             former = [.. former, .. await probe.QueryAsync(RecentFormerMembers, CancellationToken.None)];

@@ -29,10 +29,12 @@ internal sealed record FreeSpace(long Bytes, string[] Nodes)
 /// <summary>Lists examples of the blobs that this process's nodes cannot recover.</summary>
 internal sealed record LossReport(Func<BlobId[]> ListBlobs);
 
-/// <summary>Describes what this process could be rebuilt from, without waiting for a sliver disk.</summary>
+/// <summary>
+/// Reports how this process could be recovered after losing its data folder. The callback does not block on a sliver disk.
+/// </summary>
 internal sealed record RecoveryReport(Func<RecoveryBody?> Describe);
 
-/// <summary>The risks that follow from this process's options. Anyone who sees the status may read them.</summary>
+/// <summary>Warnings about risky options of this process. They are visible to anyone who can read the status.</summary>
 internal sealed record ProcessWarnings(string[] Texts);
 
 /// <summary>Describes this process.</summary>

@@ -20,8 +20,8 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
         (double)code.Shards / code.SecondarySymbols + (type == EncodingType.Compact ? 0 : (double)code.Shards / code.PrimarySymbols);
 
     /// <summary>
-    /// Returns the encoded bytes that fit on the disks. A full blob needs a quorum of the shards, and a compact blob needs all of them.
-    /// So the fullest nodes set the limit. Shards that none of these processes holds set none.
+    /// Returns the encoded bytes that fit on the disks. The fullest nodes set the limit, because a full blob needs a quorum of the shards
+    /// and a compact blob needs all of them. Shards outside these processes are assumed to have unlimited space.
     /// </summary>
     public static double FindDiskLimit(IEnumerable<ProcessSpaceBody> processes, int shards, EncodingType type) => FindDiskLimit(
         processes.SelectMany(static process => process.Nodes ?? (process.FreeBytes is { } free ? [new(process.Shards, free)] : [])),
@@ -73,8 +73,8 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
     }
 
     /// <summary>
-    /// Returns the encoded bytes that fit on this process's disks if each keeps its reserve, and a margin of this share of the
-    /// reserve. The result is negative if space is missing. A node without a working disk sets no limit, because space would not help it.
+    /// Returns the encoded bytes that fit on this process's disks if each disk keeps <c>1 + margin</c> times its reserve free. A negative
+    /// result is the shortfall. Nodes without a working disk are ignored, because freeing space would not help them.
     /// </summary>
     public double MeasureRoom(EncodingType type, double margin)
     {

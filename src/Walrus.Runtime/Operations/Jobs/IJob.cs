@@ -31,7 +31,9 @@ internal interface IJob
     bool IsFatal(Exception failure) => false;
 }
 
-/// <summary>A job that takes a step at startup and after each wake-up, such as a block. Its period only spaces out retries.</summary>
+/// <summary>
+/// A job that runs a step at startup and after each wake-up, such as a new block. Its period is used only as the retry delay.
+/// </summary>
 internal interface IWakingJob : IJob
 {
     TimeSpan IJob.Period => TimeSpan.FromSeconds(1);
@@ -85,7 +87,7 @@ internal sealed record StepResult
     /// <summary>Nothing is left to do until the next period or wake-up.</summary>
     public static StepResult Done { get; } = new();
 
-    /// <summary>The step made progress and more work remains, so the next step needs no period or wake-up.</summary>
+    /// <summary>The step made progress and more work remains, so the next step runs without waiting for the period or a wake-up.</summary>
     public static StepResult More { get; } = new() { HasMore = true };
 
     /// <summary>The job never needs to run again.</summary>

@@ -45,7 +45,10 @@ internal sealed class JobRegistry
 
     public JobRegistry(HealthRegistry health) => health.Watch(Failing, DescribeFailures);
 
-    /// <summary>Returns the jobs by name. If several nodes run a job, the most pressing one stands for them all.</summary>
+    /// <summary>
+    /// Returns one status per job, ordered by name. If several nodes run a job, the instance with the most consecutive failures is
+    /// reported.
+    /// </summary>
     public JobStatus[] List() =>
         [.. _runners.Select(static runner => runner.Status)
             .OrderBy(static job => job.Name, StringComparer.Ordinal)

@@ -26,7 +26,9 @@ internal sealed partial class JobRunner(IJob job, JobRegistry? registry, HealthR
 
     public string? Failure => _status.Failure;
 
-    /// <summary>Runs a job without listing it. This serves the public jobs, which a program may start as background services.</summary>
+    /// <summary>
+    /// Runs a job without adding it to a registry. This is used by public jobs that an application starts as background services.
+    /// </summary>
     public static async Task RunAloneAsync(IJob job, LedgerReplica replica, TimeProvider time, ILogger logger, CancellationToken stopping)
     {
         using JobRunner runner = new(job, registry: null, health: null, time, logger) { Replica = replica };
@@ -40,7 +42,7 @@ internal sealed partial class JobRunner(IJob job, JobRegistry? registry, HealthR
             await result.Rest.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Ends an earlier failure from within a step that may run for hours.</summary>
+    /// <summary>Clears the job's earlier failure. A step that may run for hours calls this when it makes progress.</summary>
     public void RecordProgress() => _status = _status with { State = JobState.Running, Failure = null, FailuresInARow = 0 };
 
     public override Task StartAsync(CancellationToken cancellationToken)
@@ -80,7 +82,8 @@ internal sealed partial class JobRunner(IJob job, JobRegistry? registry, HealthR
     private static async Task WaitAsync(Task? wakeUp, TimeSpan delay, TimeProvider clock, CancellationToken stopping)
     {
         using CancellationTokenSource awake = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        // Timers round down to milliseconds, which would start a step before it is due. They also reject very long delays.
+        // Round the delay up, because timers round down to milliseconds and would fire early. Clamp it, because they reject very long
+        // delays.
         double milliseconds = Math.Clamp(Math.Ceiling(delay.TotalMilliseconds), 0, int.MaxValue);
         Task due = Task.Delay(TimeSpan.FromMilliseconds(milliseconds), clock, awake.Token);
         await Task.WhenAny(due, wakeUp ?? due);

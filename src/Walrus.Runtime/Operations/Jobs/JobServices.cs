@@ -18,7 +18,7 @@ internal static class JobServices
     {
         services.TryAddSingleton<JobRegistry>();
         services.TryAddSingleton<TJob>();
-        // Starting a public job as a background service would give it a second runner.
+        // Do not register a BackgroundService job as a hosted service, because it would start a second runner of its own.
         if (typeof(TJob).IsAssignableTo(typeof(IHostedService)) && !typeof(TJob).IsAssignableTo(typeof(BackgroundService)))
             services.AddSingleton(static provider => (IHostedService)provider.GetRequiredService<TJob>());
         return services.AddSingleton<IHostedService>(static provider => provider.CreateRunner(provider.GetRequiredService<TJob>()));

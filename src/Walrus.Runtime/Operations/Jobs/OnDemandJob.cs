@@ -2,7 +2,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Grains.Jobs;
 
-/// <summary>Work that its owner starts, and that runs until nothing is left. After a failure, the owner must start it again.</summary>
+/// <summary>
+/// A job that runs only when its owner calls <c>Wake</c>. After a failure, it is not retried until the owner calls <c>Wake</c> again.
+/// </summary>
 internal sealed class OnDemandJob(string name, string subject, Func<Task> work, TimeProvider time, ILogger logger) : IJob
 {
     private volatile State _state;
@@ -18,7 +20,9 @@ internal sealed class OnDemandJob(string name, string subject, Func<Task> work, 
 
     public bool IsIdle => _state == State.Idle;
 
-    /// <summary>Records the steps for a <see cref="JobRegistry"/>. This runner has no schedule, so it is never started.</summary>
+    /// <summary>
+    /// The runner that tracks this job's status for a <see cref="JobRegistry"/>. It is never started, because the job has no schedule.
+    /// </summary>
     public JobRunner Runner => LazyInitializer.EnsureInitialized(ref _runner, () => new(this, registry: null, health: null, time, logger));
 
     /// <summary>Starts the work in the background. If the work is already running, it runs once more afterwards.</summary>

@@ -1,7 +1,7 @@
 namespace Walrus.Grains.Time;
 
-/// <summary>The short waits in real time after which a store or a read fails, or takes another path.</summary>
-/// <param name="Stretch">The factor by which every wait is longer than in production.</param>
+/// <summary>The short real-time timeouts after which storing or reading a blob fails or uses a fallback.</summary>
+/// <param name="Stretch">The factor by which all timeouts are multiplied. It is 1 in production.</param>
 internal sealed record Deadlines(int Stretch)
 {
     public static Deadlines Production { get; } = new(Stretch: 1);
@@ -9,10 +9,10 @@ internal sealed record Deadlines(int Stretch)
     /// <summary>How long a node may make no progress before a compact upload fails.</summary>
     public TimeSpan UploadStall => TimeSpan.FromSeconds(2) * Stretch;
 
-    /// <summary>How long compact stores wait for the probe of a node that has failed.</summary>
+    /// <summary>How long a compact upload waits for the result of probing a node that failed earlier.</summary>
     public TimeSpan OutageProbe => TimeSpan.FromMilliseconds(250) * Stretch;
 
-    /// <summary>How long a store and its blob grain wait for a block that the other has already seen.</summary>
+    /// <summary>How long an upload or its blob grain waits for its replica to reach a block that the other side has already seen.</summary>
     public TimeSpan KnownBlock => TimeSpan.FromSeconds(2) * Stretch;
 
     /// <summary>How long a request waits for the replica to catch up with the journal.</summary>

@@ -42,7 +42,7 @@ public sealed class NetworkClock : TimeProvider
     /// <summary>The machine's clock, guarded against jumps. Use it for waits that are unrelated to the network's time.</summary>
     public TimeProvider Underlying => _machine;
 
-    /// <summary>The deadlines on the machine's clock. Only test networks change them.</summary>
+    /// <summary>The timeouts that are measured in real time. Only test networks change them.</summary>
     internal Deadlines Deadlines { get; set; } = Deadlines.Production;
 
     /// <summary>

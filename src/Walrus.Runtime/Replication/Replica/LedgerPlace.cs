@@ -3,9 +3,9 @@ using Walrus.Ledger.Blocks;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>How far a replica has come.</summary>
-/// <param name="Position">The number of journal entries that it has applied.</param>
-/// <param name="Head">The last block among them.</param>
+/// <summary>A replica's position in the ledger.</summary>
+/// <param name="Position">The number of journal entries that the replica has applied.</param>
+/// <param name="Head">The header of the last applied block.</param>
 /// <param name="Epoch">The epoch after that block.</param>
 internal sealed record LedgerPlace(long Position, BlockHeader Head, Epoch Epoch)
 {

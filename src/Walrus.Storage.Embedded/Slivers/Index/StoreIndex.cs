@@ -75,7 +75,7 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         }
     }
 
-    /// <summary>Applies a change, and leaves a failed index as it is. Must run on the write queue.</summary>
+    /// <summary>Applies a change. If the index fails, throws instead of rebuilding it. Must run on the write queue.</summary>
     /// <exception cref="IndexFailedException">The index cannot be written.</exception>
     public void ChangeOrThrow(Action<IndexContents> change) => change(_contents);
 

@@ -55,7 +55,7 @@ internal sealed class LogReclaim(SliverLog log, IndexContents contents)
         EraseRowsAsync(blob, contents.Catalog.EntriesOf(blob), LogRecordKind.DeleteBlob, new EntryKey(blob, 0));
 
     /// <summary>Erases some slivers of a shard that is being deleted, when the disk has no room for the deletion record.</summary>
-    /// <returns>The number of slivers, which is zero if none is left.</returns>
+    /// <returns>The number of slivers erased, or zero if the shard is already empty.</returns>
     public async ValueTask<int> EraseFromShardAsync(EntryKey deletion)
     {
         ShardIndex shard = new((ushort)deletion.Slot);

@@ -6,8 +6,8 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers.Scrub;
 
 /// <summary>
-/// Checks a blob's entries in suspect segments one by one. An entry can be readable and yet in danger: a rebuild of the index would miss it
-/// if its bundle's header is damaged, and a reboot would lose it if only the page cache has it. Such an entry is stored again.
+/// Checks a blob's entries in suspect segments one by one, and rewrites those that are readable but at risk. An entry is at risk if its
+/// bundle's header is damaged, because an index rebuild would miss it. It is also at risk if it exists only in the page cache.
 /// </summary>
 internal sealed class BlobCheck(ISliverStore store, StoreWriter writer, BlobId blob, ScrubCallbacks callbacks)
 {
@@ -15,7 +15,7 @@ internal sealed class BlobCheck(ISliverStore store, StoreWriter writer, BlobId b
 
     /// <summary>Returns the number of entries that were dropped or stored again.</summary>
     /// <exception cref="StoreUnreachableException">The disk is failing.</exception>
-    /// <exception cref="StoreUnwritableException">An entry in danger cannot be stored again. It stays readable.</exception>
+    /// <exception cref="StoreUnwritableException">An entry that is at risk cannot be rewritten. It stays readable.</exception>
     public async Task<long> RunAsync(List<IndexRow> rows, CancellationToken cancellationToken)
     {
         long damaged = 0;
@@ -60,7 +60,10 @@ internal sealed class BlobCheck(ISliverStore store, StoreWriter writer, BlobId b
         });
     }
 
-    /// <summary>Runs a check on a segment as it is on the disk. Returns false after an error, which a normal read then examines.</summary>
+    /// <summary>
+    /// Runs a check on a segment, bypassing the page cache. Returns false after an I/O error, so that the caller retries with a normal
+    /// read.
+    /// </summary>
     private async Task<bool> IsOnDiskAsync(uint number, Func<LogSegment, Task<bool>> check)
     {
         try

@@ -32,7 +32,7 @@ internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, 
         return ScrubCursor.Parse(saved.Bytes, store.StoreId);
     }
 
-    // The queue rejects this once the store is closed. Another disk may then be mounted at its folder.
+    // Save through the write queue, which rejects work after the store is closed. By then, another disk may be mounted at the same folder.
     public ValueTask SaveAsync(ScrubCursor cursor) => writer.Queue.RunAsync(() => _slots.PutAsync(++_saves, cursor.ToBytes(store.StoreId)));
 
     public async Task<ScrubPass> StepAsync(ScrubPass pass, ScrubCallbacks callbacks, CancellationToken cancellationToken)

@@ -21,7 +21,8 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
     private bool IsErased => _use is { HasUnerased: false, PendingGarbage: 0 };
 
     /// <summary>
-    /// Checks the segment, and returns whether every live record is on the disk. A concurrent deletion can also make this false.
+    /// Checks the segment, and returns true if every live record is intact on the disk. A concurrent deletion can also cause a false
+    /// result.
     /// </summary>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
@@ -100,7 +101,7 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
         if (checksum == walk.Header.PayloadChecksum)
             return new ScrubReport(Entries: 1, payload.Length, Damaged: 0);
 
-        // The record may have just been erased, or the page cache may have the right bytes. A normal read tells these from damage.
+        // Confirm the damage with a normal read, because the record may have just been erased or the page cache may have the correct bytes.
         ScrubReport read = await BlobOrderScrub.CheckAsync(store, walk.Header.Key, callbacks, cancellationToken);
         _differsFromCache |= read is { Entries: 1, Damaged: 0 };
         return read;
