@@ -47,7 +47,7 @@ internal static class BackupCommands
         command.Arguments.Add(serverOptions);
         return new ForwardedCommand(console, command, ReadArguments).With(options);
 
-        // If no archive is given, the parser puts the first server option into FILE, so FILE is always passed on first.
+        // Pass FILE first, before the server options. If no archive is given, FILE holds the first server option, so the order is kept.
         string[] ReadArguments(ParseResult parsed) =>
             parsed.GetValue(file) is { } first ? [first, .. parsed.GetValue(serverOptions) ?? []] : parsed.GetValue(serverOptions) ?? [];
     }

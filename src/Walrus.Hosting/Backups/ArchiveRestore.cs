@@ -37,8 +37,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     protected override SavedState ReadState() => ArchivedState.Read(archive);
 
     /// <summary>
-    /// Imports S3's catalog. Files in quilts that no hold protects are restored as pending files, because those quilts may have been
-    /// compacted since the backup.
+    /// Imports S3's catalog. Packed files become pending (not yet packed) again, because their quilts may have been compacted since the
+    /// backup. Files stay packed if a hold, made by <c>walrus backup --hold</c>, protects their quilts.
     /// </summary>
     protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {
@@ -118,7 +118,10 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         }
     }
 
-    /// <summary>Exports the existing holds so that the restored catalog keeps them. Other archives depend on those holds.</summary>
+    /// <summary>
+    /// Exports the existing holds so that the restored catalog keeps them. A hold keeps files on the storage nodes for an archive that has
+    /// no copy of those files.
+    /// </summary>
     private async Task<Stream> SaveExistingHoldsAsync(CatalogBackup catalog)
     {
         FileStream file = TemporaryFile.Create(Directory.Exists(Options.DataFolder) ? Options.DataFolder : null);

@@ -59,7 +59,8 @@ internal sealed class ArchivedState(string data, BackupArchive.Writer archive, P
     }
 
     /// <summary>
-    /// Adds a snapshot to the archive, or returns false if the snapshot is unusable. Even an incomplete entry is closed and checksummed.
+    /// Adds a snapshot to the archive, or returns false if the snapshot is unusable. In that case, the archive keeps an incomplete entry,
+    /// which still has a valid checksum.
     /// </summary>
     private Task<bool> TryAddAsync(SavedSnapshot snapshot, ILedgerJournal journal, CancellationToken cancellationToken) =>
         archive.AddAsync(SnapshotEntry(snapshot.Position), async entry =>

@@ -43,7 +43,7 @@ internal sealed record RestoreRequest(ServerOptions Options, TimeProvider Time, 
 }
 
 /// <summary>The manifest, keys and genesis of an archive or a recovery copy.</summary>
-/// <param name="Founding">A cluster's genesis and imported keys, sealed with its secret.</param>
+/// <param name="Founding">A cluster's genesis and imported keys, encrypted with the cluster's secret.</param>
 internal sealed record RestoreContents(BackupManifest Manifest, BackupParts Parts, KeyFiles Keys, byte[] Genesis, byte[]? Founding);
 
 /// <summary>
@@ -116,11 +116,11 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
 
     protected abstract SavedState ReadState();
 
-    /// <summary>Restores S3's names, and returns the number of packed files that are pending again.</summary>
+    /// <summary>Restores S3's catalog of buckets and objects. Returns the number of files that must be packed into quilts again.</summary>
     protected abstract Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Updates the existing S3 names to match the restored ledger. Returns the number of packed files that are pending again.
+    /// Updates S3's existing catalog to match the restored ledger. Returns the number of files that must be packed into quilts again.
     /// </summary>
     protected virtual Task<long> UndoMovesAsync(CatalogBackup catalog, CancellationToken cancellationToken) => Task.FromResult(0L);
 

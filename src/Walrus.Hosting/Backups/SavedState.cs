@@ -36,8 +36,8 @@ internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IRe
     private SnapshotHeader? Header => Frames is null ? null : BcsFormat.FromBytes<SnapshotHeader>(Frames.First().Span);
 
     /// <summary>
-    /// Moves the event log aside, unless the old journal has the same history as the snapshot. The server keeps the events that precede its
-    /// snapshot, so those events must not come from another history. Returns the folder that the log was moved to, or null.
+    /// Moves the event log aside if the journal that is being replaced lacks the snapshot's last block. The server keeps the events from
+    /// before its snapshot, and in that case they may describe other blocks. Returns the log's new folder, or null if it was not moved.
     /// </summary>
     public async Task<string?> SetOtherEventsAsideAsync(string data, string suffix, LedgerStore old, CancellationToken cancellationToken)
     {

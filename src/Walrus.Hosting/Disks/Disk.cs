@@ -83,7 +83,7 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     /// <summary>Whether the disk is missing or has failed, and no store on it is in use.</summary>
     public bool IsOutOfService => (Absence ?? Failure) is not null && !Tenants.Exists(static tenant => tenant.IsInService);
 
-    /// <summary>The reason why the disk that is now at this disk's path cannot replace it, and the remedy.</summary>
+    /// <summary>Why the new disk at this path was refused as a replacement, and what the operator can do about it.</summary>
     public string? Refusal { get; set; }
 
     /// <summary>What the operator should do about a disk that does not work, or null. The text may contain the folder.</summary>
@@ -180,7 +180,8 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     }
 
     /// <summary>
-    /// Returns the steps of a replacement. A service or a container that has its own mount of the folder keeps seeing the old disk there.
+    /// Returns instructions for replacing this disk. If a service or container has its own mount of the folder, they include a restart,
+    /// because that mount keeps showing the old disk.
     /// </summary>
     private string DescribeReplacement(string firstStep)
     {

@@ -25,8 +25,8 @@ internal static class DiskFolders
     public static bool HasStore(string disk, string node) => Path.Exists(Store(disk, node));
 
     /// <summary>
-    /// Returns whether a disk has no label and no store. Lists the folders instead of testing for their existence, so that a read error
-    /// throws and is not mistaken for a blank disk.
+    /// Returns whether a disk has no <c>disk.id</c> file and no sliver store. Lists the folders instead of testing for their existence, so
+    /// that a read error throws and is not mistaken for a blank disk.
     /// </summary>
     /// <exception cref="IOException">The disk's folder does not exist or cannot be read.</exception>
     public static bool IsBlank(string disk) =>

@@ -39,8 +39,8 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     }
 
     /// <summary>
-    /// Lists the recorded disks whose blank replacements cannot be used yet. This happens when enough shards remain only if the disks that
-    /// have come back are complete, which only a running node can verify.
+    /// Lists the recorded disks whose blank replacements must wait. They wait if the other disks have enough shards, but too few of those
+    /// shards are known to be complete. Only a running node can verify its shards.
     /// </summary>
     public KnownDisk[] ListEarlyReplacements()
     {
@@ -73,8 +73,9 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     /// <summary>Returns a message if too few shards are left to read the blobs. Otherwise returns null.</summary>
     private string? FindShortage(string[] newLosses)
     {
-        // Nodes that have missed uploads count as incomplete only when a working disk is being removed. A record from release 1.3 has no
-        // shard counts and lists the nodes of a failed disk only as healing, so their disks are not assumed to have worked.
+        // Rebuilding nodes never count toward the remaining shards. If a working disk is being removed, healing nodes do not count either.
+        // A record from release 1.3, which has no shard counts, lists a failed disk's nodes only as healing. In such a record, a healing
+        // node's disk is therefore assumed to have failed.
         bool takesWorkingDisk = newLosses.Any(node => record.Shards.Count > 0 || !record.Healing.Contains(node));
         string[] unhealed = [.. record.Rebuilding.Union(takesWorkingDisk ? record.Healing : [])];
         int left = Math.Max(0, total - unhealed.Union(newLosses).Sum(CountShards));

@@ -12,7 +12,7 @@ internal sealed record Shortage(string Predicate, string Remedy)
     public static readonly Shortage Inodes = new("has run out of inodes", "Delete files that other programs keep there");
     public static readonly Shortage Quota = new("has reached its quota", "Raise the quota");
 
-    // errno EDQUOT.
+    // The operating system's message for EDQUOT (disk quota exceeded), which is errno 122 on Linux and 69 on macOS.
     private static readonly string QuotaMessage = Marshal.GetPInvokeErrorMessage(OperatingSystem.IsLinux() ? 122 : 69);
 
     /// <param name="error">The message of the last write, if it failed.</param>

@@ -80,7 +80,7 @@ public sealed record ProcessParts
     /// <summary>The disks of this process's nodes, or null if <c>--disks</c> is not set.</summary>
     internal ProcessDisks? Disks { get; init; }
 
-    /// <summary>The cluster's genesis and imported keys, sealed with its secret. Null without a secret.</summary>
+    /// <summary>The cluster's genesis and imported keys, encrypted with the cluster's secret. Null if there is no secret.</summary>
     internal byte[]? SealedFounding { get; init; }
 
     /// <summary>An error message for each component that could not be opened. The process runs without these components.</summary>

@@ -5,7 +5,7 @@ using Walrus.Hosting.Recovery.Copies;
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>The verified parts that a restore takes from the disks.</summary>
-/// <param name="Names">The copy with the newest S3 names that are consistent with the ledger, or null if there is none.</param>
+/// <param name="Names">The copy with the newest S3 catalog that is consistent with the ledger, or null if there is none.</param>
 /// <param name="PassedOver">The damaged copies that are ahead of the chosen ledger.</param>
 internal sealed record SelectedCopies(StoredCopy Ledger, StoredCopy? Names, SavedState State, List<StoredCopy> PassedOver);
 
@@ -23,7 +23,7 @@ internal sealed class CopySelection(List<StoredCopy> copies, ProgressLog progres
                 withIntactNames.Add(copy);
         }
 
-        // Try the copies with damaged names last. They are still usable, because their ledger refers to S3's snapshots.
+        // Try a copy last if its S3 catalog is damaged. It is still usable, because its ledger refers to snapshots of the catalog.
         foreach (StoredCopy copy in withIntactNames.Union(copies))
         {
             List<StoredCopy> outside = [];

@@ -68,8 +68,8 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
     }
 
     /// <summary>
-    /// Saves the copied S3 names for the server to import at its next start. They cannot be imported now, because they depend on a snapshot
-    /// that is stored in slivers.
+    /// Saves the copied changes to S3's catalog for the server to import at its next start. They cannot be imported now, because they build
+    /// on a snapshot of the catalog that is stored in slivers.
     /// </summary>
     protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {

@@ -10,8 +10,8 @@ namespace Walrus.Hosting.Recovery;
 internal static class RecoveredDisks
 {
     /// <summary>
-    /// Finds each disk by its label. A listed folder that is blank or missing takes the place of a lost disk. The former paths are dropped,
-    /// because in a trial restore they lead to the disks of the real server.
+    /// Finds each disk by its <c>disk.id</c> file. A listed folder that is blank or missing takes the place of a lost disk. The former
+    /// paths are dropped, because in a trial restore they lead to the disks of the real server.
     /// </summary>
     public static DiskRecord Relocate(DiskRecord record, IReadOnlyList<string> folders, string data, ProgressLog progress)
     {

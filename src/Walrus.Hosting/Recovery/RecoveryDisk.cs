@@ -15,8 +15,8 @@ internal sealed class RecoveryDisk(string folder, Disk? disk, IDiskHardware hard
     public required string Device { get; init; }
 
     /// <summary>
-    /// Whether the disk may hold recovery data. It must not be in the process of removal or, on a single server, share the data folder's
-    /// device.
+    /// Whether the disk may hold recovery data. A disk that is being removed may not. On a single server, a disk on the data folder's
+    /// device may not either.
     /// </summary>
     public required bool IsEligible { get; init; }
 
@@ -34,7 +34,9 @@ internal sealed class RecoveryDisk(string folder, Disk? disk, IDiskHardware hard
         return hardware.Open(path);
     }
 
-    /// <summary>Checks the label, so that nothing is written below an empty mount point or onto another disk.</summary>
+    /// <summary>
+    /// Throws unless <c>disk.id</c> has the expected id, so that nothing is written below an empty mount point or onto another disk.
+    /// </summary>
     public void RequireMounted()
     {
         if (disk is not null && !(Guid.TryParse(File.ReadAllText(DiskFolders.Label(folder)), out Guid id) && id == disk.Known.Id))
@@ -42,7 +44,8 @@ internal sealed class RecoveryDisk(string folder, Disk? disk, IDiskHardware hard
     }
 
     /// <summary>
-    /// Throws if the disk has no room for the given number of bytes. Half of the disk's reserve is always left for deletions.
+    /// Throws if the disk has no room for the given number of bytes. Each disk has a reserve of free space that new blobs may not use. Half
+    /// of that reserve is always left for deletions.
     /// </summary>
     /// <param name="mayUseReserve">
     /// Whether the other half of the reserve may be used, which is allowed to keep an existing copy current.

@@ -10,7 +10,8 @@ using Walrus.S3.Maintenance.Moving;
 namespace Walrus.Hosting.S3;
 
 /// <summary>
-/// Pauses S3's moves while the <see cref="ReplacementNote"/> exists. Removes the note once no node of this process is missing a blob.
+/// Stops S3 from packing, merging and converting blobs while the <see cref="ReplacementNote"/> exists. Removes the note once no node of
+/// this process is missing a blob.
 /// </summary>
 internal sealed class ReplacementMonitor : IJob
 {

@@ -4,8 +4,9 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.S3;
 
 /// <summary>
-/// A marker file that is created when the server starts with <c>--disks-were-replaced</c>. It survives restarts, and is removed once the
-/// nodes have healed. An operator can delete the file to confirm that the old disks are lost.
+/// A marker file that stops S3 from packing, merging and converting blobs, in case the wrong disks are mounted. It is created when the
+/// server starts with <c>--disks-were-replaced</c>, and removed once the nodes have recovered every blob. If the old disks are lost for
+/// good, the operator can delete the file to let S3 continue.
 /// </summary>
 internal sealed class ReplacementNote(ServerOptions options)
 {

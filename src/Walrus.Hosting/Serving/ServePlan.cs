@@ -206,7 +206,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         // Use a placeholder for --disks, because a disk's path may contain a comma, which separates values. The caller sets the real disks.
         configuration.AddInMemoryCollection(ToKeys([new("data", folder.Root), new("disks", folder.Root)]));
 
-        // The metrics contain the names of buckets, and are protected by sign-in only while the gateway is on loopback.
+        // Enable per-bucket metrics by default only if the gateway is private. They reveal bucket names, and only then require sign-in.
         if (ServerOptions.From(configuration).HasPrivateGateway)
             AddMissing([new("s3-bucket-metrics", "100")]);
         return ServerOptions.From(configuration);

@@ -65,7 +65,9 @@ internal static class ServedBackups
             (settings with { Disks = [.. options.Disks ?? settings.Disks] }).Save(folder);
     }
 
-    /// <summary>Whether a restore has left out the archive's settings, so that <c>walrus serve</c> will not start the result.</summary>
+    /// <summary>
+    /// Whether this is a trial restore, which omits the archive's settings so that <c>walrus serve</c> will not start the restored server.
+    /// </summary>
     public static bool IsDrill(ServerOptions options, KeyFiles keys) =>
         keys.ContainsKey(ServedFolder.SettingsName) && FindStartCommand(options) is null;
 

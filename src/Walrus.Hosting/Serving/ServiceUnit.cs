@@ -52,7 +52,7 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
         if (user.Length == 0 || user[0] == '-' || !user.All(static letter => char.IsAsciiLetterOrDigit(letter) || "._-".Contains(letter)))
             throw new OptionException($"--user {user}: expected the name of a user.");
 
-        // The mount points are writable, and not just the folders, so that a disk can be replaced while the server runs.
+        // Make each disk's whole mount point writable, not just its folder, so that a disk can be replaced while the server runs.
         string[] mounts = [.. Server.Settings.Disks.Select(FindMountPoint).Distinct()];
         string[] writable = [Server.Folder.Root, .. mounts.Select(static mount => $"-{mount}")];
         IEnumerable<string> arguments = program.Skip(1).Concat(ListArguments()).Select(static word => word.Replace("$", "$$"));
@@ -126,7 +126,10 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
             _ => $@"\x{code:x2}",
         })) + ".mount";
 
-    /// <summary>Returns the folder itself if its disk is not mounted now.</summary>
+    /// <summary>
+    /// Returns the mount point that contains a disk's folder. If that is <c>/</c>, as it is for an unmounted disk, returns the folder
+    /// itself.
+    /// </summary>
     private string FindMountPoint(string disk) => options.Hardware.FindMount(disk).Point is not "/" and var point ? point : disk;
 
     private List<string> ListArguments()
@@ -145,7 +148,7 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
         if (request.SelfSigned is { } names)
             words.AddRange("--self-signed", names);
 
-        // Repeated at every start, a request to forget the certificate and to make one would change it each time.
+        // Omit "--forget self-signed" if --self-signed is given too. Otherwise, every start would replace the certificate.
         if (request.Forget.Except(request.SelfSigned is null ? [] : ["self-signed"]).ToArray() is [_, ..] forgotten)
             words.AddRange("--forget", string.Join(',', forgotten));
         if (request.RemovesDisks)

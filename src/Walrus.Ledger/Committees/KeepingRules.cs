@@ -16,12 +16,15 @@ internal enum KeepReason
     Third,
 }
 
-/// <summary>A member that is excluded from selection, but keeps its seat.</summary>
+/// <summary>An absent or suspended member that stays in the committee, because moving its shards would do harm.</summary>
 /// <param name="Shards">The number of shards that it keeps.</param>
 /// <param name="Receiver">The node to which <paramref name="Reason"/> applies.</param>
 internal sealed record KeptNode(ObjectId Node, int Shards, KeepReason Reason, ObjectId Receiver);
 
-/// <summary>Lets an absent or failing member keep its shards, unpaid, while moving them would do harm (control plane 4.11).</summary>
+/// <summary>
+/// Lets an absent or failing member keep its shards while moving them would do harm (control plane 4.11). The member earns no rewards in
+/// that time.
+/// </summary>
 internal static class KeepingRules
 {
     public static bool Apply(LedgerState state) =>
@@ -68,7 +71,8 @@ internal static class KeepingRules
 
     /// <summary>
     /// Lists the excluded members, ordered by id, with the number of shards that each may keep. A member may keep as many shards as its
-    /// stake earns, plus one. The extra shard prevents a single shard from moving only because other members' rewards break a tie.
+    /// stake earns, plus one. Without the extra shard, a member could lose one in a near tie, just because rewards have increased the other
+    /// members' stakes.
     /// </summary>
     private static ShardTarget[] ListExcluded(LedgerState state, Committee seated, ActiveSet candidates)
     {
@@ -103,8 +107,8 @@ internal static class KeepingRules
                 crowded.Add(receiver);
         }
 
-        // Keep the member only if the nodes without room would together hold at least a quarter as many shards as the member. Without this
-        // threshold, anyone could block all moves by staking a little on a very small node.
+        // A lack of room blocks the move only if the affected receivers would together hold at least a quarter as many shards as the
+        // member. Without this threshold, anyone could block all moves by staking a little on a very small node.
         bool isHarmful = 4 * crowded.Sum(static receiver => receiver.Count) >= member.Count;
         return isHarmful ? new KeptNode(member.Node, member.Count, KeepReason.NoRoom, crowded[0].Node) : null;
     }

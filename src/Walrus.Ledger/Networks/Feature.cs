@@ -55,8 +55,9 @@ public enum Feature : ushort
     ImmediateCapacity = 10,
 
     /// <summary>
-    /// Lets an absent or failing member keep its shards, unpaid, if the other members have no room for them or if moving them would give
-    /// one member a third of all shards. It has no effect without <see cref="OpenNetwork"/>, or if the committee orders the ledger.
+    /// Lets an absent or failing member keep its shards, without earning rewards, instead of losing them to the other members. This applies
+    /// if the others have no room for the shards, or if one of them would then hold at least a third of all shards. The feature requires
+    /// <see cref="OpenNetwork"/>, and has no effect if the committee orders the ledger.
     /// </summary>
     KeptShards = 11,
 }

@@ -64,8 +64,8 @@ internal sealed partial class NodeRepair(
     public bool IsComplete => _isKnown && _cursor.OwedUntil == 0;
 
     /// <summary>
-    /// Whether the node cannot store its newly assigned shards because its disk refuses writes. This is true only if the new shards are
-    /// fewer than half of its shards, and the node still holds at least half of the certified blobs.
+    /// Whether the node cannot store its newly assigned shards because its disk refuses writes. The node must also have most of its data:
+    /// fewer than half of its shards are new, and it holds at least half of the certified blobs.
     /// </summary>
     public bool CannotTakeGainedShards => _cursor is { Incoming.IsEmpty: false } cursor
         && 2 * cursor.Incoming.Count(cursor.Shards.Contains) < cursor.Shards.Count
@@ -124,8 +124,7 @@ internal sealed partial class NodeRepair(
             Update(Assign);
             if (missedEpochs)
                 CoverAbsence(owes: true);
-            // Wake a waiting repair when the assignment changes, because it may be able to finish without the shards that the node has
-            // lost.
+            // Wake a waiting repair when the assignment changes, because it may be waiting only for shards that the node no longer owns.
             if (!owned.SetEquals(before.Shards))
                 Volatile.Read(ref _newWork).TrySetResult();
         }

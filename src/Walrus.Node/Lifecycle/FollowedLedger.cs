@@ -50,7 +50,7 @@ internal sealed partial class FollowedLedger(
         || (block.Network == replica.Read(static machine => machine.Head.Header.Network) && await archive.IsSkippedAsync(block.Height));
 
     /// <summary>
-    /// Moves the bookmark to the replica's head. This happens immediately when an epoch begins, a disk is replaced or
+    /// Saves the replica's latest block as the node's bookmark. This happens immediately when an epoch begins, a disk is replaced or
     /// <paramref name="now"/> is set, and otherwise soon after a block that may affect slivers. Other blocks do not move the bookmark,
     /// which avoids writing to idle disks.
     /// </summary>

@@ -108,7 +108,8 @@ internal sealed partial class NodeProblems(
         if (node.Account != local.Account.Address)
             return "has different keys from the registered node of this name. Start it with that node's keys, or under another name.";
 
-        // Do not report a member that is only suspended, because the suspension lasts until the next selection even after a repair.
+        // A current member is reported only if it is marked absent. A suspended member is not reported, because its suspension lasts until
+        // the next committee is chosen, even if the operator has already repaired the node.
         if (machine.CurrentCommittee.Find(node.Id) is not null && !machine.IsAbsent(node.Id))
             return null;
         CommitteeStanding standing = CommitteeStanding.Of(machine, node);

@@ -168,7 +168,7 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         }
         catch (Exception failure)
         {
-            // The uploader retries over HTTP, where the failure is logged and its cause is returned.
+            // Do not log the failure here. The uploader retries over HTTP, and that request logs the failure and returns its cause.
             trace?.SetStatus(ActivityStatusCode.Error, failure.Message);
             return null;
         }

@@ -8,8 +8,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Nodes.Shards;
 
 /// <summary>
-/// Checks whether the new owners of a node's former shards have received them. An attestation does not prove this, because a node with a
-/// full disk attests without its new shards (control plane 5.4).
+/// Checks whether the new owners of a node's former shards have received them. An owner's attestation that it is ready for the epoch does
+/// not prove this, because a node with a full disk attests without its new shards (control plane 5.4).
 /// </summary>
 internal sealed partial class NewOwners(
     LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, ILogger<NewOwners> logger)

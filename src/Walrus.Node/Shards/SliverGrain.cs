@@ -67,7 +67,7 @@ internal sealed class SliverGrain(
         return Task.CompletedTask;
     }
 
-    // Calls can arrive out of order, so each one checks the store and the ledger instead of trusting the caller.
+    // These calls can arrive out of order, so they all do the same thing: check the store and the ledger to see if the blob is missing.
     public Task MarkHeldAsync(BlobId blob) => MarkMissingAsync(blob);
 
     public Task ForgetAsync(BlobId blob) => MarkMissingAsync(blob);

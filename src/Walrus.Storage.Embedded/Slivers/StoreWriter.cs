@@ -320,7 +320,8 @@ internal sealed class StoreWriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Appends payload-free records. If the disk is too full for a deletion record, it first erases data that the record deletes.
+    /// Appends records that have no payload, such as deletions. If the disk is too full for a deletion record, makes room by erasing some
+    /// of the data to be deleted, and tries again.
     /// </summary>
     private async ValueTask<int> AppendNotesAsync(List<LogEntry> notes)
     {

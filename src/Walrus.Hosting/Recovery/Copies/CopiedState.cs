@@ -21,7 +21,8 @@ internal sealed class CopiedState(RecoveryDisk disk, IStorageDevice device, Copy
     private long _considered;
 
     /// <summary>
-    /// Copies the hand-overs and a snapshot up to the mark. Later ones are skipped, because a recovered ledger diverges after the mark.
+    /// Copies the hand-overs and the newest snapshot that are not newer than the copy's last block. Later ones are skipped, because a
+    /// ledger that is recovered from this copy continues with different blocks.
     /// </summary>
     public async Task UpdateAsync(CopyMark mark, CancellationToken cancellationToken)
     {

@@ -15,7 +15,8 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
         : $"walrus restore --from-disks --data {Quote(options.DataFolder!)}";
 
     /// <summary>
-    /// Reads the mark of each recovery copy. A copy that cannot be read now is compared later, before the server writes to it.
+    /// Reads where each recovery copy ends (its <c>CopyMark</c>). A copy that cannot be read now is compared later, before the server
+    /// writes to it.
     /// </summary>
     public static async Task<CopyComparison> ReadAsync(ServerOptions options, CancellationToken cancellationToken) =>
         new(options, options.Ledger is null ? await StoredCopy.FindAllAsync(options, static _ => { }, cancellationToken) : []);
@@ -39,7 +40,8 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
     /// <param name="isNewRestore">Whether this is the first start since that restore.</param>
     public async Task CheckAsync(ILedgerJournal journal, DateTimeOffset? restored, bool isNewRestore, CancellationToken cancellationToken)
     {
-        // In a cluster, a new restore also counts as confirmation, because it may have run on a host that could not see this host's copy.
+        // The operator accepts an older ledger with --ledger-was-restored. In a cluster, the first start after a restore needs no flag,
+        // because the restore may have run on a host that could not see this host's copy.
         bool isDeliberate = options.LedgerWasRestored || (isNewRestore && options.IsCluster);
         foreach (DateTimeOffset takeover in ListTakeovers().Where(takeover => !(restored >= takeover)))
         {
@@ -68,7 +70,7 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
         }
     }
 
-    /// <summary>Records the copies and takeovers that the operator has chosen to discard. Call this after all checks have passed.</summary>
+    /// <summary>Saves what the operator has chosen to discard in <c>DiscardedCopies</c>. Call this after all checks have passed.</summary>
     public void Accept()
     {
         if (_toDiscard.Count > 0)

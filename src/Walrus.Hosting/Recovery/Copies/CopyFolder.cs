@@ -64,8 +64,8 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     }
 
     /// <summary>
-    /// Returns the copy's mark if the ledger contains the marked block. If the operator has discarded the copy, moves it aside and returns
-    /// null.
+    /// Returns the copy's mark, which records its last block, or null if there is no mark. If the ledger lacks that block, this method
+    /// throws, unless the operator has discarded the copy. A discarded copy is moved aside, and the result is null.
     /// </summary>
     private async Task<CopyMark?> ReadOwnMarkAsync(CancellationToken cancellationToken)
     {
@@ -79,7 +79,8 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     }
 
     /// <summary>
-    /// Opens the copy for appending. Returns null if the copy has records that the ledger lacks, which a crash can leave beyond the mark.
+    /// Opens the copy for appending. Returns null if the copy has records that the ledger lacks. A crash can leave such records after the
+    /// end that the copy's mark records.
     /// </summary>
     private async Task<CopyWriter?> TryContinueAsync(IStorageDevice device, CopyMark? mark, CancellationToken cancellationToken)
     {

@@ -13,7 +13,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Describes the log of S3's names in a recovery copy: where the log ends, and the journal position and time at which it was copied.
+/// Describes the log of changes to S3's catalog in a recovery copy: where the log ends, and the journal position and time at which it was
+/// copied.
 /// </summary>
 internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset Time)
 {
@@ -23,13 +24,13 @@ internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset
 }
 
 /// <summary>
-/// Records where a recovery copy ends. The mark is written last, so the journal and the S3 names that it describes are consistent. Bytes
+/// Records where a recovery copy ends. The mark is written last, so the journal and the S3 catalog that it describes are consistent. Bytes
 /// beyond the mark are not part of the copy.
 /// </summary>
 /// <param name="Position">The number of journal records.</param>
 /// <param name="Block">The header of the last block, in BCS.</param>
 /// <param name="Disks">The server's record of its disks, as JSON.</param>
-/// <param name="Founding">A cluster's genesis and imported keys, sealed with its secret.</param>
+/// <param name="Founding">A cluster's genesis and imported keys, encrypted with the cluster's secret.</param>
 internal sealed record CopyMark(long Position, byte[] Block, DateTimeOffset Time, CopiedNames? Names, string? Disks, byte[]? Founding)
 {
     private const int CurrentFormat = 1;

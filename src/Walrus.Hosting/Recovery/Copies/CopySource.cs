@@ -19,7 +19,7 @@ internal sealed class CopySource(
 
     public DiscardedCopies Discarded { get; } = new(data);
 
-    /// <summary>A cluster's genesis and imported keys, sealed with its secret.</summary>
+    /// <summary>A cluster's genesis and imported keys, encrypted with the cluster's secret.</summary>
     public byte[]? Founding { get; init; }
 
     public RecoveryLimits Limits => limits;

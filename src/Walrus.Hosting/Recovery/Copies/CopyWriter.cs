@@ -9,8 +9,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Updates an open recovery copy to a recovery point. Syncs the journal and S3's names before it moves the mark, so that a crash leaves the
-/// previous point intact. After a failure, the copy must be opened again.
+/// Appends new journal records and S3 catalog changes to an open recovery copy. Syncs both before it updates the <c>CopyMark</c>, which
+/// records where the copy ends, so that a crash leaves the previous state intact. After a failure, the copy must be opened again.
 /// </summary>
 internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, LocalLedgerJournal journal, CopyMark? mark, CopySource source)
     : IAsyncDisposable

@@ -9,8 +9,8 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Keeps copies of the ledger and of S3's names on the sliver disks. Once a second, it takes a recovery point and writes it to each disk
-/// that holds a copy. Uploads never wait for the copies, but the erasure of slivers does. Decision 0066 explains the design.
+/// Keeps copies of the ledger and of S3's catalog (its "names") on the sliver disks. Once a second, it takes a recovery point and writes it
+/// to each disk that holds a copy. Uploads never wait for the copies, but the erasure of slivers does. Decision 0066 explains the design.
 /// </summary>
 internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecycleService, IDisposable
 {
@@ -185,7 +185,8 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     }
 
     /// <summary>
-    /// Takes the final recovery point. It includes trailing empty blocks, so that the copies end at the same block as the nodes' bookmarks.
+    /// Takes the final recovery point. Unlike other points, it is written even if only empty blocks are new, so that the copies include the
+    /// last block that the nodes have recorded in their bookmarks.
     /// </summary>
     private async Task<RecoveryPoint?> TakeLastPointAsync(CancellationToken limit)
     {

@@ -12,8 +12,8 @@ namespace Walrus.Hosting.Recovery.Copies;
 /// <summary>The state of a server at one moment, as a crash would have left it.</summary>
 /// <param name="NeededPosition">The journal length at which a copy counts as current. Only empty blocks follow this position.</param>
 /// <param name="Timestamp">The time at which the point was taken, on the monotonic clock.</param>
-/// <param name="Names">The log of S3's names, or null to leave the names in each copy unchanged.</param>
-/// <param name="IsComplete">False if the server has S3 names that could not be read.</param>
+/// <param name="Names">The log of changes to S3's catalog, or null to leave the catalog in each copy unchanged.</param>
+/// <param name="IsComplete">True unless the server has an S3 catalog that could not be read.</param>
 /// <param name="Disks">The server's record of its disks, as JSON.</param>
 internal sealed record RecoveryPoint(
     LedgerPlace Place, long NeededPosition, long Timestamp, (NameLog Log, NameLogEnd End)? Names, bool IsComplete, string? Disks);
@@ -29,19 +29,19 @@ internal sealed class RecoveryPoints(
     private long? _failingSince;
     private bool _hadNames;
 
-    /// <summary>The reason why S3's names cannot be copied, or null.</summary>
+    /// <summary>The reason why S3's catalog cannot be copied, or null.</summary>
     public string? NamesFailure { get; private set; }
 
     private NameSteps Steps => services.GetRequiredService<NameSteps>();
 
-    // Check first whether S3 was ever used, so that taking a point does not create its database. A cluster copies its names only as part of
-    // snapshots.
+    // Whether there is an S3 catalog to copy. An unused S3 has none, and taking a point must not create its database. A cluster saves its
+    // catalog only in S3's snapshots.
     private bool HasNames => parts.S3 is not null && !options.IsCluster
         && (services.GetRequiredService<ISqlEngine>().MayExist || services.GetRequiredService<BlobAccount>().WasUsed);
 
     /// <summary>
     /// Takes a recovery point. Returns null during a brief failure of S3's database, because a newer ledger could delete blobs that the
-    /// copied names still refer to. If the failure persists, returns points that contain only the ledger.
+    /// copied catalog still refers to. If the failure persists, returns points that contain only the ledger.
     /// </summary>
     public async Task<RecoveryPoint?> TakeAsync(CancellationToken cancellationToken)
     {
@@ -70,8 +70,8 @@ internal sealed class RecoveryPoints(
     }
 
     /// <summary>
-    /// Returns how much the log of names may grow: 1% of the smallest disk or 10% of the data folder's free space, whichever is less, but
-    /// at least <c>MinLogGrowth</c>.
+    /// Returns how much the log of catalog changes may grow: 1% of the smallest disk or 10% of the data folder's free space, whichever is
+    /// less, but at least <c>MinLogGrowth</c>.
     /// </summary>
     private long FindMaxLogGrowth()
     {

@@ -9,7 +9,10 @@ using Walrus.Storage.Snapshots;
 
 namespace Walrus.Hosting.Recovery.Copies;
 
-/// <summary>Reads a recovery copy up to its mark, and verifies what it reads. It writes nothing, so the disk may be read-only.</summary>
+/// <summary>
+/// Reads a recovery copy up to the end that its <c>CopyMark</c> records, and verifies what it reads. It writes nothing, so the disk may be
+/// read-only.
+/// </summary>
 internal sealed class StoredCopy(IStorageDevice device, CopyMark mark)
 {
     private const int BufferBytes = 1 << 20;
@@ -70,7 +73,7 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark mark)
     }
 
     /// <summary>
-    /// Reads the sealed log of S3's names, and passes it to a callback in pieces. Does nothing if the copy has no such log.
+    /// Reads the encrypted log of changes to S3's catalog, and passes it to a callback in pieces. Does nothing if the copy has no such log.
     /// </summary>
     /// <exception cref="InvalidDataException">The log is damaged.</exception>
     public async Task ReadNamesAsync(Func<ReadOnlyMemory<byte>, ValueTask> receive, CancellationToken cancellationToken)

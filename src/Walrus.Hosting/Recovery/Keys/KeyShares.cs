@@ -56,8 +56,9 @@ internal sealed class KeyShares(
     }
 
     /// <summary>
-    /// Returns the value of <c>--keys-on-disks</c>, and remembers the value false across restarts. Without that, a disk that was absent
-    /// when the shares were erased would turn the feature on again with its old share.
+    /// Returns the value of <c>--keys-on-disks</c>. If the option is omitted, returns false if it was last set to false, and otherwise
+    /// null. False is remembered because a disk that was absent when the shares were erased still has one, which would turn the feature on
+    /// again.
     /// </summary>
     private bool? RecallChoice()
     {

@@ -32,8 +32,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     public bool IsBroken => Held < ToRead || Unreadable != UnreadableKind.None;
 
     /// <summary>
-    /// Whether blobs are unreadable, or one more failure could make them so. A layout that never had redundancy, such as a single disk, is
-    /// not considered exhausted while its disks are healthy.
+    /// Whether blobs are unreadable, or one more failure could make them so. The second condition does not apply to a healthy layout that
+    /// never had redundancy, such as a single disk.
     /// </summary>
     public bool IsExhausted => IsBroken || IsUsedUp(GroupByDisk(Layout.Devices)) || IsUsedUp(GroupByDisk([]));
 
@@ -70,8 +70,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     }
 
     /// <summary>
-    /// Returns true if no further group can fail safely. Only lasting data loss counts, because under load many nodes briefly lack a blob,
-    /// which must not raise an alarm.
+    /// Returns true if the failure of one more group of nodes could make blobs unreadable. Pending repairs are ignored, because under load
+    /// many nodes briefly lack a blob, which must not raise an alarm.
     /// </summary>
     private bool IsUsedUp(List<HashSet<string>> groups) =>
         Count(groups, ToRead, member => Layout.Rebuilding.Contains(member.Name) ? 0 : member.Held) <= 0
@@ -87,8 +87,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
         if (Unreadable == UnreadableKind.None)
             return new ToleranceBody(writes, reads, fullReads);
 
-        // Nodes report only a sample of the unreadable blobs, so a sample without full blobs does not prove that they are intact. Also
-        // require a positive tolerance, which counts only nodes without pending repairs.
+        // Full blobs count as intact only if no unreadable one was reported and they can survive another failure. The reports alone are not
+        // enough, because nodes report only a sample of the unreadable blobs.
         bool areFullIntact = fullReads is null || (Unreadable == UnreadableKind.Compact && fullReads > 0);
         return new ToleranceBody(writes, Reads: -1, areFullIntact ? fullReads : -1);
 
@@ -98,8 +98,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
             int complete = CountOf(
                 needed, member => member is { ServesReads: true, HasRepairs: false } && !Layout.Rebuilding.Contains(member.Name));
 
-            // Nodes with pending repairs add no tolerance, because they may lack any blob. They still serve reads, so they can raise a
-            // negative result to zero.
+            // The result counts only nodes without pending repairs, because the others may lack any blob. Those others still serve reads,
+            // so if they make up the shortfall, the result is zero instead of negative.
             return Math.Max(complete, Math.Min(0, CountOf(needed, static member => member.ServesReads)));
         }
 

@@ -19,7 +19,7 @@ internal sealed record DiskReport(Func<NodeDeviceBody[]> ListDevices, Func<DiskB
 /// <summary>The space for new blobs on one file system, and the nodes that write to it.</summary>
 internal sealed record FreeSpace(long Bytes, string[] Nodes)
 {
-    /// <summary>All free bytes, including those of the reserve.</summary>
+    /// <summary>All free bytes, including those that new blobs must leave free.</summary>
     public long Unused { get; init; }
 
     /// <summary>The bytes that new blobs must leave free, or 0 if the file system has not been measured.</summary>

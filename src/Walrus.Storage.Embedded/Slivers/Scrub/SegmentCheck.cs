@@ -21,8 +21,8 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
     private bool IsErased => _use is { HasUnerased: false, PendingGarbage: 0 };
 
     /// <summary>
-    /// Checks the segment, and returns true if every live record is intact on the disk. A concurrent deletion can also cause a false
-    /// result.
+    /// Checks the segment, and returns true if every live record is intact on the disk. It may also return false for an intact segment if a
+    /// record is deleted during the check.
     /// </summary>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
