@@ -30,7 +30,7 @@ internal sealed class Membership(NetworkMoment moment)
         if (moment.Ledger.Nodes[node].Node.IsRetired && moment.History.Retirements.GetValueOrDefault(node) <= lastEpoch)
             return Exclusion.Retired;
 
-        // Search the earlier epochs, because an excluded node may have kept its shards for many epochs without being paid.
+        // An excluded node may keep its shards for many epochs, earning no reward. Search back through those epochs for the exclusion.
         for (uint epoch = lastEpoch - 1; epoch > 0; epoch--)
         {
             if (moment.History.Find(epoch) is not { } past)

@@ -58,7 +58,8 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
 
     private Incident? TellChallenge()
     {
-        // Report no failure for a challenge that was not applied because of an outage, or while a round is still collecting answers.
+        // Report a failure only if the challenge counts. It does not count while a round is still collecting answers, or if the ledger
+        // ignored its result because of an outage.
         bool isJudged = IsNow ? view.Moment.Ledger.Round is null : view.Moment.History.Find(epoch)?.Challenge is { Applied: true };
         if (!isJudged || view.ChallengeOf(epoch) is not { } challenge || (IsNow && !challenge.WasOpened))
             return null;

@@ -53,7 +53,7 @@ public sealed record NodeProof(
         int? RoundOf(ObjectId node) => rounds.TryGetValue(node, out int round) ? round : null;
     }
 
-    // If a node answered, its silent shards are those for which it lacked data.
+    // Silent lists the shards without an answer. If the node answered at all, it left those shards out because it lacked their data.
     private string DescribeSilence() => (Round, Silent.Length == Shards) switch
     {
         (null, true) => "did not answer",

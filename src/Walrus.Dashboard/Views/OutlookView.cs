@@ -97,7 +97,7 @@ internal static class OutlookView
         if (isIncomplete)
             return (Level.Unknown, "The outlook is incomplete");
 
-        // Using memory or a single disk is a configuration choice and not a fault, so the level stays Good.
+        // Keeping data only in memory or on one disk is a configuration choice and not a fault, so the level stays Good.
         if (expiring is null)
             return (Level.Good, isSafe ? "Your data is safe" : $"Your data is intact, but {weakness}");
 

@@ -70,7 +70,7 @@ public sealed record LedgerFacts
 
     internal bool HasCompactBlobs { get; init; }
 
-    /// <summary>Whether the ledger lets a failing member keep its shards for as long as moving them would do harm.</summary>
+    /// <summary>Whether the ledger has the rule that a failing member keeps its shards until they can be moved safely.</summary>
     internal bool KeepsShards { get; init; }
 
     /// <summary>For each registered node, whether it keeps its shards, is about to lose them, or has none.</summary>
@@ -180,7 +180,10 @@ public sealed record LedgerFacts
 
 /// <summary>The ledger's record of a storage node.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Stake">The FROST that is staked with the node at the next selection, even if the node is excluded from it.</param>
+/// <param name="Stake">
+/// The FROST that will be staked with the node when the next committee is chosen. A node that is barred from that committee still reports
+/// its stake.
+/// </param>
 /// <param name="Pool">The node's staking pool, with its stake and rewards.</param>
 public sealed record NodeFacts(StorageNode Node, ulong Stake, PoolView Pool)
 {

@@ -13,7 +13,7 @@ public sealed record PastEpoch(EpochRewardsPaid Rewards, ChallengeSettled? Chall
     /// <summary>The epoch number.</summary>
     public uint Number => Rewards.Epoch.Value;
 
-    /// <summary>The nodes that the ledger excluded from the next selection when this epoch ended.</summary>
+    /// <summary>The nodes that the ledger, at the end of this epoch, excluded from the candidates for the next committee.</summary>
     internal ImmutableArray<ObjectId> Excluded { get; init; } = [];
 
     /// <summary>The members of the epoch's committee.</summary>

@@ -94,7 +94,8 @@ internal sealed partial class ReadSettler(
             _isDue = true;
         }
 
-        // An urgent settlement does not wait for reads to finish, because the vouchers could expire or their channels could close.
+        // Settlement normally waits for reads to finish. It cannot wait if the epoch has changed or a payment channel is closing, because
+        // the readers' vouchers could become worthless.
         Epoch epoch = replica.Read(static machine => machine.Epoch);
         bool isUrgent = epoch != _epoch || accounts.IsAnyClosing();
         _epoch = epoch;

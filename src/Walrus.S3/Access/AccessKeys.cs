@@ -17,8 +17,8 @@ internal sealed class AccessKeys(S3Setup setup)
     private readonly Dictionary<string, (S3KeyBody Key, string Secret)> _declared = setup.Settings.Keys.ToDictionary(
         static order => order.AccessKey!, static order => (Describe(order, created: null) with { IsDeclared = true }, order.SecretKey!));
 
-    // Caches extended keys, to avoid decrypting them and parsing their policies for each request. An entry is valid only while the catalog
-    // has the same sealed value.
+    // Caches extended keys (see StoredKey.IsExtended), to avoid decrypting them and parsing their policies for each request. An entry is
+    // valid only while the key's encrypted value in the catalog is unchanged.
     private readonly ConcurrentDictionary<string, (byte[] Sealed, S3KeyBody Key, string Secret)> _opened = new();
 
     public S3KeyBody Root { get; } =
@@ -42,7 +42,9 @@ internal sealed class AccessKeys(S3Setup setup)
         return (Describe(stored), Encoding.UTF8.GetString(setup.Key.Open(PurposeOf(id, isExtended: false), stored.Sealed)));
     }
 
-    /// <summary>Builds the catalog row for a validated order. Generates the id and the secret if the order does not specify them.</summary>
+    /// <summary>
+    /// Builds the catalog row for a new key from its validated properties. Generates the id and the secret if they are not specified.
+    /// </summary>
     public (StoredKey Key, string Secret) Create(S3KeyOrder order, string user, DateTimeOffset now)
     {
         var generated = S3Credentials.FromRandom(RandomNumberGenerator.GetBytes(32));

@@ -9,7 +9,7 @@ internal static class KeyRequirements
 {
     private const int MaxNameLength = 128, MinIdLength = 3, MinSecretLength = 8, MaxSecretLength = 1024, MaxBuckets = 1000;
 
-    /// <summary>Validates the order, and returns the warnings about the key's policy.</summary>
+    /// <summary>Validates the key's properties, and returns the warnings about its policy.</summary>
     /// <exception cref="S3Exception">A property is invalid. The message never contains the secret.</exception>
     public static string[] Check(S3KeyOrder order)
     {

@@ -8,8 +8,8 @@ internal static class AccessKeyTable
     public const string Columns = "k.name, k.owner, k.bucket, k.read_only, k.created, k.secret";
 
     /// <summary>
-    /// The prefix that is added to an extended key's id in the column <c>name</c>. A valid id never contains this character, so releases
-    /// before 1.4 cannot look up an extended key. They still keep its row in their snapshots and backups.
+    /// The prefix that is added to the id in the column <c>name</c> if the key uses a property introduced in release 1.4. A valid id never
+    /// contains this character, so older releases cannot look up such a key. They still keep its row in their snapshots and backups.
     /// </summary>
     public const char ExtendedPrefix = '/';
 

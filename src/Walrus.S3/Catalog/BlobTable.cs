@@ -122,7 +122,9 @@ internal static class BlobTable
     public static Task<List<ObjectId>> ListLiveSnapshotBlobsAsync(this SqlSession db) =>
         db.QueryAsync($"SELECT object_id FROM blob WHERE bucket = {NoBucket} AND live > 0 AND state = {Kept}", ReadObjectId);
 
-    /// <summary>Releases blobs that were never marked as live, so that they can be deleted at once.</summary>
+    /// <summary>
+    /// Sets <c>released</c> on blobs that hold no live files, so that they can be deleted without the usual grace period.
+    /// </summary>
     public static async Task ReleaseStraysAsync(this SqlSession db, IEnumerable<Placement> strays)
     {
         foreach (Placement stray in strays)

@@ -4,8 +4,9 @@ using Walrus.Http;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// Prevents a step of the name log from starting after a snapshot is recorded but before the snapshot's change rows are deleted. SQLite
-/// restarts the change ids at 1 when the table is empty, so a change id read in that interval would make the log skip later changes.
+/// Keeps <c>NameLog</c> from reading the catalog between the recording of a snapshot and the deletion of that snapshot's rows from the
+/// table <c>change</c>. SQLite restarts the ids at 1 once that table is empty. If the log remembered an id from before the deletion, it
+/// would skip later changes.
 /// </summary>
 internal sealed class ChangeGate
 {

@@ -9,7 +9,9 @@ namespace Walrus.S3.Catalog;
 /// <param name="Keeper">Another blob object with the same blob id that the catalog keeps, or null.</param>
 internal sealed record BlobUses(long Id, ObjectId Object, bool HasFiles, bool IsHeld, bool IsNeededByBlobId, ObjectId? Keeper);
 
-/// <summary>The queries of <c>BlobDeleter</c>. They find candidates, report what still depends on them, and mark them.</summary>
+/// <summary>
+/// The queries of <c>BlobDeleter</c>. They find unused blobs, report what still depends on them, and mark them as being deleted.
+/// </summary>
 internal static class DeletableBlobs
 {
     public const string Index = "blob_by_blob_id";
@@ -44,8 +46,8 @@ internal static class DeletableBlobs
         db.FindOutsideSnapshotAsync("bucket = $2 AND touched <= $3", limit, bucket, db.Now - grace);
 
     /// <summary>
-    /// Finds unreferenced blobs in any bucket. Released blobs are returned immediately. Other blobs are returned only after the grace
-    /// period, because an upload may still claim them.
+    /// Finds unreferenced blobs in any bucket. A blob is normally returned only after the grace period, because an upload may still start
+    /// to use it. Blobs whose column <c>released</c> is set are returned immediately.
     /// </summary>
     public static Task<List<long>> FindReleasedBlobsAsync(this SqlSession db, TimeSpan grace, int limit) =>
         db.FindOutsideSnapshotAsync("(released = 1 OR touched <= $2)", limit, db.Now - grace);
@@ -91,8 +93,8 @@ internal static class DeletableBlobs
     }
 
     /// <summary>
-    /// Finds unreferenced blobs that the last snapshot does not need. A blob that is still in the change table may be live in that
-    /// snapshot, unless it was created later. Only the oldest blobs are examined, because there may be millions.
+    /// Finds unreferenced blobs that the last snapshot does not need. A blob whose row has changed since that snapshot may have been in use
+    /// then, so it is skipped unless it was created afterwards. Only the oldest blobs are examined, because there may be millions.
     /// </summary>
     private static Task<List<long>> FindOutsideSnapshotAsync(this SqlSession db, string filter, params object?[] values) => db.QueryAsync(
         $"""

@@ -69,7 +69,10 @@ internal static class HoldTable
     /// </summary>
     public static Task<long> FindLastHoldAsync(this SqlSession db) => db.NumberAsync($"SELECT {LastHold}");
 
-    /// <summary>Returns an SQL condition that is true if an active hold covers a blob. The argument is the blob table's alias.</summary>
+    /// <summary>
+    /// Returns an SQL condition that is true if a backup's active hold protects a blob from deletion. The argument is the blob table's
+    /// alias.
+    /// </summary>
     public static string IsHeld(string blob) => $"""
         EXISTS (SELECT 1 FROM held_blob q JOIN backup_hold h ON h.ended = 0 AND h.number >= q.first_hold
             WHERE q.object_id = {blob}.object_id AND h.number <= coalesce(q.last_hold, h.number))

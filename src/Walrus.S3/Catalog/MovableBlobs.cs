@@ -49,7 +49,9 @@ internal static class MovableBlobs
     public static void Postpone(this SqlSession db, long[] blobs) =>
         db.Execute($"UPDATE blob SET touched = $2 WHERE id {db.InList} AND live > 0", blobs, db.Now);
 
-    /// <summary>Marks the blobs that these extents are about to leave, because the last snapshot still needs those blobs.</summary>
+    /// <summary>
+    /// Sets <c>moved</c> on the blobs that these extents are about to leave, because the last snapshot still needs those blobs.
+    /// </summary>
     public static async Task MarkMovedAsync(this SqlSession db, long[] extents)
     {
         if (await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion)

@@ -20,8 +20,9 @@ internal static class SparseBlobs
 
     private static readonly string IsHeld = HoldTable.IsHeld("blob");
 
-    // Matches a held blob whose last change came after the oldest active hold began. (A hold's number is its start time in seconds.) If all
-    // holds began later, the blob is worth rewriting: no hold needs its deleted files, and each new hold would keep the blob longer.
+    // Matches a blob that a backup holds and that has changed since the oldest active hold began, so a backup may need its deleted files.
+    // (A hold's number is its start time in seconds.) Other held blobs are worth rewriting: no backup needs their deleted files, and each
+    // new hold would keep those blobs longer.
     private static readonly string HasHeldDeletions =
         $"({IsHeld} AND (SELECT min(number) FROM backup_hold WHERE ended = 0) * 1000 <= touched)";
 

@@ -13,7 +13,7 @@ internal sealed class UpgradeGate(ISqlEngine engine, ISiloStatusOracle silos, Cl
 
     public static S3Exception Refuse(string feature) => Refuse(feature, OfSchema);
 
-    /// <summary>Throws unless every gateway would accept an extended key.</summary>
+    /// <summary>Throws unless every gateway supports the access key properties that release 1.4 introduced.</summary>
     public void RequireExtendedKeys()
     {
         if (!AllRun(OfExtendedKeys))

@@ -38,7 +38,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
         if (blob.Plan.CanWait)
             throw S3Exception.ServiceUnavailable($"A compact blob could not be stored: {compact.FallbackCause}");
 
-        // The full blob reuses the reservation of a failed compact store.
+        // If an attempt to store a compact blob has failed, the full blob reuses the storage that the attempt reserved.
         StorePlan fallback = blob.Plan with { Encoding = BucketEncoding.Full, Grows = blob.Plan.Purpose == StorePurpose.Purge };
         return (await TryStoreAsync(blob with { Plan = fallback }, cancellationToken))!;
     }

@@ -32,7 +32,8 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
                 held += committee.PairsOf(member, blob).Count(pair => subject.Axes.All(axis => answer.Contains(pair, axis)));
         }
 
-        // A compact blob is healthy only if all its columns exist, because reading it already requires about a quorum of them.
+        // A full blob is healthy if a quorum of the shards has it. A compact blob must be on all shards, because just reading it requires
+        // about a quorum.
         if (subject.IsCompact ? held == shards : ShardWeights.IsQuorum(held, shards))
             return null;
 
@@ -89,7 +90,9 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
             (Committee.Fallback?.Members ?? []).Concat(IsCompact ? Committee.FormerMembers : [])
             .DistinctBy(static node => node.NodeId).Where(node => Committee.Find(node.NodeId) is null);
 
-        /// <summary>Returns whether either axis has enough slivers for a read, assuming that all unknown pairs exist.</summary>
+        /// <summary>
+        /// Returns whether either axis has enough slivers for a read. The sliver pairs in <c>unknown</c> are assumed to exist.
+        /// </summary>
         public bool MayBeReadable(SliverInventory?[] answers, List<SliverPairIndex> unknown)
         {
             RedStuffParameters parameters = Committee.Parameters;

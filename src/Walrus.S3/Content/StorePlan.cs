@@ -52,7 +52,10 @@ internal sealed record StorePlan(StorePurpose Purpose, BucketEncoding Encoding =
     /// </summary>
     public bool Grows { get; init; }
 
-    /// <summary>Whether the store can be postponed. A compact store then fails instead of falling back to a full blob.</summary>
+    /// <summary>
+    /// Whether the write can be postponed. If the compact encoding is unavailable, such a write fails. Other writes fall back to the full
+    /// encoding.
+    /// </summary>
     public bool CanWait => Purpose is StorePurpose.Rewrite or StorePurpose.Merge or StorePurpose.Conversion;
 
     /// <inheritdoc cref="Placement.Merges"/>

@@ -38,8 +38,8 @@ internal sealed class BlobDeleter(
     }
 
     /// <summary>
-    /// Deletes unreferenced blobs of any bucket that the last snapshot does not need. Released blobs are deleted immediately. Blobs that an
-    /// upload may still claim are deleted only after the grace period.
+    /// Deletes unreferenced blobs of any bucket that the last snapshot does not need. A blob is normally deleted only after the grace
+    /// period, because an upload may still start to use it. Blobs whose column <c>released</c> is set are deleted immediately.
     /// </summary>
     public Task<int> DeleteReleasedAsync(CancellationToken cancellationToken) =>
         DeleteAsync(static db => db.FindReleasedBlobsAsync(BlobNetwork.GracePeriod, BlobsPerBatch), cancellationToken);
@@ -74,7 +74,7 @@ internal sealed class BlobDeleter(
             cancellationToken);
         return dead.Length + kept;
 
-        // The ledger keeps a permanent blob until its end even if the object is burned, so this cannot break a lock.
+        // Burning removes only the blob object. The ledger keeps a permanent blob until its end epoch, so this cannot break an S3 lock.
         Command Remove(BlobObject blob) => blob.Deletable && blob.End > account.Epoch ? new DeleteBlob(blob.Id) : new BurnBlob(blob.Id);
     }
 

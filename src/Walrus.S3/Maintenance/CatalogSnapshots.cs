@@ -32,7 +32,10 @@ internal sealed class CatalogSnapshots(
     // At this number, even large increments are merged into one, because each is a blob that must be paid for.
     private const int MaxIncrements = 96;
 
-    /// <summary>Versions that were locked after a snapshot can be restored under their old ids, so new rows skip this many ids.</summary>
+    /// <summary>
+    /// The number of row ids to skip after loading a snapshot. Versions that were locked after the snapshot can be restored under their old
+    /// ids, so new rows must not take those ids.
+    /// </summary>
     public const long IdsSinceSnapshot = 1L << 32;
 
     private const string SnapshotExpired = "The S3 database is empty, and its last snapshot has expired. Put the database or a backup "
@@ -171,7 +174,7 @@ internal sealed class CatalogSnapshots(
     /// <summary>Deletes some blobs that neither an object nor the last snapshot needs. Returns false if there are none.</summary>
     public async Task<bool> DeleteUnneededAsync(CancellationToken cancellationToken)
     {
-        // Also merge the spare reservations, because only the first page of them is counted as free space.
+        // Also merge the storage reservations that deleted blobs have left, because only the first page of that list counts as free space.
         if (await deleter.DeleteReleasedAsync(cancellationToken) > 0 || await spare.TidyAsync(cancellationToken) > 0)
             return true;
 
@@ -471,7 +474,7 @@ internal sealed class CatalogSnapshots(
             throw;
         }
 
-        // The parts are not released if this call fails, because the label may still reach the ledger.
+        // Keep the uploaded blobs even if this call fails, because the label that makes them a snapshot may still reach the ledger.
         return await index.AddAsync(parts[^1].Location.Object, label, cancellationToken);
     }
 

@@ -8,7 +8,8 @@ using Walrus.S3.Content;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Recovers the holds of newer backups after the catalog is restored from an older backup, so that the newer backups remain usable.
+/// A backup's hold keeps the blobs that the backup needs from being deleted. Restoring the catalog from an older backup loses the holds of
+/// newer backups. This class recovers them, so that the newer backups remain usable.
 /// </summary>
 internal sealed partial class HoldRecovery(
     CatalogDatabase catalog, BlobAccount account, SnapshotIndex index, SnapshotReader reader, NetworkClock clock,

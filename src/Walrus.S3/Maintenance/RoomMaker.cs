@@ -17,7 +17,7 @@ internal sealed partial class RoomMaker(
 
     /// <summary>
     /// Runs the first step that makes progress, and returns false if no step does. Concurrent uploads share a step. A client cannot cancel
-    /// the step, because an unfinished rewrite would occupy the reserve.
+    /// the step, because an unfinished rewrite would occupy the room that is set aside for rewrites.
     /// </summary>
     public async Task<bool> StepAsync()
     {

@@ -72,7 +72,7 @@ internal sealed partial class S3Health(
     {
         Shortage? shortage = budget.Refusal ?? budget.MissingReserve;
 
-        // Report no shortage if there are released blobs and a snapshot fits, because an upload can then reclaim their space at once.
+        // Report no shortage if some unused blobs need no grace period and a snapshot fits, because an upload can then reclaim their space.
         if (shortage is null || (budget.CanSave && await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync)))
             return null;
         return budget.Explain(shortage, await rewriter.ExplainWasteAsync(shortage, CancellationToken.None));

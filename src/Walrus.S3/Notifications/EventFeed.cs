@@ -77,7 +77,7 @@ internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : I
         return StepResult.Done;
     }
 
-    // Other keys can belong to the root key's user, so the root key is counted on its own.
+    // Returns the user whose listener limit applies. The root key has its own limit (null), because other keys can belong to its user.
     private static string? UserOf(S3KeyBody key) => key.IsRoot ? null : key.User;
 
     private void Admit(S3KeyBody key)

@@ -18,7 +18,7 @@ internal sealed class RequestLimit(TimeSpan timeout)
     public void RecordTimeout() => ChangeTo(1);
 
     /// <summary>
-    /// Records an accepted request. <paramref name="load"/> is the number of requests that it may have waited for, plus one.
+    /// Records an accepted request. <c>load</c> counts this request and those that may have been ahead of it in the target's queue.
     /// </summary>
     public void RecordSuccess(int load, TimeSpan duration)
     {

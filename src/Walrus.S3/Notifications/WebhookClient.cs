@@ -80,8 +80,8 @@ internal sealed class WebhookClient(S3Setup setup, NetworkClock clock) : IDispos
         }
         catch (ProxiedRequestException page) when (page.StatusCode is { } status && target.Url.Scheme == Uri.UriSchemeHttp)
         {
-            // Treat the status as the webhook's own. The handler attributes HTML error pages to the proxy, but web frameworks send them
-            // too.
+            // The handler throws this for an HTML error page, assuming that a proxy sent it. Web frameworks send such pages too, so treat
+            // the status as the webhook's own.
             return Attempt.Of((int)status);
         }
         catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))

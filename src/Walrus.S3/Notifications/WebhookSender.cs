@@ -134,8 +134,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         List<Request> passed = _open.FindAll(other => other.Started <= request.Started);
         int load = Math.Max(request.Load - passed.Count(static earlier => earlier.IsLoad), 1);
 
-        // An earlier request counts as overtaken only after a fast success or many successes. One slow success proves nothing, because a
-        // busy worker may process its queue in any order.
+        // If a later request succeeds first, an earlier one is probably slow by itself and not waiting in the target's queue. Conclude that
+        // only after one fast success or many slow ones, because a busy target may process its queue in any order.
         foreach (Request earlier in passed)
             earlier.IsOvertaken |= duration < limits.RequestTimeout / 10 || ++earlier.LaterSuccesses == RequestLimit.Max;
 

@@ -19,7 +19,7 @@ internal sealed class NameSteps(
     private Numbering? _numbering;
     private long _lastChange, _firstStepBytes;
 
-    /// <summary>The ids of changes can be compared only while these values stay the same.</summary>
+    /// <summary>The ids in the table <c>change</c> may restart when any of these values changes, so a new log is started then.</summary>
     private sealed record Numbering(ObjectId? Head, long LoadStamp, long Failures);
 
     /// <summary>Appends the changes since the last call, if there are any. The next call may dispose the log.</summary>
@@ -71,7 +71,10 @@ internal sealed class NameSteps(
         return replica.Position == place.Position ? (place, state) : null;
     }
 
-    /// <summary>Replaces the log. If the network lacks the catalog's last snapshot, the first step has all rows.</summary>
+    /// <summary>
+    /// Starts a new log. It normally builds on the catalog's last snapshot. If the network lacks that snapshot, the log starts with all
+    /// rows.
+    /// </summary>
     private async Task StartLogAsync(SqlSession db, string folder, ObjectId? head, long lastSnapshot, CancellationToken cancellationToken)
     {
         bool hasBase = index.ChainOf(head).Count > 0;

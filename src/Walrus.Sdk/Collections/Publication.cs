@@ -52,7 +52,10 @@ internal sealed class Publication
         _need = new Need(end, options.Permanent || isKept, parts.Account is not null) { WillBeKept = isKept };
     }
 
-    /// <summary>The encoding of the file packs. The root and the page packs are always full blobs.</summary>
+    /// <summary>
+    /// The encoding of the blobs that hold the files' content. The blobs of the manifest (its root and its pages) always use the full
+    /// encoding.
+    /// </summary>
     public EncodingType Encoding { get; private set; }
 
     public long FileCount { get; private set; }
@@ -200,7 +203,7 @@ internal sealed class Publication
         }
         catch (WalrusException busy) when (busy is { IsTransient: true, LacksSlivers: false } && !knowsEncoding)
         {
-            // Continuing would turn a compact collection into a full one, which costs three times as much.
+            // Without the previous version, the encoding would default to full. If the collection was compact, that would triple its cost.
             string advice = "The previous version's encoding is unknown. Try again, or specify the encoding.";
             throw new WalrusException(busy.Error, $"{advice} {busy.Message}", busy);
         }
@@ -325,9 +328,9 @@ internal sealed class Publication
         if (IsUsable() && IsReadable(holding))
             return id;
 
-        // Derive the idempotency key from the content, so that an interrupted upload is not paid for twice. If an earlier copy cannot be
-        // reused, the key must differ from that copy's key. If the nodes have only lost the copy, reuse its key, so that the gateway
-        // restores it for free.
+        // Derive the idempotency key from the content, so that an interrupted upload is not paid for twice. Add a suffix if an earlier copy
+        // exists but is not usable, so that the gateway stores a new one. A usable copy that the nodes have lost gets no suffix, so that
+        // the gateway restores it for free.
         string suffix = holding.EndEpoch is null || IsUsable() ? "" : $"/{_need.End}";
         StoreOptions options = new()
         {

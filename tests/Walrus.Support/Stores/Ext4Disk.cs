@@ -51,7 +51,10 @@ internal sealed class Ext4Disk : IAsyncDisposable
         });
     }
 
-    /// <summary>Frees the pool's space and remounts the disk, so that later reads do not come from the page cache.</summary>
+    /// <summary>
+    /// Undoes <c>ExhaustPoolAsync</c> and remounts the disk. Remounting empties the page cache, so later reads see only what reached the
+    /// disk.
+    /// </summary>
     public async Task RebootAsync()
     {
         File.Delete(Path.Combine(_pool, "filler"));

@@ -5,12 +5,13 @@ using Walrus.Grains.Time;
 namespace Walrus.S3.Content.Room;
 
 /// <summary>
-/// Tells <see cref="StoreBudget"/> how many bytes a write may add to the disks of this process's nodes. A node refuses all blobs once only
-/// the disk's reserve is free. Uploads are refused earlier than that, so that a rewrite and a snapshot still fit.
+/// Tells <see cref="StoreBudget"/> how many bytes a write may add to the disks of this process's nodes. A node keeps a minimum of free
+/// space on each disk, and refuses all blobs at that point. Uploads are refused earlier, so that a rewrite and a snapshot still fit.
 /// </summary>
 internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
 {
-    // Moves are counted separately for this long, because the disks are measured only once a second and a conversion can fill them faster.
+    // The disks are measured only once a second, and a conversion can fill them faster. The bytes of each move are therefore subtracted
+    // from the measured free space for this long.
     private static readonly TimeSpan MeasurementDelay = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
@@ -25,8 +26,8 @@ internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
             _ => 1.0 / 16,
         };
 
-        // A store that cannot wait is measured as a full blob, because it can fall back to that encoding. A full blob needs room on only a
-        // quorum of the nodes.
+        // A write that cannot be postponed may fall back to the full encoding, so measure the room for a full blob. A full blob needs room
+        // on only a quorum of the nodes.
         return plan.CanWait
             ? meter.MeasureRoom(BlobSizes.TypeOf(plan.Encoding), margin) - CountRecentBytes()
             : meter.MeasureRoom(EncodingType.RS2, margin);

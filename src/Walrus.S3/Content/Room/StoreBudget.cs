@@ -6,9 +6,10 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Content.Room;
 
 /// <summary>
-/// Decides whether there is enough capacity, disk space and WAL for a write. Uploads must leave a reserve for one rewrite and one snapshot,
-/// because both are needed to free the space of a deleted file. Uploads must also leave enough WAL to keep all data for 14 more days. Usage
-/// is measured every few seconds, and this process's writes are counted immediately.
+/// Decides whether there is enough capacity, disk space and WAL (the payment token) for a write. Freeing a deleted file's space takes two
+/// writes: a new blob for the other files of its blob (a rewrite), and a snapshot of the catalog. Uploads must leave room for both, which
+/// is called the reserve. They must also leave enough WAL to keep all data for 14 more days. Usage is measured every few seconds, and this
+/// process's writes are counted immediately.
 /// </summary>
 internal sealed class StoreBudget(
     S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, LockTerms terms, DiskRoom disks, SpaceMeter meter)
@@ -38,7 +39,8 @@ internal sealed class StoreBudget(
     public Shortage? Refusal => _refused is { } demand ? FindShortage(demand) : null;
 
     /// <summary>
-    /// The shortage for uploads if most of the reserve is used up, or null. This can happen on a server that an earlier release has filled.
+    /// Normally null. If most of the reserve is used up, this is the room that is missing for an upload. That can happen on a server that
+    /// an earlier release has filled.
     /// </summary>
     public Shortage? MissingReserve => CanSave && account.HasSpaceFor(Reserve / 4) ? null : FindShortage(DemandOfBlob(0, Uploading));
 
@@ -54,7 +56,9 @@ internal sealed class StoreBudget(
     public bool IsPlentiful =>
         Fits(new Demand(Share(PlentifulShare), (long)(PlentifulShare * _backlog.Usage.Units * BlobSizes.UnitBytes), Uploading));
 
-    /// <summary>Whether the waiting files must be packed now, because there is no room to copy them into a snapshot as well.</summary>
+    /// <summary>
+    /// Whether the small files in the database must be moved to blobs now, because there is no room to copy them into a snapshot as well.
+    /// </summary>
     public bool MustPack => _backlog.Usage.PendingFiles > 0 && !HasRoomToWait(setup.Settings.InlineBytes);
 
     /// <summary>Whether a copy of the waiting files in a snapshot would take much of the reserve.</summary>
@@ -126,13 +130,17 @@ internal sealed class StoreBudget(
 
     public bool Fits(Demand demand) => FindShortage(demand) is null;
 
-    /// <summary>Returns the shortage for a write, or null if the write fits. Ignores stores that have not reached the ledger yet.</summary>
+    /// <summary>
+    /// Returns how much room is missing for a write, or null if it fits. Writes in progress count only once the ledger shows them;
+    /// <c>TryClaim</c> also counts the others.
+    /// </summary>
     public Shortage? FindShortage(Demand demand)
     {
         long needed = demand.Bytes + RoomToLeave(demand.Plan);
         if (!account.HasSpaceFor(needed))
         {
-            // If renewals have oversold the epoch, the difference may not be positive. Report the whole amount as missing in that case.
+            // Renewals can use more than the capacity for sale, so a write can fail although no bytes appear to be missing. Report the
+            // whole amount as missing in that case.
             long missing = needed - account.UnsoldBytes - account.SpareBytes;
             return new Shortage(missing > 0 ? missing : needed, IsOnDisks: false);
         }
@@ -164,7 +172,10 @@ internal sealed class StoreBudget(
         }
     }
 
-    /// <summary>Waits for the running stores to finish. Until then, their room may be counted both as a claim and on the ledger.</summary>
+    /// <summary>
+    /// Waits for the writes that have called <c>TryClaim</c> to finish. Until then, their room may be counted twice: here and on the
+    /// ledger.
+    /// </summary>
     public Task WaitForClaimsAsync(CancellationToken cancellationToken)
     {
         lock (_lock)

@@ -58,7 +58,7 @@ internal sealed class BlobMerger(
 
     /// <summary>
     /// Merges blobs before an upload if the upload would leave too little room for a merge. This is needed only on a very small network,
-    /// where a merge does not fit in the reserve.
+    /// where a merge does not fit in <c>StoreBudget.Reserve</c>.
     /// </summary>
     public async Task MergeBeforeAsync(Demand upload, CancellationToken cancellationToken)
     {

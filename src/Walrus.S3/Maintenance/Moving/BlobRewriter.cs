@@ -41,7 +41,7 @@ internal sealed class BlobRewriter(
         return await mover.EmptyAsync(IdsOf(batch), plan, cancellationToken);
     }
 
-    /// <summary>Rewrites a bucket's blobs that are mostly dead.</summary>
+    /// <summary>Rewrites a bucket's blobs that consist mostly of deleted files.</summary>
     public async Task<int> RewriteAsync(long bucket, CancellationToken cancellationToken)
     {
         if (await ListAsync() is [])

@@ -51,8 +51,8 @@ internal sealed class BucketConverter(
     }
 
     /// <summary>
-    /// Makes room to convert the first blob by deleting the old blobs of earlier conversions, and returns the plan. A conversion leaves
-    /// room for uploads if possible. It may use the reserve only if it frees space.
+    /// Makes room to convert the first blob by deleting the old blobs of earlier conversions, and returns the plan. A conversion normally
+    /// leaves room for uploads. One that frees space may also use that room and <c>StoreBudget.Reserve</c>.
     /// </summary>
     private async Task<StorePlan> PlanAsync(List<MovableBlob> blobs, BucketEncoding wanted, CancellationToken cancellationToken)
     {

@@ -148,8 +148,8 @@ internal sealed class ExtentMover(
         foreach ((Extent, Placement)[] copies in download.Extents.Zip(placements).Chunk(FilesPerWrite))
             await catalog.WriteAsync(db => SwitchAsync(db, bucket, copies, plan), cancellationToken);
 
-        // If the files were deleted or moved in the meantime, release the new blob now, so that it does not occupy the reserve for the
-        // whole grace period.
+        // The new blob is unused if all its files were deleted or moved during the copy. Allow its deletion without the usual grace period,
+        // because it may occupy the room that the next move needs.
         if (await catalog.QueryAsync(db => db.FindBlobAsync(placements[0].Location.Object)) is not { Live: > 0 })
             await catalog.WriteAsync(db => db.ReleaseStraysAsync(placements[..1]), cancellationToken);
         return placements.Length;

@@ -96,7 +96,9 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
         await request.Response.WriteAsJsonAsync(created, S3Json.Default.S3KeyBody);
     }
 
-    /// <summary>Returns the user of a new key. If the order specifies buckets but no user, the user is the owner of the buckets.</summary>
+    /// <summary>
+    /// Returns the user of a new key. If the request specifies buckets but no user, the user is the owner of the buckets.
+    /// </summary>
     private async Task<string> FindUserAsync(S3KeyOrder order)
     {
         string? user = order.User;

@@ -70,7 +70,7 @@ public sealed class TokenCommandTests : IDisposable
 
     private string SecretFile() => _folder.Write("secret", Encoding.ASCII.GetBytes(Secret + "\n"));
 
-    /// <summary>Starts a gateway that rejects the token of every store request.</summary>
+    /// <summary>Starts a gateway that rejects the token of every request to store a blob.</summary>
     private static async Task<WebApplication> StartGuardedGatewayAsync(List<string> requests)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());

@@ -24,8 +24,8 @@ public sealed class NodeHealerTests
         Action<BlobId> again = fresh ? healer.AddFresh : healer.Add;
         int checks = 0;
 
-        // Mark the blob as missing in a second row during the first attempt. That attempt has already chosen its rows, so only a second
-        // attempt can clear the new mark.
+        // During the first attempt, record the blob as missing from a second shard too. That attempt has already chosen its shards, so only
+        // a second attempt can clear the new record.
         rows[0].AddMissing(blob);
         ((GatedStore)node.Store).BeforeListing = () =>
         {

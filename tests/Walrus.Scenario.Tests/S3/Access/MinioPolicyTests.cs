@@ -15,8 +15,8 @@ public sealed partial class MinioPolicyTests(Networks networks)
 {
     private static readonly string Folder = Path.Combine(Repository.Root, "tests", "Walrus.Scenario.Tests", "S3", "Access", "Minio");
 
-    // The known difference: MinIO ignores the source object's tags in a copy, so it denies a copy of an object that the access key may
-    // download. Walrus allows that copy.
+    // The known difference: a policy may allow reading an object because of its tags. MinIO ignores the source's tags in a copy, so it
+    // denies copying that object. Walrus allows the copy.
     private static readonly string[] Differences =
         ["conditions: PUT /backups/new.txt | x-amz-copy-source: /photos/tagged.txt: 200, not 403"];
 

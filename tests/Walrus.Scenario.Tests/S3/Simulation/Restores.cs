@@ -15,8 +15,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
 
     private readonly List<Archive> _archives = [];
 
-    // The last restore, if it restored object names while locks or holds were using space that the restored files may need. Otherwise null.
-    // Only after such a restore may a snapshot fail for lack of space.
+    // Normally null. Set to the last restore if it restored S3's catalog while locks or holds were using space that the restored files may
+    // need. Only after such a restore may a snapshot fail for lack of space.
     private Step.RestoreArchive? _crowded;
 
     public async Task<string> TakeSnapshotAsync()

@@ -18,7 +18,9 @@ internal enum DiskCalls
     Listing = 8,
     All = Reads | Writes | Opens | Listing,
 
-    /// <summary>File syncs only. These fail on their own when a thinly provisioned pool is full.</summary>
+    /// <summary>
+    /// File syncs only. When the storage behind a thinly provisioned disk is full, syncs fail while writes still succeed.
+    /// </summary>
     Syncs = 16,
 }
 

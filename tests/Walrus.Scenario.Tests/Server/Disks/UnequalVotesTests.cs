@@ -12,7 +12,7 @@ public sealed class UnequalVotesTests
         SimulatedDisk[] disks = server.AddDisks("a", "b", "c", "d", "e", "f");
         double voteForOneDisk = 0.9 * disks[0].Size;
 
-        // The nodes start with equal capacity votes. Nodes with three shards are then assigned two disks, and nodes with two shards one.
+        // At first, all nodes offer (vote for) the same capacity. Nodes with three shards then get two disks, and the others get one.
         await server.RestartAsync(disks);
         NetworkStatusBody status = await server.Gateway.WaitForAsync(
             "each node has voted for its own disks",

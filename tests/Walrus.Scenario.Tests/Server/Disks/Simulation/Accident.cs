@@ -13,7 +13,8 @@ public enum Accident
     DeadForDays,
 
     /// <summary>
-    /// A disk dies, and is replaced after up to 60 epochs. That is long enough for a declared repair and for blobs to expire.
+    /// A disk dies, and is replaced after up to 60 epochs. That is long enough for its node to declare a repair on the ledger, and for
+    /// blobs to expire.
     /// </summary>
     DeadForWeeks,
 

@@ -360,8 +360,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts conversions for later scenarios to interrupt. Restores any pending backup first, because converting the buckets would
-    /// invalidate it.
+    /// Starts changing the buckets' encodings without waiting, so that later scenarios interrupt the conversion. If an earlier scenario
+    /// took a backup, restores it first, because the conversion deletes blobs that the backup needs.
     /// </summary>
     private async Task ConvertAsync()
     {
@@ -376,7 +376,10 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await _users.FillAsync(percent);
     }
 
-    /// <summary>Restores the pending backup, if any. Call this before a scenario that deletes blobs that the backup needs.</summary>
+    /// <summary>
+    /// Restores the backup that an earlier scenario took, unless it has been restored already. Call this before a scenario that deletes
+    /// blobs that the backup needs.
+    /// </summary>
     private async Task RestoreAnyBackupAsync()
     {
         if (!_hasBackup)

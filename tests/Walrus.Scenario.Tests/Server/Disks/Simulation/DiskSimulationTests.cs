@@ -105,8 +105,8 @@ public sealed class DiskSimulationCampaign
             // capacity, which a server in the Kill scenario measures on the real disk instead of the simulated ones.
             accidents.InsertRange(accidents.Count - 2, [Accident.Time, Accident.Time, Accident.Crowding]);
 
-            // Give every node the same number of shards. Otherwise, rounding could move an extra shard away from an unpaid node, and the
-            // ledger does not check that the receiving node has room for it.
+            // Give every node the same number of shards. Otherwise, if a dead node has one shard more than others, the ledger's rounding
+            // could give that shard to another node without checking that the node has room for it.
             layout = layout with { Shards = layout.Nodes == 4 ? 12 : layout.Shards };
         }
 

@@ -197,7 +197,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     }
 
     /// <summary>
-    /// Returns true if a store was rejected because the workload filled the network, and not because its capacity shrank.
+    /// Returns true if an upload was rejected because the workload filled the network, and not because the network's capacity shrank.
     /// </summary>
     private async Task<bool> IsSoldOutAsync(Response response)
     {
