@@ -2,6 +2,7 @@ using System.Buffers;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
+using Walrus.Core.Signatures;
 
 namespace Walrus.Client.StorageNodes;
 
@@ -35,6 +36,9 @@ internal interface IInProcessNode
 
     /// <summary>Confirms a blob whose slivers the node has already received.</summary>
     Task<NodeConfirmation?> TryConfirmAsync(BlobId blob, BlobPersistence persistence);
+
+    /// <summary>Returns the node's key in a committee, so that a certificate can be prepared before the node has confirmed.</summary>
+    BlsSecretKey? FindKey(CertifyingCommittee committee);
 }
 
 /// <summary>Unverified slivers in their untagged form. They are valid until the buffers are disposed.</summary>

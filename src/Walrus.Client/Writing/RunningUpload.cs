@@ -43,6 +43,7 @@ internal sealed class RunningUpload : IAsyncDisposable
         }
 
         Finished = Task.WhenAll(served);
+        _quorum.Anticipate(clients);
         if (_job.Options.StallTimeout is not { } timeout)
             return;
         _stallCheck = _job.Time.CreateTimer(_ => _quorum.FailStalledNodes(timeout, IsIdle), null, timeout, period: timeout / 10);

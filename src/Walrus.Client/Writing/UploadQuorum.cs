@@ -3,6 +3,7 @@ using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
+using Walrus.Core.Signatures;
 
 namespace Walrus.Client.Writing;
 
@@ -66,6 +67,19 @@ internal sealed class UploadQuorum : IDisposable
                     MayRecover: false, Failures: 1);
             Review();
         }
+    }
+
+    /// <summary>Prepares the certificate in the background if all nodes must confirm, and all run in this process.</summary>
+    public void Anticipate(StorageNodeClients clients)
+    {
+        if (!_job.Metadata.IsCompact)
+            return;
+        IEnumerable<IInProcessNode?> nodes = _committee.Members.Select(member => clients.For(member).FindInProcess());
+        BlsSecretKey[] keys = [.. nodes.Select(node => node?.FindKey(_committee.Certifying)).OfType<BlsSecretKey>()];
+        if (keys.Length < _entries.Length)
+            return;
+        lock (_gate)
+            _aggregator.Anticipate(keys);
     }
 
     /// <summary>Records a node's failure.</summary>

@@ -16,6 +16,7 @@ public sealed class ConfirmationAggregator
     private readonly SortedDictionary<ushort, NodeConfirmation> _confirmations = [];
     private readonly HashSet<ushort> _verified = [];
     private readonly SortedSet<ushort> _rejected = [];
+    private Lazy<ConfirmationCertificate?>? _anticipated;
 
     /// <summary>Collects confirmations of <paramref name="message"/> by members of <paramref name="committee"/>.</summary>
     /// <param name="committee">The committee whose members may confirm the message.</param>
@@ -72,20 +73,38 @@ public sealed class ConfirmationAggregator
         return !_rejected.Contains(member) && _confirmations.TryAdd(member, confirmation);
     }
 
+    /// <summary>
+    /// Starts to sign and verify the certificate of the whole committee in the background, while its nodes are still syncing. That
+    /// certificate is returned only after every member has confirmed.
+    /// </summary>
+    /// <param name="keys">The key of each member, in the committee's order.</param>
+    internal void Anticipate(BlsSecretKey[] keys)
+    {
+        _anticipated = new(() => TryAggregate(
+            new(keys.Index().ToDictionary(static key => (ushort)key.Index, key => new NodeConfirmation(_message, key.Item)))));
+        _ = Task.Run(() => _anticipated.Value);
+    }
+
     private ConfirmationCertificate? TryAggregate()
     {
+        bool isUnanimous = _confirmations.Values.Count(static confirmation => confirmation.Signer is not null) == _committee.Members.Length;
+        return (isUnanimous ? _anticipated?.Value : null) ?? TryAggregate(_confirmations);
+    }
+
+    private ConfirmationCertificate? TryAggregate(SortedDictionary<ushort, NodeConfirmation> confirmations)
+    {
         SignatureSum sum = new();
-        foreach (NodeConfirmation signed in _confirmations.Values.Where(static confirmation => confirmation.Signer is null))
+        foreach (NodeConfirmation signed in confirmations.Values.Where(static confirmation => confirmation.Signer is null))
         {
             if (!sum.TryAdd(signed.Signature.Span))
                 return null;
         }
 
-        IEnumerable<BlsSecretKey> ownKeys = _confirmations.Values.Select(static confirmation => confirmation.Signer).OfType<BlsSecretKey>();
+        IEnumerable<BlsSecretKey> ownKeys = confirmations.Values.Select(static confirmation => confirmation.Signer).OfType<BlsSecretKey>();
         if (BlsSecretKey.SignTogether(ownKeys, _message) is { } joint && !sum.TryAdd(joint.Bytes.Span))
             return null;
 
-        ImmutableArray<ushort> signers = [.. _confirmations.Keys];
+        ImmutableArray<ushort> signers = [.. confirmations.Keys];
         return sum.TryFinish(out BlsSignature? aggregate) && _verifier.IsSignedBy(_committee, signers, _message, aggregate.Bytes.Span)
             ? new ConfirmationCertificate(signers, _message, aggregate.Bytes)
             : null;

@@ -22,6 +22,8 @@ namespace Walrus.Node.Services;
 /// </summary>
 internal sealed partial class SliverIntake
 {
+    private const int LongBundleBytes = 1 << 20;
+
     private readonly LocalNode _node;
     private readonly LedgerReplica _replica;
     private readonly CommitteeDirectory _committees;
@@ -147,7 +149,7 @@ internal sealed partial class SliverIntake
     private (List<Sliver> Slivers, List<SliverPayload> Payloads) Lacking(BlobId blob, SliverBundle bundle)
     {
         CommitteeSnapshot committee = _committees.Current;
-        int sourceSlivers = _replica.Read(machine => machine.IsCompact(blob)) ? _parameters.SecondarySymbols : _parameters.PrimarySymbols;
+        int cachedSlivers = CountCachedSlivers(blob, bundle);
         HashSet<SliverKey> held = [.. _node.Store.ListSlivers(blob)];
         List<Sliver> slivers = new(bundle.Slivers.Count);
         List<SliverPayload> payloads = new(bundle.Slivers.Count);
@@ -160,11 +162,22 @@ internal sealed partial class SliverIntake
             slivers.Add(sliver);
             payloads.Add(new SliverPayload(shard, sliver.Axis, bcs)
             {
-                IsRarelyRead = sliver.Axis != Axis.Primary || sliver.Index.Value >= sourceSlivers,
+                IsRarelyRead = sliver.Axis != Axis.Primary || sliver.Index.Value >= cachedSlivers,
             });
         }
 
         return (slivers, payloads);
+    }
+
+    /// <summary>
+    /// Returns how many of a blob's first primary slivers are written through the page cache. These are the source slivers, except in a
+    /// long bundle of a compact blob, where filling the cache costs more than reading the bundle from the disk later.
+    /// </summary>
+    private int CountCachedSlivers(BlobId blob, SliverBundle bundle)
+    {
+        if (!_replica.Read(machine => machine.IsCompact(blob)))
+            return _parameters.PrimarySymbols;
+        return bundle.Slivers.Sum(static entry => entry.Bcs.Length) < LongBundleBytes ? _parameters.SecondarySymbols : 0;
     }
 
     /// <summary>Completes a write. If the blob ended during the write, its data is deleted and the request is rejected.</summary>

@@ -189,6 +189,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         }
     }
 
+    BlsSecretKey IInProcessNode.FindKey(CertifyingCommittee committee) => _node.KeyIn(committee);
+
     ValueTask<LentSlivers?> IInProcessNode.TryLendAsync(
         BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, CancellationToken cancellationToken) => TryLendAsync(
         async () =>

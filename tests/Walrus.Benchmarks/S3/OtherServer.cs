@@ -15,13 +15,13 @@ internal static class OtherServer
     // Small objects come last, because they are packed in the background a minute later.
     private static readonly Load[] Loads =
     [
-        new("put-200k", 200 * Kilobyte, Count: 100, InFlight: 1, Goal: 3, CompactGoal: 2),
-        new("put-1m", Megabyte, Count: 60, InFlight: 1, Goal: 2.5, CompactGoal: 1.5),
+        new("put-200k", 200 * Kilobyte, Count: 100, InFlight: 1, Goal: 3, CompactGoal: 2.3),
+        new("put-1m", Megabyte, Count: 60, InFlight: 1, Goal: 2.5, CompactGoal: 1.6),
         new("get-1m", Megabyte, Count: 60, InFlight: 1, Goal: 1, CompactGoal: 1.1) { Passes = 5 },
         new("put-200k-x16", 200 * Kilobyte, Count: 256, InFlight: 16, Goal: 1.3, CompactGoal: 2),
-        new("put-8m-x8", 8 * Mebibyte, Count: 24, InFlight: 8, Goal: 0.45, CompactGoal: 0.8),
-        new("get-8m-x8", 8 * Mebibyte, Count: 24, InFlight: 8, Goal: 0.9) { Passes = 4 },
-        new("put-100m", 100 * Megabyte, Count: 3, InFlight: 1, Goal: 2, CompactGoal: 1.1),
+        new("put-8m-x8", 8 * Mebibyte, Count: 24, InFlight: 8, Goal: 0.45, CompactGoal: 0.85),
+        new("get-8m-x8", 8 * Mebibyte, Count: 24, InFlight: 8, Goal: 0.9, CompactGoal: 0.8) { Passes = 4 },
+        new("put-100m", 100 * Megabyte, Count: 3, InFlight: 1, Goal: 2, CompactGoal: 1.2),
         new("put-1k-x32", Kilobyte, Count: 1000, InFlight: 32, Goal: 1),
         new("get-1k-x32", Kilobyte, Count: 1000, InFlight: 32, Goal: 1) { Passes = 4 },
     ];
@@ -114,7 +114,7 @@ internal static class OtherServer
         /// </summary>
         public async Task WarmUpAsync()
         {
-            Load load = new("warm-up", 200 * Kilobyte, Count: 500, InFlight: 2, Goal: 0);
+            Load load = new("warm-up", 200 * Kilobyte, Count: 600, InFlight: 2, Goal: 0);
             (string[] paths, byte[] content) = (NewPaths(load), RandomNumberGenerator.GetBytes(load.Bytes));
             await MeasureAsync(() => Ratios.RepeatAsync(load.Count, load.InFlight, async index =>
             {

@@ -12,7 +12,7 @@ namespace Walrus.Benchmarks.S3;
 internal sealed class Outages(OutageSide ours, OutageSide minio, S3BenchmarkOptions options)
 {
     private const int Rounds = 3, Megabyte = 1_000_000, Mebibyte = 1 << 20;
-    private const double CompactHealingFloor = 0.5;
+    private const double CompactHealingFloor = 0.55;
     private const string Heal = "heal", HealInUse = "heal-in-use";
 
     // The first two rounds are not counted, because a node's second read fills the page cache. Later reads behave like the first.
@@ -26,7 +26,7 @@ internal sealed class Outages(OutageSide ours, OutageSide minio, S3BenchmarkOpti
     private static readonly Load[] Loads =
     [
         new("get-1m", Unit.Median, Whole(Small), InFlight: 1, Full: new(1.2, 1.5), Compact: new(1.1, null)),
-        new("get-8m-x8", Unit.Rate, Whole(Parts), InFlight: 8, Full: new(0.9, 0.6)),
+        new("get-8m-x8", Unit.Rate, Whole(Parts), InFlight: 8, Full: new(0.9, 0.6), Compact: new(0.8, null)),
         new("get-100m", Unit.Median, Whole(Large), InFlight: 1, Full: new(1.4, 1.5), Compact: new(1.1, 1.5)),
         new("range-64k", Unit.Processor, Ranges(64 << 10, every: 3 * Megabyte), InFlight: 1, Full: new(null, 2.5)),
         new("range-8m-x10", Unit.Rate, Ranges(8 * Mebibyte, every: 8 * Mebibyte), InFlight: 10),
@@ -175,6 +175,10 @@ internal sealed class Outages(OutageSide ours, OutageSide minio, S3BenchmarkOpti
     {
         double megabytes = new[] { Small, Parts, Large }.Sum(static set => (double)set.Bytes * set.Count) / Megabyte;
         List<TimeSpan> times = [], minioTimes = [];
+
+        // These repairs are not counted, because the JIT optimizes a method only after 400 calls.
+        foreach (int index in (int[])[2, 9, 3])
+            await HealAsync(ours, index, null);
         foreach (int index in (int[])[0, 5, 7])
         {
             times.Add(await HealAsync(ours, index, null));
@@ -214,7 +218,9 @@ internal sealed class Outages(OutageSide ours, OutageSide minio, S3BenchmarkOpti
     private static async Task<TimeSpan> HealAsync(OutageSide side, int index, Func<Task>? meanwhile)
     {
         using CancellationTokenSource limit = new(TimeSpan.FromSeconds(90));
-        using PeriodicTimer tick = new(TimeSpan.FromMilliseconds(meanwhile is null ? 25 : 100));
+
+        // Each poll of Walrus.Cloud takes about 6 ms of its processor time, while polling MinIO only reads a file.
+        using PeriodicTimer tick = new(TimeSpan.FromMilliseconds(meanwhile is null && side is MinioSide ? 25 : 100));
         side.Uncache();
         await side.ReplaceAsync(index);
         while (!await side.IsHealingAsync(index))

@@ -8,6 +8,7 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
+using Walrus.Core.Signatures;
 
 namespace Walrus.Client.Tests.Reading;
 
@@ -127,6 +128,8 @@ public sealed class ReadAheadTests : ReadingNetwork
         }
 
         public ValueTask<IMemoryOwner<byte>?> TryLendMetadataAsync(BlobId blob, CancellationToken cancellationToken) => default;
+
+        public BlsSecretKey? FindKey(CertifyingCommittee committee) => null;
 
         public Task<NodeConfirmation?> TryConfirmAsync(BlobId blob, BlobPersistence persistence) => throw new NotSupportedException();
 

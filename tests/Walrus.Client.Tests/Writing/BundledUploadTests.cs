@@ -7,6 +7,7 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
+using Walrus.Core.Signatures;
 
 namespace Walrus.Client.Tests.Writing;
 
@@ -207,6 +208,8 @@ public sealed class BundledUploadTests : IAsyncLifetime
         public TaskCompletionSource Called { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public TaskCompletionSource<NodeConfirmation?> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public BlsSecretKey? FindKey(CertifyingCommittee committee) => null;
 
         public Task<NodeConfirmation?> TryConfirmAsync(BlobId blob, BlobPersistence persistence) =>
             Task.FromResult<NodeConfirmation?>(null);

@@ -45,6 +45,24 @@ public sealed class ConfirmationAggregatorTests
     }
 
     [Fact]
+    public async Task An_anticipated_certificate_is_verified_early_and_returned_only_after_all_members_have_confirmed()
+    {
+        CountingVerifier verifier = new();
+        ConfirmationAggregator aggregator = new(Committee, Message, verifier);
+        aggregator.Anticipate([.. Signing.Keys]);
+        await Until("the signature is verified", () => verifier.Asked.Count == 1);
+
+        for (ushort member = 1; member < Committee.Members.Length; member++)
+            aggregator.Add(member, new NodeConfirmation(Message.ToBytes(), Signing.Keys[member]));
+        Assert.Equal([1, 2, 3, 4, 5, 6], aggregator.TryCertify()!.Signers);
+
+        aggregator.Add(0, new NodeConfirmation(Message.ToBytes(), Signing.Keys[0]));
+        ConfirmationCertificate certificate = aggregator.TryCertify()!;
+        Assert.Equal((7, 2), (certificate.Signers.Length, verifier.Asked.Count));
+        AssertValid(certificate);
+    }
+
+    [Fact]
     public void An_own_member_with_the_wrong_key_is_dropped()
     {
         ConfirmationAggregator aggregator = new(Committee, Message);
