@@ -96,7 +96,7 @@ public sealed record ChallengeView(
         if (answered > 0)
         {
             string share = $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")}";
-            return story.Disputes.IsEmpty
+            return story.Disputes.IsEmpty && ledger.Challenge.Disputes.IsEmpty
                 ? (Level.Good, $"{share} answered, with no disputes.")
                 : (Level.Warning, $"{share} answered. Some answers are disputed.");
         }

@@ -25,7 +25,7 @@ internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock
 
     // Probes are limited, because each blob costs a request to every node.
     private readonly ClientBudget _eachClient = new(burst: 2000, perSecond: 200, maxWait: TimeSpan.FromSeconds(5), clock.Underlying);
-    private readonly ClientBudget _allClients = new(burst: 6000, perSecond: 600, maxWait: TimeSpan.FromSeconds(5), clock.Underlying);
+    private readonly ClientBudget _allClients = new(burst: 6000, perSecond: 600, maxWait: TimeSpan.FromSeconds(1), clock.Underlying);
 
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -125,9 +125,13 @@ internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock
         });
     }
 
-    private async Task<HashSet<BlobId>> ProbeAsync(HttpContext http, BlobId[] blobs) =>
-        await _eachClient.TryPayAsync(http.Connection.RemoteIpAddress, blobs.Length, http.RequestAborted)
-        && await _allClients.TryPayAsync(client: null, blobs.Length, http.RequestAborted)
-            ? await probe.FindAsync(blobs, http.RequestAborted)
-            : throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many probes; try again later");
+    private async Task<HashSet<BlobId>> ProbeAsync(HttpContext http, BlobId[] blobs)
+    {
+        if (!await _eachClient.TryPayAsync(http.Connection.RemoteIpAddress, blobs.Length, http.RequestAborted))
+            throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many probes; try again later");
+
+        // If other clients have used up the shared budget, skip the probe. A refusal would let strangers stop all publishing.
+        bool mayProbe = await _allClients.TryPayAsync(client: null, blobs.Length, http.RequestAborted);
+        return mayProbe ? await probe.FindAsync(blobs, http.RequestAborted) : [];
+    }
 }

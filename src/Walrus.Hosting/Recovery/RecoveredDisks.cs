@@ -10,8 +10,8 @@ namespace Walrus.Hosting.Recovery;
 internal static class RecoveredDisks
 {
     /// <summary>
-    /// Finds each disk by its <c>disk.id</c> file. A listed folder that is blank or missing takes the place of a lost disk. The former
-    /// paths are dropped, because in a trial restore they lead to the disks of the real server.
+    /// Returns the record with each disk's current folder, found by its <c>disk.id</c> file. A blank or missing folder replaces a lost
+    /// disk. The record's old paths are not reused, because in a trial restore they point to the real server's disks.
     /// </summary>
     public static DiskRecord Relocate(DiskRecord record, IReadOnlyList<string> folders, string data, ProgressLog progress)
     {

@@ -100,9 +100,9 @@ internal sealed partial class NodeFollower(
     }
 
     /// <summary>
-    /// Returns true if the node may attest that it is ready for the epoch, even though its disk has no room for its new shards. Waiting
-    /// would block the epoch change, which is the only way to reassign those shards. This is not allowed if the committee orders the
-    /// ledger, because other operators rely on the attestation.
+    /// Returns true if the node may attest that it is ready for the epoch, even though its disk has no room for its new shards. Waiting for
+    /// room would block the epoch change, which is the only way to reassign those shards. Returns false if the committee decides the
+    /// ledger's blocks, because other operators then rely on the attestation.
     /// </summary>
     private bool MayAttestWithoutGainedShards() => _repair.CannotTakeGainedShards && !HasOtherStore() && !replica.OrdersByCommittee;
 

@@ -17,7 +17,10 @@ internal sealed record Caller(S3KeyBody? Key)
     /// </summary>
     public bool Reaches(Bucket bucket) => Key is { IsRoot: true } || UserIn(bucket) == bucket.Owner;
 
-    /// <summary>Returns the user that the caller acts as in a bucket. A key for certain buckets is anonymous in all others.</summary>
+    /// <summary>
+    /// Returns the user that the caller acts as in a bucket, or null if the caller is anonymous there. If the key is limited to certain
+    /// buckets, the caller is anonymous in all other buckets.
+    /// </summary>
     public string? UserIn(Bucket bucket) => Key is { } key && key.Includes(bucket.Name) ? key.User : null;
 
     public Caller WithoutPolicy() => Key?.Policy is null ? this : new Caller(Key with { Policy = null });

@@ -93,8 +93,9 @@ internal static class DeletableBlobs
     }
 
     /// <summary>
-    /// Finds unreferenced blobs that the last snapshot does not need. A blob whose row has changed since that snapshot may have been in use
-    /// then, so it is skipped unless it was created afterwards. Only the oldest blobs are examined, because there may be millions.
+    /// Finds unreferenced blobs that the last snapshot does not need. Skips blobs whose rows have changed since the snapshot, because the
+    /// snapshot may still refer to them. Blobs that are newer than the snapshot, or are already being deleted, are not skipped. Examines
+    /// only the oldest blobs, because there may be millions.
     /// </summary>
     private static Task<List<long>> FindOutsideSnapshotAsync(this SqlSession db, string filter, params object?[] values) => db.QueryAsync(
         $"""

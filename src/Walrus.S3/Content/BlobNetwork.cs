@@ -38,6 +38,8 @@ internal sealed class BlobNetwork(
 
     public long MaxBlobBytes => sizes.Parameters.MaxBlobSize;
 
+    public bool IsCompact(BlobId blob) => account.IsCompact(blob);
+
     /// <summary>Prepares a new blob. A single file becomes a plain blob, and several files become a pack or a quilt.</summary>
     public NewBlob Combine(IReadOnlyList<IBlobSource> files, StorePlan plan)
     {

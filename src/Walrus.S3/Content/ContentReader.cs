@@ -35,10 +35,11 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
         (Segment Segment, Extent Extent)[] pieces = [.. content];
         return pieces is [var only]
             ? CopySegmentAsync(only.Segment, only.Extent, sink, cancellationToken)
-            : relay.RunAsync(pieces.Select(piece => (piece.Segment.Length, CopyOf(piece.Segment, piece.Extent))), sink, cancellationToken);
+            : relay.RunAsync(pieces.Select(piece => Describe(piece.Segment, piece.Extent)), sink, cancellationToken);
 
-        Relay.Copy CopyOf(Segment segment, Extent extent) =>
-            (inTurn, turn, stop) => BorrowingAfter(turn).CopySegmentAsync(segment, extent, inTurn, stop);
+        (long, bool, Relay.Copy) Describe(Segment segment, Extent extent) => (
+            segment.Length, extent.Location is { } place && network.IsCompact(place.Blob),
+            (inTurn, turn, stop) => BorrowingAfter(turn).CopySegmentAsync(segment, extent, inTurn, stop));
     }
 
     /// <summary>

@@ -16,12 +16,6 @@ internal sealed class Relay
     public const int LeadBytes = 8 << 20;
 
     /// <summary>
-    /// A segment of up to this length, such as a compact blob, is fetched whole and then decoded. The next segment starts as soon as all
-    /// earlier ones have been sent, so that the disks keep working during the decoding.
-    /// </summary>
-    public const int ShortSegmentBytes = 12 << 20;
-
-    /// <summary>
     /// The maximum number of segments that start early. Each holds memory that the previous segment may still need, so too many could block
     /// all reads. With more downloads than this, the server is busy anyway.
     /// </summary>
@@ -34,20 +28,26 @@ internal sealed class Relay
     /// </summary>
     public delegate Task Copy(ByteSink sink, Task turn, CancellationToken cancellationToken);
 
-    public async Task RunAsync(IEnumerable<(long Length, Copy Copy)> segments, ByteSink sink, CancellationToken cancellationToken)
+    public async Task RunAsync(
+        IEnumerable<(long Length, bool IsCompact, Copy Copy)> segments, ByteSink sink, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Leg? latest = null;
+        bool mayOverlap = false;
         try
         {
-            foreach ((long length, Copy copy) in segments)
+            foreach ((long length, bool isCompact, Copy copy) in segments)
             {
                 Task before = latest?.Done ?? Task.CompletedTask;
-                using Permit? permit = latest is not null && await latest.NearsEndAsync() ? TryTakePermit() : null;
-                bool isOverlapped = latest is not null && length <= ShortSegmentBytes;
+                bool startsEarly = latest is not null && ((mayOverlap && isCompact) || await latest.NearsEndAsync());
+                using Permit? permit = startsEarly ? TryTakePermit() : null;
+
+                // Two compact blobs load at a time, so that one is fetched while the other is decoded. The first segment loads alone, to
+                // arrive sooner. Full blobs do not overlap, because the later one could take the memory that the earlier one needs.
+                mayOverlap = isCompact && latest is not null;
                 if (permit is null)
                     await before;
-                latest = new Leg(length, copy, before, sink, stop.Token) { IsOverlapped = isOverlapped };
+                latest = new Leg(length, copy, before, sink, stop.Token);
                 await before;
             }
 
@@ -83,14 +83,10 @@ internal sealed class Relay
 
         public Task Done { get; }
 
-        /// <summary>Whether the next segment may load together with this one. The first segment loads alone, to arrive sooner.</summary>
-        public bool IsOverlapped { get; init; }
-
-        /// <summary>Waits until the next segment may start. Returns false if this segment has already completed.</summary>
+        /// <summary>Waits until the segment is near its end. Returns false if it has already completed.</summary>
         public async Task<bool> NearsEndAsync()
         {
-            if (!IsOverlapped)
-                await Task.WhenAny(_nearsEnd.Task, Done);
+            await Task.WhenAny(_nearsEnd.Task, Done);
             return !Done.IsCompleted;
         }
 

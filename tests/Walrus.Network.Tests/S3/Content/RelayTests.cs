@@ -33,16 +33,16 @@ public sealed class RelayTests
     }
 
     [Theory]
-    [InlineData(Relay.ShortSegmentBytes, true)]
-    [InlineData(Relay.ShortSegmentBytes + 1, false)]
-    public async Task Only_a_short_segment_loads_together_with_the_next_one(int length, bool overlaps)
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public async Task Only_compact_segments_load_together(bool isSecondCompact, bool isThirdCompact, bool overlaps)
     {
         TaskCompletionSource decoded = new();
-        Segment first = new(1), second = new(2, length) { Opens = decoded.Task }, third = new(3);
-        Array.ForEach([second, third], static segment => segment.End());
+        Segment first = new(1), second = new(2, Length: 2 * Relay.LeadBytes) { Opens = decoded.Task, IsCompact = isSecondCompact };
+        Segment third = new(3) { IsCompact = isThirdCompact };
+        Array.ForEach([first, second, third], static segment => segment.End());
         Task copy = RunAsync(first, second, third);
-        await Until("the second segment has started", () => second.Starts == 1);
-        first.End();
         if (overlaps)
             await Until("the third segment has started", () => third.Starts == 1);
 
@@ -106,7 +106,7 @@ public sealed class RelayTests
     }
 
     private Task RunAsync(params Segment[] segments) => _relay.RunAsync(
-        segments.Select(static segment => (segment.Length, (Relay.Copy)segment.CopyAsync)),
+        segments.Select(static segment => (segment.Length, segment.IsCompact, (Relay.Copy)segment.CopyAsync)),
         bytes =>
         {
             _written.Enqueue(bytes.Span[0]);
@@ -122,6 +122,8 @@ public sealed class RelayTests
         public TaskCompletionSource Finish { get; } = new();
 
         public Task Opens { get; init; } = Task.CompletedTask;
+
+        public bool IsCompact { get; init; }
 
         public int Failures { get; init; }
 

@@ -52,8 +52,8 @@ internal sealed class DiskInspection
     }
 
     /// <summary>
-    /// Lists a store's intact primary slivers. Bad sectors are ignored until the server has tried to read one, because it cannot know about
-    /// them earlier.
+    /// Lists a store's intact primary slivers. Slivers on bad sectors count as intact until the server has tried to read a bad sector.
+    /// Before that, the server cannot know about the damage.
     /// </summary>
     private static async Task<SliverKey[]> ReadStoreAsync(string folder, SimulatedSectors sectors)
     {

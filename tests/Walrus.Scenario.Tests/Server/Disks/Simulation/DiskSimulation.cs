@@ -402,8 +402,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
     }
 
     /// <summary>
-    /// Prepares replacement disks and stops the server. If the replacements are older copies, the server stores more data after they are
-    /// taken.
+    /// Prepares replacement disks, and leaves the server stopped. For older copies, it copies the current disks and then runs the server to
+    /// store more data, so that the copies are out of date.
     /// </summary>
     private async Task<List<SimulatedDisk>> PrepareSparesAsync(List<SimulatedDisk> disks, bool areOlderCopies)
     {
