@@ -55,7 +55,7 @@ internal sealed class CompactRead : IAsyncDisposable
 
     public required ServedTally Served { get; init; }
 
-    /// <summary>The memory that the read needs: for the columns of a window, for decoding them, and for the windows on both sides.</summary>
+    /// <summary>The memory that the read needs: for the columns of a window, for decoding them, and for both adjacent windows.</summary>
     public long MemoryBytes => WindowBytes + BufferBytes + (WindowFrom(_range.Offset) == _range ? 0 : 2 * WindowBytes);
 
     private long WindowBytes => (long)_rowsPerWindow * _geometry.RowLength;
