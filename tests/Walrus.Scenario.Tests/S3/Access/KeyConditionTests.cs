@@ -22,7 +22,7 @@ public sealed class KeyConditionTests(Networks networks)
             (await app.SendAsync(other)).Is("403 AccessDenied");
 
         (await app.SendAsync("GET ?list-type=2")).Is("200");
-        foreach (string other in (string[])["GET ?acl", "DELETE ?policy", "DELETE ?prefix="])
+        foreach (string other in (string[])["GET ?acl", "DELETE ?policy", "DELETE ?lifecycle"])
             (await app.SendAsync(other)).Is("403 AccessDenied");
     }
 
