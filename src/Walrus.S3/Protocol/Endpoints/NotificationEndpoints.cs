@@ -103,17 +103,22 @@ internal sealed class NotificationEndpoints(
             FindRefusalAsync = question => access.FindRefusalAsync(request, question),
 
             // `mc mirror` has no user agent of its own. It is recognized by its subscription to bucket creation, which `mc watch` omits.
-            IsMirror = types.Contains(EventNames.BucketCreated)
-                && request.Header("User-Agent")?.Contains("minio-go/", StringComparison.Ordinal) == true,
+            IsMirror = types.Contains(EventNames.BucketCreated) && IsFrom(request, "minio-go"),
         };
     }
+
+    /// <summary>Returns whether the client gets pings. Other clients get spaces, because they may mistake a ping for an event.</summary>
+    /// <remarks>minio-js does not ask for pings, but after <c>stop()</c> it closes its connection only when a line arrives.</remarks>
+    private static bool NeedsPings(S3Request request) => request.Number("ping") is not null || IsFrom(request, "minio-js");
+
+    private static bool IsFrom(S3Request request, string library) =>
+        request.Header("User-Agent")?.Contains($"{library}/", StringComparison.Ordinal) == true;
 
     /// <summary>Sends events, or a keep-alive if there are none. Returns false if the client has stopped reading.</summary>
     private async Task<bool> TrySendAsync(S3Request request, List<StoredEvent> events, CancellationToken cancellationToken)
     {
-        // If the client did not request pings, send a space as MinIO does. The client would mistake a ping for an event.
         if (events is [])
-            request.Response.BodyWriter.Write(request.Number("ping") is null ? " "u8 : EventJson.Ping);
+            request.Response.BodyWriter.Write(NeedsPings(request) ? EventJson.Ping : " "u8);
         foreach (StoredEvent stored in events)
             EventJson.WriteLine(request.Response.BodyWriter, stored, setup.Settings.Region);
 

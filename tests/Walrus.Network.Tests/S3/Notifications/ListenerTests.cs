@@ -213,6 +213,21 @@ public sealed class ListenerTests(Networks networks)
         Assert.Equal((' ', "key"), (line[0], new ReceivedEvent(line).Key));
     }
 
+    [Fact]
+    public async Task Minio_js_gets_pings_without_asking_because_it_needs_one_to_stop()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        using HttpMessageInvoker http = new(bucket.Network.S3.CreateHandler());
+        using HttpRequestMessage request = Sign(bucket, $"/{bucket.Name}", "events=s3:ObjectCreated:*");
+        request.Headers.UserAgent.ParseAdd("MinIO (linux; x64) minio-js/8.0.7");
+        using HttpResponseMessage response = await http.SendAsync(request, default);
+        using StreamReader lines = new(await response.Content.ReadAsStreamAsync());
+
+        await bucket.PutAsync("key", [1]);
+
+        Assert.Equal("""{"Records":[]}""", await lines.ReadLineAsync());
+    }
+
     [Theory, InlineData(false), InlineData(true)]
     public async Task A_listener_on_the_whole_server_gets_the_last_events_of_a_deleted_bucket_unless_it_was_denied(bool isDenied)
     {
