@@ -20,6 +20,7 @@ using Walrus.Gateway.Payments;
 using Walrus.Gateway.Publishing;
 using Walrus.Gateway.Relaying;
 using Walrus.Gateway.Resuming;
+using Walrus.Grains.Health;
 using Walrus.Grains.Time;
 using Walrus.OpenApi.Pages;
 using Walrus.ServiceDefaults;
@@ -65,8 +66,7 @@ public static class GatewayApi
         AggregatorEndpoints.Map(routes, aggregator, services.GetRequiredService<ReadPayments>(), readers.Guard, options.Reading);
         readers.Collections.Map(routes);
         new BlockedCollectionEndpoint(readers.Blobs).Map(routes, readers.Guard);
-        UnreadableBlobs probe = ActivatorUtilities.CreateInstance<UnreadableBlobs>(services);
-        ActivatorUtilities.CreateInstance<HoldingEndpoints>(services, probe).Map(routes);
+        MapHoldings(routes, services);
         ActivatorUtilities.CreateInstance<EvmProofEndpoints>(services, readers.Collections.Opened, readers.Guard).Map(routes);
         ActivatorUtilities.CreateInstance<ReadProofEndpoint>(services, aggregator, readers.Guard).Map(routes);
         routes.MapLedgerApi(services);
@@ -75,6 +75,14 @@ public static class GatewayApi
             ActivatorUtilities.CreateInstance<DevelopmentEndpoints>(services, account).Map(routes);
         if (options.AdminToken is { } token)
             ActivatorUtilities.CreateInstance<AdminEndpoints>(services, token).Map(routes);
+    }
+
+    private static void MapHoldings(IEndpointRouteBuilder routes, IServiceProvider services)
+    {
+        UnreadableBlobs probe = ActivatorUtilities.CreateInstance<UnreadableBlobs>(services);
+        ProbeBudget budget = new(services.GetRequiredService<NetworkClock>().Underlying);
+        services.GetService<HealthRegistry>()?.Watch(new Problem("probes_skipped"), budget.FindProblem);
+        ActivatorUtilities.CreateInstance<HoldingEndpoints>(services, probe, budget).Map(routes);
     }
 
     /// <summary>Maps all routes that accept uploads.</summary>

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
@@ -16,16 +15,13 @@ using Walrus.Ledger.Publishing;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>Reports which collections and sites exist, where they are served, and who owns their blobs (collections 5).</summary>
-internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock, GatewayOptions options, UnreadableBlobs probe)
+internal sealed class HoldingEndpoints(
+    LedgerReplica replica, NetworkClock clock, GatewayOptions options, UnreadableBlobs probe, ProbeBudget budget)
 {
     private const uint DefaultLimit = 100;
     private const int MaxOwned = 16;
 
     private readonly LedgerReads _reads = new(replica, clock);
-
-    // Probes are limited, because each blob costs a request to every node.
-    private readonly ClientBudget _eachClient = new(burst: 2000, perSecond: 200, maxWait: TimeSpan.FromSeconds(5), clock.Underlying);
-    private readonly ClientBudget _allClients = new(burst: 6000, perSecond: 600, maxWait: TimeSpan.FromSeconds(1), clock.Underlying);
 
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -102,7 +98,8 @@ internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock
         Address? owner = query.Address("owner");
         bool probes = query.Flag("probe") ?? false;
         await replica.RequireCaughtUpAsync(http.RequestAborted);
-        HashSet<BlobId> unreadable = probes ? await ProbeAsync(http, blobs) : [];
+        bool mayProbe = probes && await budget.TryPayAsync(http.Connection.RemoteIpAddress, blobs.Length, http.RequestAborted);
+        HashSet<BlobId> unreadable = mayProbe ? await probe.FindAsync(blobs, http.RequestAborted) : [];
         await _reads.TryAnswerAsync(http, machine =>
         {
             var keeping = Keeping.Of(machine);
@@ -123,15 +120,5 @@ internal sealed class HoldingEndpoints(LedgerReplica replica, NetworkClock clock
                 Unreadable = unreadable.Contains(blob) ? true : null,
             };
         });
-    }
-
-    private async Task<HashSet<BlobId>> ProbeAsync(HttpContext http, BlobId[] blobs)
-    {
-        if (!await _eachClient.TryPayAsync(http.Connection.RemoteIpAddress, blobs.Length, http.RequestAborted))
-            throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many probes; try again later");
-
-        // If other clients have used up the shared budget, skip the probe. A refusal would let strangers stop all publishing.
-        bool mayProbe = await _allClients.TryPayAsync(client: null, blobs.Length, http.RequestAborted);
-        return mayProbe ? await probe.FindAsync(blobs, http.RequestAborted) : [];
     }
 }

@@ -1,0 +1,35 @@
+using System.Net;
+using Walrus.Client.Http;
+using Walrus.Gateway.Http;
+
+namespace Walrus.Gateway.Collections;
+
+/// <summary>Limits how many blobs clients may probe, because each blob costs a request to every node.</summary>
+internal sealed class ProbeBudget(TimeProvider time)
+{
+    private static readonly TimeSpan ReportTime = TimeSpan.FromMinutes(1);
+
+    private readonly ClientBudget _eachClient = new(burst: 2000, perSecond: 200, maxWait: TimeSpan.FromSeconds(5), time);
+    private readonly ClientBudget _allClients = new(burst: 6000, perSecond: 600, maxWait: TimeSpan.FromSeconds(1), time);
+    private long _skippedAt;
+
+    /// <summary>
+    /// Returns false if the probe must be skipped, because other clients have used up the shared budget. Refusing the request instead would
+    /// let strangers stop all publishing.
+    /// </summary>
+    /// <exception cref="RefusalException">The client has used up its own budget.</exception>
+    public async Task<bool> TryPayAsync(IPAddress? client, int blobs, CancellationToken cancellationToken)
+    {
+        if (!await _eachClient.TryPayAsync(client, blobs, cancellationToken))
+            throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many probes; try again later");
+        if (await _allClients.TryPayAsync(client: null, blobs, cancellationToken))
+            return true;
+
+        Volatile.Write(ref _skippedAt, time.GetTimestamp());
+        return false;
+    }
+
+    public string? FindProblem() => Volatile.Read(ref _skippedAt) is not 0 and var skipped && time.GetElapsedTime(skipped) < ReportTime
+        ? "Clients probe too many blobs, so publishing may reuse a pack that the nodes have lost. Limit /v1/holdings at your proxy."
+        : null;
+}
