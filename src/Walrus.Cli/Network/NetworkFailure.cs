@@ -29,6 +29,7 @@ internal static class NetworkFailure
             new(untrusted.Message, "Check that --genesis is the genesis of this network, or choose another gateway with --url."),
         WalrusException { Error: WalrusError.DecryptionFailed } undecryptable =>
             new(undecryptable.Message, "Check the blob id, and that --encryption-key-file names the key that the blob was stored with."),
+        WalrusException { InnerException: WalrusException cause } => new(exception.Message, Explain(cause)!.Next),
         WalrusException { InnerException: { } cause } when Explain(cause) is { } explained => explained,
         WalrusException failed => new(
             failed.Message,
