@@ -2,7 +2,7 @@ namespace Walrus.S3.Notifications;
 
 /// <summary>
 /// Decides when to retry the events of one webhook, and when to set one aside. An event that fails gets a pause of its own, so other keys
-/// continue. If nothing gets through, the whole target gets a pause. The schedule may be lost at any time, which only repeats attempts.
+/// continue. If the target seems to be down, all events get a pause. The schedule may be lost at any time, which only repeats attempts.
 /// </summary>
 internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
 {
@@ -23,6 +23,9 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
 
     public bool HasFailures => _failures.Count > 0;
 
+    /// <summary>Whether the target has accepted an event since it last seemed to be down.</summary>
+    public bool IsAccepting => _ofTarget == default;
+
     /// <summary>The time until the target may be called again.</summary>
     public TimeSpan Pause => TimeLeft(_ofTarget);
 
@@ -33,6 +36,9 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
 
     public bool IsDue(long sequence) => Pause == TimeSpan.Zero
         && (!_failures.TryGetValue(sequence, out Failure? failure) || (failure.RetriesAt <= Now && RetryPause == TimeSpan.Zero));
+
+    /// <summary>Returns how long ago a failed event's own pause ended, or zero if the event has not failed.</summary>
+    public TimeSpan TimeOverdue(long sequence) => Now - _failures.GetValueOrDefault(sequence)?.RetriesAt ?? TimeSpan.Zero;
 
     public int CountAttempts(long sequence) => _failures.GetValueOrDefault(sequence)?.Attempts ?? 0;
 
@@ -62,7 +68,7 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
         {
             // Only an event's first failure delays new events. A repeated failure reveals nothing new about the target.
             _ofRetries = Extend(_ofRetries, attempt);
-            _ofTarget = last.Attempts == 0 ? Extend(_ofTarget, attempt) : _ofTarget;
+            _ofTarget = attempt.IsOutage && last.Attempts == 0 ? Extend(_ofTarget, attempt) : _ofTarget;
         }
 
         // A 403 or 404 counts against the event only while the target accepts others. Otherwise it is an outage.

@@ -24,6 +24,9 @@ internal sealed record Attempt(string Result, string? Cause)
     /// <summary>Whether the status may concern this event, but may also be due to a wrong token or a missing route.</summary>
     public bool IsAmbiguous => Status is 401 or 403 or 404 or 405 or 407;
 
+    /// <summary>Whether the target seems to be down or overloaded. Other failures may concern only this event.</summary>
+    public bool IsOutage => Status is 0 or 429 or 502 or 503 or 504;
+
     public bool IsTimeout => Result == Timeout;
 
     public static Attempt Of(int status)

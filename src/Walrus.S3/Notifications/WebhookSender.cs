@@ -30,10 +30,17 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     // Retries after a timeout have their own limit, so that an event that always times out does not slow down new events.
     private readonly RequestLimit _limit = new(limits.RequestTimeout), _repeatLimit = new(limits.RequestTimeout);
 
+    // The last event whose first request timed out, and the time until which events near it are sent last.
+    private (long Sequence, TimeSpan Until) _avoided;
+    private TimeSpan _lastRetry;
+
     /// <param name="Load">The number of requests that counted against the limit when this request started, including itself.</param>
     /// <param name="IsRepeat">Whether this request retries an event whose last request timed out.</param>
     private sealed record Request(StoredEvent Stored, Task<Attempt> Response, TimeSpan Started, int Load, bool IsRepeat)
     {
+        /// <summary>Whether this request is a repeat that started while no new event was waiting.</summary>
+        public bool UsesSpareRoom { get; init; }
+
         public int LaterSuccesses { get; set; }
 
         /// <summary>
@@ -51,10 +58,10 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     public bool IsBusy => _open.Count > 0;
 
     /// <summary>
-    /// Whether a new event can be sent now. Retries after a timeout do not count against the adaptive limit here, because they are likely
-    /// to time out again.
+    /// Whether a new event can be sent now. Repeats that use spare room do not count against the adaptive limit here, because they are
+    /// likely to time out again.
     /// </summary>
-    public bool HasRoom => _open.Count < RequestLimit.Max && Load - Repeats < _limit.Value;
+    public bool HasRoom => _open.Count < RequestLimit.Max && Load - _open.Count(static request => request.UsesSpareRoom) < _limit.Value;
 
     private bool HasRoomForRepeat =>
         _open.Count < RequestLimit.Max && Load < _limit.Value && Repeats < Math.Min(_repeatLimit.Value, MaxRepeats);
@@ -63,17 +70,26 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
 
     private int Repeats => _open.Count(static request => request.IsRepeat);
 
+    /// <summary>How long an event that is due may be passed over for other events.</summary>
+    private TimeSpan MaxDeferral => 3 * limits.RequestTimeout;
+
     private TimeSpan Now => time.GetElapsedTime(_created);
 
     /// <summary>
     /// Returns the oldest event of each key, if it is due and the key has no open request. Events that have failed come last, so that they
     /// do not block other events.
     /// </summary>
-    public Queue<StoredEvent> ChooseDue(List<StoredEvent> waiting) => new(
-        from stored in waiting.ExceptBy(_open.Select(static request => KeyOf(request.Stored)), KeyOf)
-        where Retries.IsDue(stored.Sequence)
-        orderby Retries.HasTimedOut(stored.Sequence), Retries.CountAttempts(stored.Sequence)
-        select stored);
+    public Queue<StoredEvent> ChooseDue(List<StoredEvent> waiting)
+    {
+        IEnumerable<StoredEvent> oldest = waiting.ExceptBy(_open.Select(static request => KeyOf(request.Stored)), KeyOf);
+        StoredEvent[] due = [.. oldest.Where(stored => Retries.IsDue(stored.Sequence))];
+        long? starved = FindStarvedRetry(due)?.Sequence;
+        return new(
+            from stored in due
+            let sequence = stored.Sequence
+            orderby sequence != starved, Retries.HasTimedOut(sequence), Retries.CountAttempts(sequence), -DistanceFromTimeout(sequence)
+            select stored);
+    }
 
     /// <summary>Takes events from the queue and starts their requests, as long as there is room and no pause has begun.</summary>
     public void Start(Queue<StoredEvent> due, Func<StoredEvent, Task<Attempt>> postAsync)
@@ -83,7 +99,12 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
             bool isRepeat = Retries.HasTimedOut(next.Sequence);
             if (!(isRepeat ? HasRoomForRepeat : HasRoom))
                 return;
-            _open.Add(new Request(next, postAsync(due.Dequeue()), Now, Load + 1, isRepeat));
+            if (Retries.CountAttempts(next.Sequence) > 0)
+                _lastRetry = Now;
+
+            due.Dequeue();
+            bool isNewEventWaiting = due.TryPeek(out StoredEvent? behind) && Retries.CountAttempts(behind.Sequence) == 0;
+            _open.Add(new Request(next, postAsync(next), Now, Load + 1, isRepeat) { UsesSpareRoom = isRepeat && !isNewEventWaiting });
         }
     }
 
@@ -128,6 +149,20 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
 
     private static (string Bucket, string Key) KeyOf(StoredEvent stored) => (stored.Event.Bucket, stored.Event.Key);
 
+    /// <summary>
+    /// Returns the most overdue retry if no retry has been sent for a long time. Otherwise returns null. Without this, a lasting backlog
+    /// of new events would block the keys of failed events forever.
+    /// </summary>
+    private StoredEvent? FindStarvedRetry(StoredEvent[] due) => Now - _lastRetry > MaxDeferral && Retries.IsAccepting
+        ? due.Where(stored => Retries.TimeOverdue(stored.Sequence) > MaxDeferral).MaxBy(stored => Retries.TimeOverdue(stored.Sequence))
+        : null;
+
+    /// <summary>
+    /// Returns how far an event is from the one that has just timed out, or zero if none has. Events that hang often come in bursts, so a
+    /// distant event is the most likely to succeed.
+    /// </summary>
+    private long DistanceFromTimeout(long sequence) => Now < _avoided.Until ? Math.Abs(sequence - _avoided.Sequence) : 0;
+
     private void RecordSuccess(Request request, DeliveryResults results)
     {
         TimeSpan duration = Now - request.Started;
@@ -150,6 +185,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     {
         if (attempt.IsTimeout)
             _repeatLimit.RecordTimeout();
+        if (attempt.IsTimeout && !request.IsRepeat)
+            _avoided = (request.Stored.Sequence, Now + MaxDeferral);
         if (attempt.IsTimeout && !request.IsRepeat && !request.IsOvertaken)
             _limit.RecordTimeout();
         if (Retries.RecordFailure(request.Stored.Sequence, attempt, isTargetWorking: request.IsOvertaken))

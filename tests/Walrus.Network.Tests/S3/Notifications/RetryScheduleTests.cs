@@ -16,11 +16,12 @@ public sealed class RetryScheduleTests
     {
         for (int round = 0; round < 100; round++)
         {
-            _time.Advance(_schedule.Pause);
+            _time.Advance(_schedule.RetryPause);
             Assert.Empty(Record((1, status), (2 + round, status)));
         }
 
-        Assert.Equal(TimeSpan.FromSeconds(8), _schedule.Pause);
+        Assert.Equal(TimeSpan.FromSeconds(8), _schedule.RetryPause);
+        Assert.Equal(TimeSpan.FromSeconds(status is 429 or 503 ? 8 : 0), _schedule.Pause);
         Assert.False(_schedule.IsDue(1));
         _time.Advance(TimeSpan.FromSeconds(32));
         Assert.True(_schedule.IsDue(1));
@@ -30,10 +31,10 @@ public sealed class RetryScheduleTests
     [Fact]
     public void An_event_that_fails_again_delays_other_retries_but_no_new_event()
     {
-        Record((1, 500), (2, 500));
+        Record((1, 503), (2, 503));
         _time.Advance(TimeSpan.FromSeconds(1));
 
-        Record((1, 500));
+        Record((1, 503));
 
         Assert.Equal((false, true), (_schedule.IsDue(2), _schedule.IsDue(3)));
     }

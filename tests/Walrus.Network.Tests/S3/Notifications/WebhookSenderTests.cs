@@ -15,6 +15,7 @@ public sealed class WebhookSenderTests
     private readonly List<StoredEvent> _waiting = [];
     private readonly List<Call> _open = [], _queued = [], _running = [];
     private Func<string, double> _secondsFor = static _ => 0;
+    private Func<string, int> _statusFor = static _ => 200;
     private Func<int, int> _chooseFromQueue = static _ => 0;
     private double _now;
     private int _workers = 100, _added, _runs, _mostOpen;
@@ -89,6 +90,46 @@ public sealed class WebhookSenderTests
         Assert.Equal(hanging, _waiting.Count);
     }
 
+    [Theory, InlineData(404), InlineData(500)]
+    public async Task A_burst_of_events_that_fail_quickly_does_not_pause_other_keys(int status)
+    {
+        _statusFor = key => key.StartsWith("bad", StringComparison.Ordinal) ? status : 200;
+        Add("bad", 100);
+        Add("good", 1);
+
+        await RunAsync(4);
+
+        Assert.Equal(100, _waiting.Count);
+    }
+
+    [Theory, InlineData(6), InlineData(12), InlineData(200)]
+    public async Task Other_keys_do_not_wait_for_a_whole_burst_of_events_that_hang(int hanging)
+    {
+        _secondsFor = static key => key.StartsWith("slow", StringComparison.Ordinal) ? 15 : 0;
+        Add("slow", hanging);
+        for (int round = 0; round < 5; round++)
+        {
+            Add("quick", 20);
+
+            await RunAsync(round == 0 ? 2 * Timeout : 4 * Timeout);
+
+            Assert.Equal(hanging, _waiting.Count);
+        }
+    }
+
+    [Theory, InlineData(1, 503), InlineData(15, 200)]
+    public async Task An_event_that_failed_once_does_not_wait_for_the_whole_backlog(double seconds, int status)
+    {
+        _secondsFor = key => key == "once1" && _now < 5 ? seconds : 5;
+        _statusFor = key => key == "once1" && _now < 5 ? status : 200;
+        Add("once", 1);
+        Add("photo", 500);
+
+        await RunAsync(90);
+
+        Assert.DoesNotContain(_waiting, static stored => stored.Event.Key == "once1");
+    }
+
     [Fact]
     public async Task An_older_event_that_is_queued_again_waits_for_the_open_request_of_its_key()
     {
@@ -149,7 +190,7 @@ public sealed class WebhookSenderTests
         foreach (Call done in _running.FindAll(call => call.DoneAt <= _now))
         {
             _running.Remove(done);
-            done.Response.TrySetResult(Attempt.Of(200));
+            done.Response.TrySetResult(Attempt.Of(_statusFor(done.Key)));
         }
 
         foreach (Call late in _open.Where(call => call.SentAt + Timeout <= _now))
