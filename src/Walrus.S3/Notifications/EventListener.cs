@@ -120,8 +120,15 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
                 selected.Add(stored with { Event = await _access.RedactAsync(change, bucket) });
         }
 
-        return selected;
+        return subscription.IsMirror ? KeepLastOfEachKey(selected) : selected;
     }
+
+    /// <summary>
+    /// Drops events that a later one has outdated. <c>mc mirror</c> handles events in parallel, and copies the current object with the size
+    /// from the event. An outdated event would therefore truncate its copy.
+    /// </summary>
+    private static List<StoredEvent> KeepLastOfEachKey(IEnumerable<StoredEvent> events) =>
+        [.. events.Reverse().DistinctBy(static stored => (stored.Bucket, stored.Event.Key)).Reverse()];
 
     private async Task<Bucket> FindBucketAsync(StoredEvent stored, FeedPage page)
     {

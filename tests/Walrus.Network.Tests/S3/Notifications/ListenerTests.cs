@@ -18,6 +18,7 @@ namespace Walrus.S3.Tests.Notifications;
 public sealed class ListenerTests(Networks networks)
 {
     private const string Changes = "events=s3:ObjectRemoved:*&events=s3:ObjectCreated:*&events=s3:BucketCreated:*&ping=1";
+    private const string McUserAgent = "MinIO (linux; amd64) minio-go/v7.0.90 mc/RELEASE";
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
     public async Task A_listener_gets_later_changes_that_match_in_the_format_of_MinIO(Database database)
@@ -112,29 +113,37 @@ public sealed class ListenerTests(Networks networks)
     public async Task A_mirror_hears_only_what_happens_to_the_current_object(Database database)
     {
         TestBucket bucket = await networks.CreateBucketAsync(database);
-        await bucket.SetAsync("?versioning", "VersioningConfiguration", "<Status>Enabled</Status>");
-        List<string> versions = [];
-        for (int size = 1; size <= 3; size++)
-            versions.Add((await bucket.PutAsync("key", new byte[size])).Headers["x-amz-version-id"]);
-        using EventStream mirror = await ListenAsync(bucket, Changes, "MinIO (linux; amd64) minio-go/v7.0.90 mc/RELEASE");
+        List<string> versions = await PutThreeVersionsAsync(bucket);
+        using EventStream mirror = await ListenAsync(bucket, Changes, McUserAgent);
         using EventStream other = await ListenAsync(bucket, Changes);
 
         await bucket.DeleteAsync($"key?versionId={versions[0]}");
         await bucket.DeleteAsync($"key?versionId={versions[2]}");
+        Assert.Equal(["Copy 2"], await mirror.DescribeAsync(1));
         string marker = (await bucket.SendAsync("DELETE key")).Headers["x-amz-version-id"];
+        Assert.Equal(["DeleteMarkerCreated "], await mirror.DescribeAsync(1));
         await bucket.DeleteAsync($"key?versionId={marker}");
+        Assert.Equal(["Copy 2"], await mirror.DescribeAsync(1));
         await bucket.DeleteAsync($"key?versionId={versions[1]}");
+        Assert.Equal(["Delete "], await mirror.DescribeAsync(1));
 
-        Assert.Equal(["Copy 2", "DeleteMarkerCreated ", "Copy 2", "Delete "], await DescribeAsync(mirror, 4));
-        Assert.Equal(["Delete ", "Delete ", "DeleteMarkerCreated ", "Delete ", "Delete "], await DescribeAsync(other, 5));
+        Assert.Equal(["Delete ", "Delete ", "DeleteMarkerCreated ", "Delete ", "Delete "], await other.DescribeAsync(5));
+    }
 
-        static async Task<List<string>> DescribeAsync(EventStream listener, int count)
-        {
-            List<string> events = [];
-            while (events.Count < count && await listener.NextAsync() is { } received)
-                events.Add($"{received.Name.Split(':')[^1]} {received["size"]}");
-            return events;
-        }
+    [Fact]
+    public async Task A_mirror_does_not_hear_of_a_version_that_is_already_gone()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        List<string> versions = await PutThreeVersionsAsync(bucket);
+        using EventStream mirror = await ListenAsync(bucket, Changes, McUserAgent);
+
+        Reply deleted = await bucket.SendAsync("POST ?delete", $"""
+            <Delete><Object><Key>key</Key><VersionId>{versions[2]}</VersionId></Object>
+                <Object><Key>key</Key><VersionId>{versions[1]}</VersionId></Object></Delete>
+            """.ToUtf8());
+
+        deleted.Is("200");
+        Assert.Equal(["Copy 1"], await mirror.DescribeAsync(1));
     }
 
     [Theory]
@@ -405,6 +414,15 @@ public sealed class ListenerTests(Networks networks)
         return request;
     }
 
+    private static async Task<List<string>> PutThreeVersionsAsync(TestBucket bucket)
+    {
+        await bucket.SetAsync("?versioning", "VersioningConfiguration", "<Status>Enabled</Status>");
+        List<string> versions = [];
+        for (int size = 1; size <= 3; size++)
+            versions.Add((await bucket.PutAsync("key", new byte[size])).Headers["x-amz-version-id"]);
+        return versions;
+    }
+
     /// <summary>The response to a listening call.</summary>
     private sealed class EventStream(HttpResponseMessage response, StreamReader lines) : IDisposable
     {
@@ -428,6 +446,15 @@ public sealed class ListenerTests(Networks networks)
                 line = await lines.ReadLineAsync(limit.Token);
             while (line == KeepAlive);
             return line is null ? null : new ReceivedEvent(line);
+        }
+
+        /// <summary>Returns the subtype and the size of each of the next events.</summary>
+        public async Task<List<string>> DescribeAsync(int count)
+        {
+            List<string> events = [];
+            while (events.Count < count && await NextAsync() is { } received)
+                events.Add($"{received.Name.Split(':')[^1]} {received["size"]}");
+            return events;
         }
 
         public void Dispose()

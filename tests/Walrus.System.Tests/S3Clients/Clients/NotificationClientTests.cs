@@ -107,6 +107,30 @@ public abstract class NotificationClients(Place place) : IAsyncLifetime
         eventually 'grep -q two copy/key'
         """);
 
+    [Fact]
+    public Task Two_active_mirrors_copy_each_object_once() => _shell.RunAsync($$"""
+        {{Prelude}}
+        export MC_HOST_other="${ENDPOINT%%/*}//$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY@${ENDPOINT##*/}"
+        east=s3/$BUCKET west=other/$BUCKET-west
+        mc mb $west
+        mc version enable $east
+        mc version enable $west
+        set -m
+        trap 'for job in $(jobs -p); do kill -- -$job; done' EXIT
+        mc mirror --active-active $east $west >mirrored &
+        mc mirror --active-active $west $east >>mirrored &
+        set +m
+        eventually 'mc cp file $east/ready >/dev/null; mc stat $west/ready >/dev/null 2>&1'
+        eventually 'mc cp file $west/steady >/dev/null; mc stat $east/steady >/dev/null 2>&1'
+
+        # The later round trips give a loop the time to copy the first object again.
+        for round in 1 2 3; do
+          mc cp file $east/out$round; eventually 'mc stat $west/out$round >/dev/null 2>&1'
+          mc cp file $west/back$round; eventually 'mc stat $east/back$round >/dev/null 2>&1'
+        done
+        [ "$({ mc ls --versions $east/out1; mc ls --versions $west/out1; } | wc -l)" = 2 ]
+        """);
+
     public async ValueTask DisposeAsync()
     {
         _shell.Dispose();
