@@ -19,21 +19,30 @@ internal sealed class NodeReadiness(StorageNodeService node, HealthRegistry heal
     // because Kubernetes ignores it before version 1.34.
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(20);
 
-    private long _wellSince = time.GetTimestamp();
+    private readonly Lock _lock = new();
+    private long? _wellSince = time.GetTimestamp();
 
     public async Task RespondAsync(HttpContext http)
     {
         string? obstacle = await FindObstacleAsync(http.RequestAborted);
-        if (obstacle is not null)
-            Volatile.Write(ref _wellSince, time.GetTimestamp());
-        else if (time.GetElapsedTime(Volatile.Read(ref _wellSince)) < SettlingTime)
-            obstacle = $"the node has been well for less than {SettlingTime.TotalSeconds} seconds";
+        if (MeasureTimeWell(isWell: obstacle is null) < SettlingTime)
+            obstacle ??= $"the node has been well for less than {SettlingTime.TotalSeconds} seconds";
 
         http.Response.Headers.CacheControl = "no-store";
         IResult result = obstacle is null
             ? Results.Text("Ready")
             : Results.Text($"Not ready: {obstacle}", statusCode: StatusCodes.Status503ServiceUnavailable);
         await result.ExecuteAsync(http);
+    }
+
+    /// <summary>After a failed probe, the time counts from the first good one, because the node may have recovered only then.</summary>
+    private TimeSpan MeasureTimeWell(bool isWell)
+    {
+        lock (_lock)
+        {
+            _wellSince = isWell ? _wellSince ?? time.GetTimestamp() : null;
+            return _wellSince is { } since ? time.GetElapsedTime(since) : TimeSpan.Zero;
+        }
     }
 
     private async Task<string?> FindObstacleAsync(CancellationToken cancellationToken)
