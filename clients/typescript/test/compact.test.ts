@@ -22,7 +22,10 @@ function rootOf(nodes: Uint8Array[]): Uint8Array {
   return rootOf(batches(nodes, 2).map(([left = ZEROS, right = ZEROS]) => ledgerHash(Uint8Array.of(1), left, right)));
 }
 
-/** Readers never open a column root, so random ones will do. The tests with a real network use real ones. */
+/**
+ * Returns random column roots, followed by the real row hashes. Random roots work because readers never check data against them. The tests
+ * with a real network use real roots.
+ */
 function hashesOf(bytes: Bytes, shards: number): Uint8Array[] {
   const { rows, symbolSize, rowSize } = compactGeometry(bytes.length, shards);
   const padded = [...concat([bytes, new Uint8Array(rows * rowSize - bytes.length)])];
@@ -102,7 +105,8 @@ test('no byte of the metadata can be changed, added or removed', async () => {
 });
 
 test('a gateway that overstates the shards cannot shift the rows', async () => {
-  // Six and seven shards have the same rows, and the nine hashes have the same root as ten that end in zeros.
+  // The blob has the same three rows with six shards as with seven. With six shards, its metadata has nine hashes. Appending an all-zero
+  // hash gives the ten hashes that seven shards need, and does not change the Merkle root.
   const [honest, lying] = [new MemoryGateway(6), new MemoryGateway(7)];
   const bytes = random.bytes(15_000);
   const hashes = hashesOf(bytes, 6);

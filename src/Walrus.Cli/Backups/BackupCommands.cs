@@ -47,7 +47,7 @@ internal static class BackupCommands
         command.Arguments.Add(serverOptions);
         return new ForwardedCommand(console, command, ReadArguments).With(options);
 
-        // Pass FILE first, before the server options. If no archive is given, FILE holds the first server option, so the order is kept.
+        // If no archive is given, the parser puts the first server option in FILE. Pass FILE first, so that the options stay in order.
         string[] ReadArguments(ParseResult parsed) =>
             parsed.GetValue(file) is { } first ? [first, .. parsed.GetValue(serverOptions) ?? []] : parsed.GetValue(serverOptions) ?? [];
     }

@@ -2,7 +2,7 @@ using Walrus.Client.Text;
 
 namespace Walrus.Client.Files;
 
-/// <summary>The data folder of <c>walrus serve</c>. The server writes its files, and commands use them to find that server.</summary>
+/// <summary>The data folder of <c>walrus serve</c>. Commands find the server by reading the files that it writes here.</summary>
 internal sealed record ServedFolder(string Root)
 {
     /// <summary>The name of the settings file. It is stored in the keys folder, so that backups and key shares include it.</summary>

@@ -4,8 +4,8 @@ using Walrus.Client.Text;
 namespace Walrus.Client.S3;
 
 /// <summary>
-/// An access key. The secret is included only in the response that creates the key. <c>Bucket</c> is null if the key covers all of its
-/// user's buckets, and is otherwise the first bucket that it is limited to.
+/// An access key. The secret is included only in the response that creates the key. If the key is limited to certain buckets, <c>Bucket</c>
+/// is the first of them. If the key covers all of its user's buckets, <c>Bucket</c> is null.
 /// </summary>
 internal sealed record S3KeyBody(
     string AccessKey, string? SecretKey, string User, string? Bucket, bool ReadOnly, bool IsRoot, DateTimeOffset? Created)

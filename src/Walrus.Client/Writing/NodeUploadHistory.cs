@@ -42,7 +42,9 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
         }
     }
 
-    /// <summary>Returns the cause of the node's outage, or null if an upload is worth trying. Only a failed node gets a request.</summary>
+    /// <summary>
+    /// Returns the cause of the node's outage, or null if an upload is worth trying. The node is probed only if it has failed before.
+    /// </summary>
     /// <param name="probeWait">
     /// How long to wait for a probe. It is measured from the probe's start, so a frozen node delays only the first callers.
     /// </param>

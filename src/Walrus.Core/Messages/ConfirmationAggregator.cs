@@ -74,8 +74,8 @@ public sealed class ConfirmationAggregator
     }
 
     /// <summary>
-    /// Starts to sign and verify the certificate of the whole committee in the background, while its nodes are still syncing. That
-    /// certificate is returned only after every member has confirmed.
+    /// Starts to sign and verify a certificate for the whole committee. This work runs in the background while the nodes sync the blob to
+    /// disk. The aggregator returns the certificate only after every member has confirmed.
     /// </summary>
     /// <param name="keys">The key of each member, in the committee's order.</param>
     internal void Anticipate(BlsSecretKey[] keys)

@@ -6,9 +6,9 @@ using Walrus.ServiceDefaults;
 namespace Walrus.Dashboard.Http;
 
 /// <summary>
-/// Recognizes the user who runs the server, on the local machine. Only this user may see the server's folders, and use the development
-/// controls. The check applies to the request that opens a page's connection, because the buttons use that connection. Pages from other
-/// origins are rejected.
+/// Recognizes the owner, who is the local user that runs the server. Only the owner may see the server's folders and use the development
+/// controls. A page's buttons use the page's connection, so the request that opens the connection is checked. A request from another origin
+/// never counts as the owner's.
 /// </summary>
 internal static class Owners
 {

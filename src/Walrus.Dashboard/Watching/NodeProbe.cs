@@ -33,7 +33,10 @@ public sealed class NodeProbe(
     private long _reported;
     private ImmutableDictionary<ObjectId, AnswerTimes> _times = ImmutableDictionary<ObjectId, AnswerTimes>.Empty;
 
-    /// <summary>The dashboard sets this to the process's probe, which also knows the addresses that the operator has configured.</summary>
+    /// <summary>
+    /// The probe that queries the nodes. The dashboard replaces the default with the process's probe, which also knows the addresses that
+    /// the operator has configured.
+    /// </summary>
     internal CommitteeProbe Committee { get; set; } = new(committees.Replica, clients, parts: new(), clock);
 
     /// <summary>Logs why a node counts as down.</summary>

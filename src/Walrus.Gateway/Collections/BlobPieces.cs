@@ -11,8 +11,8 @@ using Walrus.Gateway.Aggregating;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Reads short ranges of blobs through a cache of verified pieces. A piece consists of whole slivers, or of whole rows of a compact
-/// blob. Nothing smaller can be verified, and the neighbors of a small file are often requested next.
+/// Reads short ranges of blobs through a cache of verified pieces. A piece consists of whole slivers, or of whole rows of a compact blob,
+/// because nothing smaller can be verified. Pieces are cached because the neighbors of a small file are often requested next.
 /// </summary>
 internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = null)
 {

@@ -102,7 +102,8 @@ internal sealed partial class ReadSettler(
         if (Interlocked.Exchange(ref _isDue, false) || isUrgent)
             await TryAsync(token => SettleAsync(whileReading: isUrgent, token), cancellationToken);
 
-        // Back off after an urgent failure. An aborted settlement creates a block, which would otherwise trigger an immediate retry.
+        // Back off if an urgent settlement failed. An aborted settlement still creates a block, and without a backoff that block would
+        // trigger an immediate retry.
         return isUrgent && Failure is { } cause
             ? StepResult.FailedIf($"Paid reads cannot be settled: {cause}")
             : StepResult.DueIn(_nextSweep - clock.Elapsed, clock);

@@ -37,8 +37,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     protected override SavedState ReadState() => ArchivedState.Read(archive);
 
     /// <summary>
-    /// Imports S3's catalog. Packed files become pending (not yet packed) again, because their quilts may have been compacted since the
-    /// backup. Files stay packed if a hold, made by <c>walrus backup --hold</c>, protects their quilts.
+    /// Imports S3's catalog. Packed files are marked to be packed again, because their quilts may have been compacted since the backup.
+    /// Files stay packed if <c>walrus backup --hold</c> has protected their quilts.
     /// </summary>
     protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {

@@ -36,8 +36,9 @@ internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IRe
     private SnapshotHeader? Header => Frames is null ? null : BcsFormat.FromBytes<SnapshotHeader>(Frames.First().Span);
 
     /// <summary>
-    /// Moves the event log aside if the journal that is being replaced lacks the snapshot's last block. The server keeps the events from
-    /// before its snapshot, and in that case they may describe other blocks. Returns the log's new folder, or null if it was not moved.
+    /// Moves the event log aside if the old journal lacks the snapshot's last block. Such a log may describe blocks that are not in the
+    /// restored ledger. The server would not correct the log, because it keeps the events from before its snapshot. Returns the log's new
+    /// folder, or null if the log was not moved.
     /// </summary>
     public async Task<string?> SetOtherEventsAsideAsync(string data, string suffix, LedgerStore old, CancellationToken cancellationToken)
     {

@@ -65,8 +65,9 @@ internal sealed class CapacityVoter(
     }
 
     /// <summary>
-    /// Lists the nodes that can vote, with the capacity that each node wants. Decreases come first, because an increase takes effect
-    /// immediately. Combined with outdated higher votes, it would oversell the disks until the next committee takes over.
+    /// Lists the nodes that can vote, with the capacity that each node wants. Nodes that lower their vote come first, because an increase
+    /// takes effect immediately. If other nodes' votes were still too high, an increase would oversell the disks until the next committee
+    /// takes over.
     /// </summary>
     private (LocalNode Node, ulong Wanted)[] ListVoters()
     {

@@ -34,7 +34,8 @@ internal sealed record DiskSpace(long Total, long Free)
         DriveInfo drive = new(folder);
         DiskSpace space = new(drive.TotalSize, drive.AvailableFreeSpace);
 
-        // Some file systems make inodes from free space, and report none when they are full.
+        // Check the inodes only if there is room. Some file systems create inodes from free space, so they report no free inodes whenever
+        // the disk is full.
         return space with { LacksInodes = space.Room > 0 && Inodes.AreExhausted(folder) };
     }
 }
@@ -180,8 +181,8 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     }
 
     /// <summary>
-    /// Returns instructions for replacing this disk. If a service or container has its own mount of the folder, they include a restart,
-    /// because that mount keeps showing the old disk.
+    /// Returns instructions for replacing this disk. A service or container may have its own mount of the folder, which keeps showing the
+    /// old disk. In that case, the instructions include a restart.
     /// </summary>
     private string DescribeReplacement(string firstStep)
     {

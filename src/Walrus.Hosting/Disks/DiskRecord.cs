@@ -29,7 +29,8 @@ internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSy
     public string[] Leaving { get; init; } = [];
 
     /// <summary>
-    /// The nodes whose store on this disk had failed or was missing. These nodes had already begun to rebuild the lost data.
+    /// The nodes whose store on this disk had failed or was missing when the record was saved. These nodes had already begun to rebuild the
+    /// lost data, so their stores do not count as new losses.
     /// </summary>
     public string[] OutOfService { get; init; } = [];
 

@@ -39,8 +39,8 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     }
 
     /// <summary>
-    /// Lists the recorded disks whose blank replacements must wait. They wait if the other disks have enough shards, but too few of those
-    /// shards are known to be complete. Only a running node can verify its shards.
+    /// Lists the recorded disks whose blank replacements must not be used yet. A replacement is postponed if the other disks have enough
+    /// shards, but too few are known to be complete. The server must start first, because only a running node can verify its shards.
     /// </summary>
     public KnownDisk[] ListEarlyReplacements()
     {
@@ -73,9 +73,10 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     /// <summary>Returns a message if too few shards are left to read the blobs. Otherwise returns null.</summary>
     private string? FindShortage(string[] newLosses)
     {
-        // Rebuilding nodes never count toward the remaining shards. If a working disk is being removed, healing nodes do not count either.
-        // A record from release 1.3, which has no shard counts, lists a failed disk's nodes only as healing. In such a record, a healing
-        // node's disk is therefore assumed to have failed.
+        // The shards of rebuilding nodes never count as remaining. If a working disk is being removed, the shards of healing nodes do not
+        // count either.
+        // Release 1.3 recorded a failed disk's nodes only as healing, and saved no shard counts. If the record has no shard counts, assume
+        // that a healing node's disk had already failed.
         bool takesWorkingDisk = newLosses.Any(node => record.Shards.Count > 0 || !record.Healing.Contains(node));
         string[] unhealed = [.. record.Rebuilding.Union(takesWorkingDisk ? record.Healing : [])];
         int left = Math.Max(0, total - unhealed.Union(newLosses).Sum(CountShards));

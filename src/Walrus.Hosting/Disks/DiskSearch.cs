@@ -173,8 +173,9 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
     }
 
     /// <summary>
-    /// Returns a message if a blank folder looks like an unused mount point, or null. That is the case if the folder is unexpectedly on the
-    /// system disk, or if nothing is mounted at its former mount point. A development server may use a new folder on the system disk.
+    /// Returns a message if a blank folder looks like an unused mount point. Otherwise returns null. A folder is suspect if it is
+    /// unexpectedly on the system disk, or if nothing is mounted at its former mount point. A development server may use a new folder on
+    /// the system disk.
     /// </summary>
     private string? ExplainMissingMount(string folder, Mount mount)
     {

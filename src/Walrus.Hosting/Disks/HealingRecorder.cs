@@ -57,8 +57,8 @@ internal sealed partial class HealingRecorder(
     }
 
     /// <summary>
-    /// Returns whether a node is missing slivers, apart from the shards that it is receiving. A backlog alone does not prove this, because
-    /// every node has a backlog under load and while it checks blobs that turn out to be complete.
+    /// Returns whether a node is missing slivers. Ignores the shards that the node is still receiving. A backlog alone does not prove that
+    /// slivers are missing. Every node has a backlog under load, and also while it checks blobs that turn out to be complete.
     /// </summary>
     private static bool LacksSlivers(LocalNode node, NodeHealer healer)
     {

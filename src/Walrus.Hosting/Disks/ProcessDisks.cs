@@ -171,8 +171,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
             _record.Shards[node] = condition.Owned + condition.Outgoing;
             _record.Healing = condition.LacksSlivers ? [.. _record.Healing.Union([node])] : [.. _record.Healing.Except([node])];
 
-            // A node counts as rebuilding until it has no outgoing shards. If it lost its store during a transfer, those shards are
-            // incomplete until their new owners have rebuilt them.
+            // A rebuild ends only when the node has all its slivers and no outgoing shards. If the node lost its store during a transfer,
+            // the outgoing shards are incomplete until their new owners have rebuilt them.
             if (condition is { LacksSlivers: false, Outgoing: 0 })
                 _record.Rebuilding = [.. _record.Rebuilding.Except([node])];
         }

@@ -19,7 +19,8 @@ internal sealed class RebuildMonitor(
 {
     private readonly Lock _lock = new();
 
-    // Start with the nodes that the disk record lists as healing, because a node needs a moment to examine its store after startup.
+    // The nodes that are recovering from a loss. The initial set comes from the disk record, because after startup a node needs a moment to
+    // examine its store and detect a loss.
     private readonly HashSet<string> _afterLoss =
         [.. from node in nodes.All where parts.Disks?.IsHealing(node.Name) == true select node.Name];
 

@@ -35,7 +35,10 @@ internal sealed class NodeReadiness(StorageNodeService node, HealthRegistry heal
         await result.ExecuteAsync(http);
     }
 
-    /// <summary>After a failed probe, the time counts from the first good one, because the node may have recovered only then.</summary>
+    /// <summary>
+    /// Returns how long the node has been healthy. After a failed probe, the time starts at the next successful probe, because the node may
+    /// not have recovered any earlier.
+    /// </summary>
     private TimeSpan MeasureTimeWell(bool isWell)
     {
         lock (_lock)

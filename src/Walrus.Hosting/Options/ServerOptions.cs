@@ -128,8 +128,8 @@ public sealed record ServerOptions
     internal IPAddress DashboardAddress => DashboardBind ?? Bind;
 
     /// <summary>
-    /// Whether the gateway listens only on loopback while S3 or the dashboard has its own address. In that case, the gateway uses no TLS,
-    /// and the dashboard does not link to the gateway and shows the metrics only after sign-in.
+    /// Whether the gateway listens only on loopback while S3 or the dashboard has its own address. Such a gateway uses no TLS. The
+    /// dashboard then omits its links to the gateway, and requires sign-in for the metrics.
     /// </summary>
     internal bool HasPrivateGateway =>
         Roles.HasFlag(ServerRoles.Gateway) && IPAddress.IsLoopback(Bind) && (S3Bind ?? DashboardBind) is not null;

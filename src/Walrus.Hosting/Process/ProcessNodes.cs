@@ -119,7 +119,8 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     }
 
     /// <summary>
-    /// Assigns the disks by each node's stake in the genesis, so that no data moves between disks when shards change their owners.
+    /// Assigns the disks according to each node's stake in the genesis. That stake never changes, so no data has to move to a newly
+    /// assigned disk when shards change owners.
     /// </summary>
     private void AssignDisks(IReadOnlyList<PlannedNode> planned)
     {

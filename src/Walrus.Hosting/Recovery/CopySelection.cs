@@ -23,7 +23,8 @@ internal sealed class CopySelection(List<StoredCopy> copies, ProgressLog progres
                 withIntactNames.Add(copy);
         }
 
-        // Try a copy last if its S3 catalog is damaged. It is still usable, because its ledger refers to snapshots of the catalog.
+        // Try the copies with an intact S3 catalog first. A copy with a damaged catalog is still usable, because its ledger refers to
+        // snapshots of the catalog.
         foreach (StoredCopy copy in withIntactNames.Union(copies))
         {
             List<StoredCopy> outside = [];

@@ -4,14 +4,15 @@ using Walrus.Hosting.Disks;
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>
-/// Updates the disk record from a recovery copy with the disks' new paths. The next start uses that record to determine which disks are
-/// lost and which capacity votes were automatic.
+/// Takes the disk record from a recovery copy, and updates the paths of its disks. At the next start, the server uses the record to
+/// determine which disks are lost and which capacity votes were automatic.
 /// </summary>
 internal static class RecoveredDisks
 {
     /// <summary>
-    /// Returns the record with each disk's current folder, found by its <c>disk.id</c> file. A blank or missing folder replaces a lost
-    /// disk. The record's old paths are not reused, because in a trial restore they point to the real server's disks.
+    /// Returns the record with each disk's current folder. Disks are recognized by their <c>disk.id</c> files. A folder that matches no
+    /// disk, such as a blank or missing folder, takes the place of a lost disk. The record's old paths are not reused, because in a trial
+    /// restore they point to the real server's disks.
     /// </summary>
     public static DiskRecord Relocate(DiskRecord record, IReadOnlyList<string> folders, string data, ProgressLog progress)
     {

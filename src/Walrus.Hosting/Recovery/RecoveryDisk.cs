@@ -15,8 +15,8 @@ internal sealed class RecoveryDisk(string folder, Disk? disk, IDiskHardware hard
     public required string Device { get; init; }
 
     /// <summary>
-    /// Whether the disk may hold recovery data. A disk that is being removed may not. On a single server, a disk on the data folder's
-    /// device may not either.
+    /// Whether the disk may hold recovery data. This is false for a disk that is being removed. On a single server, it is also false for a
+    /// disk on the same device as the data folder.
     /// </summary>
     public required bool IsEligible { get; init; }
 
@@ -48,7 +48,7 @@ internal sealed class RecoveryDisk(string folder, Disk? disk, IDiskHardware hard
     /// of that reserve is always left for deletions.
     /// </summary>
     /// <param name="mayUseReserve">
-    /// Whether the other half of the reserve may be used, which is allowed to keep an existing copy current.
+    /// Whether the other half of the reserve may be used. Pass true when updating the journal or S3 catalog of an existing copy.
     /// </param>
     public void RequireRoom(long bytes, bool mayUseReserve)
     {

@@ -12,8 +12,8 @@ internal sealed record RecoveryLimits(ScrubPlan? Scrub)
     public TimeSpan MaxLag { get; init; } = PromisedLag;
 
     /// <summary>
-    /// How long a recovery copy may lag before a new copy is started on another disk. Also, how long copying pauses while S3's catalog
-    /// cannot be read, and after a failed scrub or snapshot.
+    /// How long a recovery copy may lag before a new copy is started on another disk. This is also the longest time that copying waits for
+    /// an unreadable S3 catalog, and the delay before a failed scrub or snapshot is retried.
     /// </summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
 

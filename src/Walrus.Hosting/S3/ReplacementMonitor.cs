@@ -50,8 +50,8 @@ internal sealed class ReplacementMonitor : IJob
     }
 
     /// <summary>
-    /// Returns whether a node has finished its repair. An empty plan does not count, because a node has no plan until it has compared its
-    /// store with the store from the previous startup.
+    /// Returns whether a node has finished its repair. Returns false for an empty repair plan, because the repair may not have begun. The
+    /// plan is empty until the node has compared its store with the store from the previous startup.
     /// </summary>
     private bool HasHealed(LocalNode node) => _healers.For(node).Repair is { Plan.Owned.IsEmpty: false, IsComplete: true, Cursor.Left: 0 };
 }

@@ -82,7 +82,8 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
             ? $"{dashboard}/sign-in#{token.Token}"
             : null;
 
-        // Assume compact blobs if S3 is configured to store them. The status considers them only after the first one is stored.
+        // Assume that compact blobs exist if S3 is configured to store them. The status ignores their lower fault tolerance until the first
+        // compact blob is stored.
         bool isCompact = options.S3Settings.Encoding == BucketEncoding.Compact;
         int mayFail = (margin with { HasCompactBlobs = isCompact || margin.HasCompactBlobs }).OfDisks().Reads;
 

@@ -43,8 +43,8 @@ export function parseCompactMetadata(response: Uint8Array, blobId: string, shard
     const rowHashes = reader.vector(() => reader.fixed(HASH_SIZE));
     const { rows, symbolSize, rowSize } = compactGeometry(size, shards);
     demand(columnRoots.length === shards && rowHashes.length === rows, `it does not fit a network of ${shards} shards`);
-    // Reject a last row hash that equals the Merkle tree's padding, because appending padding does not change the root. A gateway that also
-    // overstated the number of shards could use that to shift every row by one.
+    // Reject a last row hash that equals the Merkle tree's padding. Appending padding does not change the root. A gateway could therefore
+    // append padding and overstate the number of shards, which would shift every row by one.
     demand(toHex(itemAt(rowHashes, rows - 1)) !== toHex(NO_SIBLING), 'its last row has no hash');
     demand(toBlobId(ledgerHash(typeAndSize, rootOf([...columnRoots, ...rowHashes]))) === blobId, 'it does not hash to the blob id');
     return { size, symbolSize, rowSize, columnRoots, rowHashes };
@@ -55,7 +55,10 @@ export function matchesRow(metadata: CompactMetadata, index: number, bytes: Uint
   return matchesLeaves(metadata, index, leavesOf(metadata, bytes));
 }
 
-/** Checks the roots of the source columns too, because the nodes verify only roots, and would accept columns of other content. */
+/**
+ * Returns whether the content matches both the row hashes and the roots of the source columns. The row hashes are not enough, because the
+ * nodes verify only the column roots. They would accept columns that hold other content.
+ */
 export function matchesContent(metadata: CompactMetadata, content: Uint8Array): boolean {
   const { size, symbolSize, rowSize, columnRoots, rowHashes } = metadata;
   if (content.length !== size) return false;

@@ -13,7 +13,10 @@ const PACKS_AT_ONCE = 3;
 /** The journal's key for the collection that was last published with it. */
 export const LAST_PUBLISHED = 'collection';
 
-/** The journal key for the last published collection's encoding. It is saved because the network may no longer have the packs. */
+/**
+ * The journal key for the last published collection's encoding. The encoding is saved because the network may no longer have that
+ * collection's packs.
+ */
 export const LAST_ENCODING = 'encoding';
 
 export interface PackOrder extends CallOptions {

@@ -133,20 +133,25 @@ internal sealed class CompactRead : IAsyncDisposable
             return new SourceRows(_geometry, columns);
         }
 
-        // The disks fetch the following window while this one is decoded. The first window loads alone, to arrive sooner.
+        // Fetch the next window while this window is decoded. Skip the prefetch for the first window, so that the first bytes arrive
+        // sooner.
         if (window.Offset > _range.Offset && window.End < _range.End)
             _ahead = Task.Run(() => FetchAsync(WindowFrom(window.End), cancellationToken), cancellationToken);
         if (await TryDecodeAsync(columns, cancellationToken).ConfigureAwait(false) is { } rows)
             return rows;
 
-        // The fetcher makes one call at a time, and the following window may come from the same dishonest nodes.
+        // Wait for the prefetch, because the fetcher supports only one call at a time. Discard the prefetched window, because it may come
+        // from the nodes that just sent invalid data.
         await DiscardAsync(Interlocked.Exchange(ref _ahead, null)).ConfigureAwait(false);
         await _fetcher.ReplaceWithVerifiedAsync(columns, BufferBytes, cancellationToken).ConfigureAwait(false);
         return await TryDecodeAsync(columns, cancellationToken).ConfigureAwait(false)
             ?? throw new InconsistentBlobException(_metadata.BlobId);
     }
 
-    /// <summary>Fetches k columns of a window, or only those that hold its bytes if it is shorter than a row and not verified.</summary>
+    /// <summary>
+    /// Fetches k columns of a window. If verification is off and the window is shorter than a row, first tries to fetch only the columns
+    /// that hold the window's bytes.
+    /// </summary>
     private async Task<FetchedColumns> FetchAsync(ByteRange window, CancellationToken cancellationToken)
     {
         (int first, int count) = _geometry.RowsCovering(window.Offset, window.Length);

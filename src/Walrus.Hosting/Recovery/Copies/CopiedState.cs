@@ -21,8 +21,8 @@ internal sealed class CopiedState(RecoveryDisk disk, IStorageDevice device, Copy
     private long _considered;
 
     /// <summary>
-    /// Copies the hand-overs and the newest snapshot that are not newer than the copy's last block. Later ones are skipped, because a
-    /// ledger that is recovered from this copy continues with different blocks.
+    /// Copies the hand-overs and the newest snapshot. Ignores anything newer than the copy's last block, because a ledger that is recovered
+    /// from this copy will have different blocks after that point.
     /// </summary>
     public async Task UpdateAsync(CopyMark mark, CancellationToken cancellationToken)
     {

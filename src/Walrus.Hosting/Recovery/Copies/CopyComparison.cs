@@ -70,7 +70,9 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
         }
     }
 
-    /// <summary>Saves what the operator has chosen to discard in <c>DiscardedCopies</c>. Call this after all checks have passed.</summary>
+    /// <summary>
+    /// Updates <c>DiscardedCopies</c> with what the operator has chosen to discard. Call this after all checks have passed.
+    /// </summary>
     public void Accept()
     {
         if (_toDiscard.Count > 0)

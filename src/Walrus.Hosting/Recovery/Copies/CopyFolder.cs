@@ -64,8 +64,8 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     }
 
     /// <summary>
-    /// Returns the copy's mark, which records its last block, or null if there is no mark. If the ledger lacks that block, this method
-    /// throws, unless the operator has discarded the copy. A discarded copy is moved aside, and the result is null.
+    /// Returns the mark that records the copy's last block, or null if there is no mark. If the ledger lacks that block, checks whether the
+    /// operator has discarded the copy. If so, moves the copy aside and returns null. If not, throws.
     /// </summary>
     private async Task<CopyMark?> ReadOwnMarkAsync(CancellationToken cancellationToken)
     {
@@ -79,8 +79,8 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     }
 
     /// <summary>
-    /// Opens the copy for appending. Returns null if the copy has records that the ledger lacks. A crash can leave such records after the
-    /// end that the copy's mark records.
+    /// Opens the copy for appending. Returns null if the copy has records that the ledger lacks. A crash can leave such records beyond the
+    /// position in the copy's mark.
     /// </summary>
     private async Task<CopyWriter?> TryContinueAsync(IStorageDevice device, CopyMark? mark, CancellationToken cancellationToken)
     {

@@ -9,8 +9,9 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Appends new journal records and S3 catalog changes to an open recovery copy. Syncs both before it updates the <c>CopyMark</c>, which
-/// records where the copy ends, so that a crash leaves the previous state intact. After a failure, the copy must be opened again.
+/// Appends new journal records and S3 catalog changes to an open recovery copy. The <c>CopyMark</c> records where the copy ends. The mark
+/// is updated only after the new data is synced, so a crash leaves the previous state intact. After a failure, the copy must be opened
+/// again.
 /// </summary>
 internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, LocalLedgerJournal journal, CopyMark? mark, CopySource source)
     : IAsyncDisposable

@@ -131,9 +131,10 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     }
 
     /// <summary>
-    /// Returns whether a change has been copied, so that slivers may be erased. Every recent copy must have the change. If no copy is
-    /// recent, any one copy is enough. Erasing is also allowed if all copies have failed or none has been recent for the <c>Alarm</c>
-    /// period, because a full server can recover only by erasing.
+    /// Returns whether a change has been copied, so that slivers may be erased. If there are recent copies, all of them must have the
+    /// change. Otherwise, one copy with the change is enough.
+    /// A full server can recover only by erasing, so erasure must not wait forever. The result is therefore also true if all copies have
+    /// failed, or if no copy has been recent for the <c>Alarm</c> period.
     /// </summary>
     private bool Allows(Func<LedgerPlace, bool> hasChange)
     {

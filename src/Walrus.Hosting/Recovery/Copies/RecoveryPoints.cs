@@ -34,14 +34,15 @@ internal sealed class RecoveryPoints(
 
     private NameSteps Steps => services.GetRequiredService<NameSteps>();
 
-    // Whether there is an S3 catalog to copy. An unused S3 has none, and taking a point must not create its database. A cluster saves its
-    // catalog only in S3's snapshots.
+    // Whether there is an S3 catalog to copy. This is false if S3 has never been used, because taking a recovery point must not create S3's
+    // database. It is also false in a cluster, which saves its catalog only in S3's snapshots.
     private bool HasNames => parts.S3 is not null && !options.IsCluster
         && (services.GetRequiredService<ISqlEngine>().MayExist || services.GetRequiredService<BlobAccount>().WasUsed);
 
     /// <summary>
-    /// Takes a recovery point. Returns null during a brief failure of S3's database, because a newer ledger could delete blobs that the
-    /// copied catalog still refers to. If the failure persists, returns points that contain only the ledger.
+    /// Takes a recovery point. Returns null during a brief failure of S3's database. Copying only the ledger would be unsafe, because the
+    /// ledger may have deleted blobs that the copied catalog still refers to. If the failure persists, returns points with only the ledger
+    /// anyway.
     /// </summary>
     public async Task<RecoveryPoint?> TakeAsync(CancellationToken cancellationToken)
     {
@@ -58,7 +59,7 @@ internal sealed class RecoveryPoints(
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             NamesFailure = $"S3's names cannot be copied. {failure.Message}";
-            // Do not wait for a database that has been unavailable since startup, because it cannot have deleted any blobs.
+            // Do not wait for a database that has been unavailable since startup. S3 cannot have deleted any blobs without its database.
             bool mayDelete = _hadNames || failure is not S3Exception;
             if (mayDelete && _time.GetElapsedTime(_failingSince ??= timestamp) < limits.Patience)
                 return null;

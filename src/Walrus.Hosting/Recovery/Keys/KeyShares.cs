@@ -56,9 +56,9 @@ internal sealed class KeyShares(
     }
 
     /// <summary>
-    /// Returns the value of <c>--keys-on-disks</c>. If the option is omitted, returns false if it was last set to false, and otherwise
-    /// null. False is remembered because a disk that was absent when the shares were erased still has one, which would turn the feature on
-    /// again.
+    /// Returns the value of <c>--keys-on-disks</c>. If the option is omitted, returns null, unless its last explicit value was false. A
+    /// value of false is remembered, because a disk may have been absent when the shares were erased. That disk's leftover share would
+    /// otherwise turn the feature on again.
     /// </summary>
     private bool? RecallChoice()
     {
