@@ -26,8 +26,8 @@ public sealed partial class LedgerMachine
         select FindNode(node)!;
 
     /// <summary>
-    /// Returns true if a node has stake and is not a committee candidate, but is eligible to become one again on request. Always returns
-    /// false if <c>Feature.OpenNetwork</c> is active.
+    /// Returns true if a node with stake is not a committee candidate, but may ask to become one again. Always returns false if
+    /// <c>Feature.OpenNetwork</c> is active.
     /// </summary>
     internal bool CouldRejoin(ObjectId node) =>
         !IsActive(Feature.OpenNetwork)

@@ -84,7 +84,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
     }
 
     /// <summary>
-    /// Rejects options that are unsuitable for a production server, or whose values other commands could not find in the data folder.
+    /// Rejects options that are unsuitable for a production server. Also rejects options that move the keys or the ledger, because other
+    /// commands expect to find them in the data folder.
     /// </summary>
     private static void RequireSingleServer(ServerOptions options, ServedFolder folder)
     {
@@ -115,7 +116,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
             throw new OptionException($"There is no folder {missing}. {advice}");
         }
 
-        // Detect an unused mount point: it is on the file system that contains the mount points of the other disks.
+        // Detect a disk that is not mounted. Its folder is then on the parent file system, which contains the other disks' mount points.
         Mount[] mounts = Array.ConvertAll(disks, Mount.Of);
         foreach ((string disk, Mount mount) in disks.Zip(mounts))
         {
@@ -206,7 +207,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         // Use a placeholder for --disks, because a disk's path may contain a comma, which separates values. The caller sets the real disks.
         configuration.AddInMemoryCollection(ToKeys([new("data", folder.Root), new("disks", folder.Root)]));
 
-        // Enable per-bucket metrics by default only if the gateway is private. They reveal bucket names, and only then require sign-in.
+        // Per-bucket metrics reveal bucket names. Enable them by default only on a private gateway, where metrics require sign-in.
         if (ServerOptions.From(configuration).HasPrivateGateway)
             AddMissing([new("s3-bucket-metrics", "100")]);
         return ServerOptions.From(configuration);

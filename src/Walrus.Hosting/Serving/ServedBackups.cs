@@ -50,10 +50,12 @@ internal static class ServedBackups
     }
 
     /// <summary>
-    /// Restores the settings if the data folder has none. Existing settings are kept, because the restored ones may list disks that are
-    /// gone. In both cases, the disks given to the restore replace the saved list. If a ledger is restored without disks, no settings are
-    /// written, so that a trial restore never uses the disks of the real server.
+    /// Restores the settings if the data folder has none. Existing settings are kept, because the backup's settings may list disks that are
+    /// gone. If <c>--disks</c> is given, it replaces the list of disks in either case.
     /// </summary>
+    /// <remarks>
+    /// Restoring a ledger without <c>--disks</c> is a trial restore. It writes no settings, so that it never uses the real server's disks.
+    /// </remarks>
     public static void RestoreSettings(ServerOptions options, KeyFiles keys, bool withLedger)
     {
         if (options.DataFolder is null || (withLedger && options.Disks is null))

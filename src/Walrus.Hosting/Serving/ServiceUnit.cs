@@ -30,7 +30,7 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
         [.. ServerOption.All.Where(option => configuration[option.Key] is not null).Select(VariableOf)];
 
     /// <summary>Tells systemd that the server takes requests, as <c>sd_notify</c> does. Until then, <c>systemctl start</c> waits.</summary>
-    /// <param name="socket">The value of <see cref="SocketVariable"/>. An at sign begins an abstract name.</param>
+    /// <param name="socket">The value of <see cref="SocketVariable"/>. A leading <c>@</c> denotes an abstract Unix socket.</param>
     public static void ReportReady(string? socket)
     {
         if (string.IsNullOrEmpty(socket))

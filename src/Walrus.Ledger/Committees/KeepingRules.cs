@@ -22,8 +22,8 @@ internal enum KeepReason
 internal sealed record KeptNode(ObjectId Node, int Shards, KeepReason Reason, ObjectId Receiver);
 
 /// <summary>
-/// Lets an absent or failing member keep its shards while moving them would do harm (control plane 4.11). The member earns no rewards in
-/// that time.
+/// Lets an absent or failing member keep its shards for as long as a move would do harm (control plane 4.11). The member earns no rewards
+/// during that time.
 /// </summary>
 internal static class KeepingRules
 {
@@ -107,8 +107,8 @@ internal static class KeepingRules
                 crowded.Add(receiver);
         }
 
-        // A lack of room blocks the move only if the affected receivers would together hold at least a quarter as many shards as the
-        // member. Without this threshold, anyone could block all moves by staking a little on a very small node.
+        // Add up the shards of the receivers that lack room. Block the move only if the sum is at least a quarter of the excluded member's
+        // shard count. Without this threshold, anyone could block all moves by staking a little on a very small node.
         bool isHarmful = 4 * crowded.Sum(static receiver => receiver.Count) >= member.Count;
         return isHarmful ? new KeptNode(member.Node, member.Count, KeepReason.NoRoom, crowded[0].Node) : null;
     }

@@ -7,9 +7,9 @@ using Walrus.Ledger;
 namespace Walrus.Node.Expiry;
 
 /// <summary>
-/// The only place where a node deletes a blob. Deletion is deferred while a storage challenge may still need the blob and, if other
-/// operators order the ledger, until <see cref="LedgerRetention"/> allows it. It also waits for the <see cref="IErasureGate"/>. The queue
-/// is kept in memory, so after a restart the blobs are found again through the index.
+/// The only place where a node deletes a blob. A deletion waits until no storage challenge can need the blob and the
+/// <see cref="IErasureGate"/> allows it. If other operators order the ledger, <see cref="LedgerRetention"/> must allow it too. Waiting
+/// deletions are queued only in memory. After a restart, the node finds their blobs again through the index.
 /// </summary>
 internal static class EndedBlobs
 {

@@ -91,8 +91,8 @@ public sealed partial class BlobRebuilder(
         {
             Unreadable.Add(node, unavailable, IsCompact(blob));
 
-            // Retry the entries that this node hid after a read error. The error may have been transient, and they may make the blob
-            // readable.
+            // Retry the store entries that this node hid after a read error. If the error was transient, those entries may make the blob
+            // readable again.
             foreach (ILocalStore store in node.Store.ListParts().OfType<ILocalStore>())
                 await store.RetryUnreadableAsync(blob);
             throw;

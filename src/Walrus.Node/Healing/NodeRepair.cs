@@ -64,8 +64,8 @@ internal sealed partial class NodeRepair(
     public bool IsComplete => _isKnown && _cursor.OwedUntil == 0;
 
     /// <summary>
-    /// Whether the node cannot store its newly assigned shards because its disk refuses writes. The node must also have most of its data:
-    /// fewer than half of its shards are new, and it holds at least half of the certified blobs.
+    /// Whether a node that has most of its data cannot store its newly assigned shards, because its disk refuses writes. A node has most of
+    /// its data if fewer than half of its shards are new and it holds at least half of the certified blobs.
     /// </summary>
     public bool CannotTakeGainedShards => _cursor is { Incoming.IsEmpty: false } cursor
         && 2 * cursor.Incoming.Count(cursor.Shards.Contains) < cursor.Shards.Count

@@ -15,7 +15,7 @@ internal sealed record ScrubbedPart(LocalNode Node, string Budget, StoreScrub Sc
 {
     public required ISliverStore Store { get; init; }
 
-    /// <summary>The disk of <c>--disks</c> that holds the store, or null without that option.</summary>
+    /// <summary>The disk that holds the store, or null if the server runs without <c>--disks</c>.</summary>
     public DiskMonitor? Disk { get; init; }
 }
 

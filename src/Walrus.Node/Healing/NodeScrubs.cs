@@ -70,8 +70,8 @@ internal sealed partial class NodeScrubs(
         part.Scrub.Failure is { } cause ? $"The scrub of node {part.Node.Name} failed: {cause}" : null;
 
     /// <summary>
-    /// Queues the blobs that any read has found damaged, including reads that were canceled or do not trigger healing. Also starts the
-    /// scrubs of other nodes on the same disk, because they probably have damage too.
+    /// Queues for healing every blob in which a read has found damage, even if that read was canceled or does not trigger healing itself.
+    /// Also starts the scrubs of other nodes on the same disk, because those nodes probably have damage too.
     /// </summary>
     private void QueueDamaged(ScrubbedPart damaged)
     {

@@ -106,9 +106,9 @@ internal sealed partial class NodeStatements(
     }
 
     /// <summary>
-    /// Returns true if a node that uses <c>--disks</c> was expelled for failed challenges and can rejoin. Without
-    /// <see cref="Feature.OpenNetwork"/>, the ledger does not mark the node as absent, but the node must still rejoin after its disk is
-    /// replaced. Nodes without <c>--disks</c> stay expelled, because tests rely on that.
+    /// Returns true if a node that uses <c>--disks</c> was expelled for failed challenges and can rejoin. Such a node must rejoin after its
+    /// disk is replaced. It needs this separate check, because the ledger marks it as absent only if <see cref="Feature.OpenNetwork"/> is
+    /// active. Nodes without <c>--disks</c> stay expelled, because tests rely on that.
     /// </summary>
     private bool WasExpelledFromDisks(LedgerMachine machine, ObjectId id) => local.Store is MultiDiskStore && machine.CouldRejoin(id);
 

@@ -170,8 +170,8 @@ internal sealed partial class SliverIntake
     }
 
     /// <summary>
-    /// Returns how many of a blob's first primary slivers are written through the page cache. These are the source slivers, except in a
-    /// long bundle of a compact blob, where filling the cache costs more than reading the bundle from the disk later.
+    /// Returns how many of a blob's first primary slivers are written through the page cache. Normally, all source slivers are cached.
+    /// Returns zero for a long bundle of a compact blob, because caching that bundle costs more than reading it from the disk later.
     /// </summary>
     private int CountCachedSlivers(BlobId blob, SliverBundle bundle)
     {

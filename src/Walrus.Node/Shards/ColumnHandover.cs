@@ -24,8 +24,8 @@ internal sealed class ColumnHandover
     public string? Obstacle { get; set; }
 
     /// <summary>
-    /// Updates the list of former shards for a new epoch. A shard whose handover is confirmed stays in the list, because the store may free
-    /// its space long after the deletion. It is removed when it is assigned to this node again.
+    /// Updates the list of former shards for a new epoch. A shard whose handover is confirmed stays in the list until it is assigned to
+    /// this node again. The entry is kept because the store may free the shard's space long after deleting the shard.
     /// </summary>
     /// <param name="urgent">The lost shards that are handed over in this epoch instead of the next.</param>
     public void Track(ShardPlan plan, ulong nextEventPosition, params IEnumerable<ShardIndex> urgent)

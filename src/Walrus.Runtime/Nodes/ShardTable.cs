@@ -8,8 +8,9 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// The in-memory state of one node's shards. Each shard's grain updates its own row, except for the missing blobs and repair counters,
-/// which the node's healer updates. A shard without a row has no work in progress, so a node can start without activating any shard grains.
+/// The in-memory state of one node's shards, with one row per shard. The node's healer updates a row's missing blobs and repair counters.
+/// The shard's grain updates the rest. A shard without a row has no work in progress, so a node can start without activating any shard
+/// grains.
 /// </summary>
 internal sealed class ShardTable(LocalNode node)
 {

@@ -47,8 +47,8 @@ internal static class AccessRules
             or { Action: S3Action.PutObjectAcl, Purpose: Purpose.GrantsNothing })
             return null;
 
-        // These requests need no Allow statement, but a Deny still applies. A server-wide listener is checked later, for each bucket. As in
-        // MinIO, a key that may upload an object may also tag it in the same request.
+        // These requests need no Allow statement, but a Deny still applies. Here, ListAllMyBuckets stands for a server-wide listener, whose
+        // access is checked later for each bucket. As in MinIO, a key that may upload an object may also tag it in the same request.
         bool needsNoAllow = request is { Purpose: Purpose.GrantsNothing } or { Action: S3Action.ListAllMyBuckets }
             or { Purpose: Purpose.SetsUpObject, Action: S3Action.PutObjectTagging };
         Effect? effect = policy.Evaluate(request);

@@ -74,8 +74,8 @@ internal sealed class KeyPolicy
     /// <summary>Returns the effect for a request, or null if no statement applies. A denial takes precedence.</summary>
     public Effect? Evaluate(AccessRequest request)
     {
-        // Policy variables use the access key as the user name, as in MinIO. The key's user would not tell keys apart, because most keys
-        // belong to the same user.
+        // Policy variables use the access key's id as the user name, as in MinIO. With the real user name, a policy could not distinguish
+        // between keys, because most keys belong to the same user.
         string user = request.Caller.Key!.AccessKey, bucket = BucketPolicy.ArnPrefix + request.BucketName;
 
         // In MinIO, the resource "photos/*" also covers the bucket itself.

@@ -39,7 +39,7 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
             throw S3Exception.SlowDown("The encoding of a bucket changed during the copy.");
 
         // Locking an object moves its compact bytes to a full blob. Backups expect such a move only if the bucket that owns the bytes has
-        // Object Lock, so a bucket with Object Lock must not share the compact bytes of a bucket without it.
+        // Object Lock. The copy therefore cannot share compact bytes if the target bucket has Object Lock and the source bucket does not.
         if (compact.Contains((target, true)) && compact.Contains((source, false)))
             throw S3Exception.SlowDown("Object Lock was enabled during the copy.");
     }

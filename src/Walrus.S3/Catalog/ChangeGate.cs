@@ -4,8 +4,8 @@ using Walrus.Http;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// Keeps <c>NameLog</c> from reading the catalog between the recording of a snapshot and the deletion of that snapshot's rows from the
-/// table <c>change</c>. SQLite restarts the ids at 1 once that table is empty. If the log remembered an id from before the deletion, it
+/// After a snapshot is recorded, its rows are deleted from the table <c>change</c>. This gate keeps <c>NameLog</c> from reading the catalog
+/// between those two steps. SQLite restarts the ids at 1 once the table is empty. If the log remembered an id from before the deletion, it
 /// would skip later changes.
 /// </summary>
 internal sealed class ChangeGate

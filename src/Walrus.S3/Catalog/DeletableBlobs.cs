@@ -19,8 +19,8 @@ internal static class DeletableBlobs
     public const string CreateIndex = $"CREATE INDEX {Index} ON blob (blob_id) WHERE {MayNeedBytes}";
 
     /// <summary>
-    /// Sets <c>moved</c> on unreferenced blobs that files may have been moved out of, because earlier releases did not always set it. The
-    /// statement has an effect only if a file of the last snapshot has moved.
+    /// Sets <c>moved</c> on unreferenced blobs whose files may have moved elsewhere. Earlier releases did not always set that column. The
+    /// statement has an effect only if a file in the last snapshot has moved.
     /// </summary>
     public const string MarkUnknownMoves = $"""
         UPDATE blob SET moved = 1 WHERE {BlobTable.IsDead} AND id IN (SELECT row_id FROM change) AND EXISTS (
@@ -93,9 +93,9 @@ internal static class DeletableBlobs
     }
 
     /// <summary>
-    /// Finds unreferenced blobs that the last snapshot does not need. Skips blobs whose rows have changed since the snapshot, because the
-    /// snapshot may still refer to them. Blobs that are newer than the snapshot, or are already being deleted, are not skipped. Examines
-    /// only the oldest blobs, because there may be millions.
+    /// Finds unreferenced blobs that the last snapshot does not need. A blob qualifies if it is newer than the snapshot, is already being
+    /// deleted, or has a row that is unchanged since the snapshot. The snapshot may still refer to any other blob. Only the oldest blobs
+    /// are examined, because there may be millions.
     /// </summary>
     private static Task<List<long>> FindOutsideSnapshotAsync(this SqlSession db, string filter, params object?[] values) => db.QueryAsync(
         $"""

@@ -83,8 +83,8 @@ internal static class HoldTable
         db.NumberAsync("SELECT min(number) FROM backup_hold WHERE ended = 0 AND id > (SELECT snapshot_last_id FROM state)");
 
     /// <summary>
-    /// Adds blobs to the holds if the restored catalog does not know them, no longer uses them, or may move their files. Known blobs of
-    /// public buckets are skipped, because backups contain copies of public files. Call <see cref="ApplyHolds"/> afterwards.
+    /// Adds a blob to the holds if the restored catalog does not list the blob, no longer uses it, or may move its files. Skips blobs that
+    /// the catalog lists under a public bucket, because backups contain copies of public files. Call <see cref="ApplyHolds"/> afterwards.
     /// </summary>
     public static async Task HoldUnlessKeptAsync(this SqlSession db, IEnumerable<Placement> blobs, long firstHold)
     {

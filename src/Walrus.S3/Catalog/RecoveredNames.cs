@@ -3,8 +3,8 @@ using Walrus.Core.Files;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// The file in which a restore from the disks saves the log of object names, so that the next start can load it. The file is empty if no
-/// disk had a log.
+/// The file that holds the log of object names after a restore from the disks. The server loads the file at its next start. The file is
+/// empty if no disk had a log.
 /// </summary>
 /// <param name="folder">S3's folder.</param>
 internal sealed class RecoveredNames(string folder)

@@ -31,8 +31,8 @@ internal static class SnapshotFormat
         WriteAsync(db, new GZipStream(destination, CompressionLevel.Fastest, leaveOpen: true), tables, onlyChanges ? 0 : null, progress);
 
     /// <summary>
-    /// Saves the rows that changed after <c>afterChange</c>, or all rows if that is null. Only a full save is compressed, because changed
-    /// rows consist mostly of encrypted files.
+    /// Saves the rows that changed after <c>afterChange</c>, or all rows if <c>afterChange</c> is null. Only a full save is compressed.
+    /// Changed rows consist mostly of encrypted files, which do not compress.
     /// </summary>
     public static Task SaveStepAsync(SqlSession db, Stream destination, long? afterChange, CancellationToken cancellationToken)
     {

@@ -20,9 +20,9 @@ internal static class SparseBlobs
 
     private static readonly string IsHeld = HoldTable.IsHeld("blob");
 
-    // Matches a blob that a backup holds and that has changed since the oldest active hold began, so a backup may need its deleted files.
-    // (A hold's number is its start time in seconds.) Other held blobs are worth rewriting: no backup needs their deleted files, and each
-    // new hold would keep those blobs longer.
+    // Matches a held blob that has changed since the oldest active hold began. A backup may need the deleted files of such a blob. Other
+    // held blobs are worth rewriting, because no backup needs their deleted files and each new hold would keep those blobs longer. A hold's
+    // number is its start time in seconds.
     private static readonly string HasHeldDeletions =
         $"({IsHeld} AND (SELECT min(number) FROM backup_hold WHERE ended = 0) * 1000 <= touched)";
 

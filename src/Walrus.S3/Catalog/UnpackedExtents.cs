@@ -39,8 +39,7 @@ internal static class UnpackedExtents
         ExtentTable.Reader.Read, blob);
 
     /// <summary>
-    /// Points files back to their former blob, unless that blob is being deleted. In both cases, removes the blob's rows from
-    /// <c>unpacked</c>.
+    /// Points files back to their former blob, unless that blob is being deleted. Always removes the blob's rows from <c>unpacked</c>.
     /// </summary>
     public static async Task ReturnToBlobAsync(this SqlSession db, ObjectId blob, long[] extents)
     {

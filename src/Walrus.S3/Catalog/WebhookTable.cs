@@ -72,8 +72,8 @@ internal static class WebhookTable
         static row => new Backlog(row.GetString(0), row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), row.GetInt64(4)));
 
     /// <summary>
-    /// Discards the undelivered events after a restore and counts them as lost, because they describe objects that have been replaced. Also
-    /// records the restore for every webhook in use, because there are no events to count if the database was lost.
+    /// Discards the undelivered events after a restore, because they describe objects that have been replaced. The events are counted as
+    /// lost. If the database itself was lost, there are no events to count, so the restore is also recorded for every webhook in use.
     /// </summary>
     public static async Task RecordRestoreAsync(this SqlSession db)
     {

@@ -63,8 +63,8 @@ internal sealed class BlobNetwork(
         uint lifetime = terms.LifetimeFor(blob.Plan.LockedEpoch);
         Epoch end = account.Epoch.Plus(lifetime);
 
-        // Spare space is storage that deleted blobs have left behind. It is reserved for the maximum lifetime, which a permanent blob may
-        // not need. A permanent blob therefore uses it only on a retry, when the network is full.
+        // Spare space is storage that deleted blobs have left behind. It is reserved for the maximum lifetime, but a permanent blob may
+        // need fewer epochs. A permanent blob therefore uses spare space only on a retry, which happens when the network is full.
         bool usesSpare = blob.Plan.LockedEpoch is null || isRetry;
         StoreRequest request = new()
         {

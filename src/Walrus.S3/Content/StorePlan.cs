@@ -72,6 +72,9 @@ internal sealed record NewBlob(IBlobSource Source, StorePlan Plan)
     /// <summary>Whether the blob is one of several in an upload. If so, its slivers are freed before the next blob is started.</summary>
     public bool IsInSeries { get; init; }
 
-    /// <summary>The metadata of a blob that is registered again. The source is then read only if some nodes lack the blob.</summary>
+    /// <summary>
+    /// The blob's metadata, if an existing blob is being registered again. In that case, <c>Source</c> is read only if some nodes lack the
+    /// blob.
+    /// </summary>
     public VerifiedBlobMetadata? Existing { get; init; }
 }

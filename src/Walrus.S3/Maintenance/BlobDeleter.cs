@@ -93,8 +93,8 @@ internal sealed class BlobDeleter(
         if (blob.HasFiles || blob.IsHeld || snapshot.Contains(blob.Object))
             return true;
 
-        // Nodes store bytes by blob id. After a ledger restore, this may be the only blob object for bytes that the catalog lists under
-        // another object. Keep the object in that case.
+        // Nodes store bytes by blob id, and several blob objects can share one id. After a ledger restore, the object that the catalog
+        // refers to may be gone. Keep this object if it is the only one that still keeps those bytes on the nodes.
         bool isKeptByAnother = blob.Keeper is { } keeper && account.Holds(keeper);
         return blob.IsNeededByBlobId && account.Holds(blob.Object) && !isKeptByAnother;
     }

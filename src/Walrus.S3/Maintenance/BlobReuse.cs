@@ -61,7 +61,7 @@ internal sealed class BlobReuse(
         }
         catch (SpoolFullException)
         {
-            // Keep the copies in the database instead of waiting for spool space. Deletions wait for this check, and they may be the only
+            // Keep the copies in the database instead of waiting for spool space. Waiting here would block deletions, which may be the only
             // way to free space.
             return false;
         }

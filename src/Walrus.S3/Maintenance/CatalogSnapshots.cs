@@ -104,8 +104,8 @@ internal sealed class CatalogSnapshots(
         cancellationToken);
 
     /// <summary>
-    /// Replaces the snapshot chain with a full snapshot if that frees space, and returns whether it did. A chain can be larger, because it
-    /// still contains deleted rows and the contents of files that have since been packed.
+    /// Replaces the snapshot chain with a full snapshot if that frees space. Returns true if the chain was replaced. A chain can be larger
+    /// than a full snapshot, because the chain still contains deleted rows and the contents of files that have since been packed.
     /// </summary>
     public async Task<bool> ShrinkAsync(CancellationToken cancellationToken)
     {
@@ -174,7 +174,8 @@ internal sealed class CatalogSnapshots(
     /// <summary>Deletes some blobs that neither an object nor the last snapshot needs. Returns false if there are none.</summary>
     public async Task<bool> DeleteUnneededAsync(CancellationToken cancellationToken)
     {
-        // Also merge the storage reservations that deleted blobs have left, because only the first page of that list counts as free space.
+        // Deleted blobs leave storage reservations behind. Merging those also makes room, because only the first page of the account's
+        // reservations counts as free space.
         if (await deleter.DeleteReleasedAsync(cancellationToken) > 0 || await spare.TidyAsync(cancellationToken) > 0)
             return true;
 

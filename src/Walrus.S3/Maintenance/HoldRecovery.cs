@@ -59,7 +59,7 @@ internal sealed partial class HoldRecovery(
 
     /// <summary>
     /// Extends the recovered holds to every blob that the restored catalog would not keep. A hold normally covers only blobs whose files
-    /// may move, and relies on the catalog to keep the other blobs. The restored catalog may not know those other blobs.
+    /// may move, because the catalog keeps the rest. However, a restored catalog may not list all the blobs that a newer backup needs.
     /// </summary>
     private async Task WidenAsync(long firstHold, CancellationToken cancellationToken)
     {

@@ -72,7 +72,8 @@ internal sealed partial class S3Health(
     {
         Shortage? shortage = budget.Refusal ?? budget.MissingReserve;
 
-        // Report no shortage if some unused blobs need no grace period and a snapshot fits, because an upload can then reclaim their space.
+        // Report no shortage if an upload can reclaim space itself. That requires room for a snapshot, and unused blobs that can be deleted
+        // without a grace period.
         if (shortage is null || (budget.CanSave && await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync)))
             return null;
         return budget.Explain(shortage, await rewriter.ExplainWasteAsync(shortage, CancellationToken.None));

@@ -8,8 +8,8 @@ namespace Walrus.S3.Notifications;
 /// <summary>Admits the listeners of this process, and deletes old events from the catalog's feed.</summary>
 internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : IJob
 {
-    // Once the process has BusyListeners listeners, each user is limited to MinListenersPerUser. The total is still bounded, because only
-    // the operator can add users.
+    // A user may normally have MaxListenersPerUser listeners. Once the process has BusyListeners in total, the limit drops to
+    // MinListenersPerUser. The root key keeps the higher limit. The total is bounded, because only the operator can add users.
     public const int MaxListenersPerUser = 100, MinListenersPerUser = 10, BusyListeners = 200;
 
     /// <summary>The minimum time for which an event stays in the feed.</summary>
@@ -77,7 +77,8 @@ internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : I
         return StepResult.Done;
     }
 
-    // Returns the user whose listener limit applies. The root key has its own limit (null), because other keys can belong to its user.
+    // Returns the user whose listener limit applies. Returns null for the root key, so that the root key does not share a limit with other
+    // keys of the same user.
     private static string? UserOf(S3KeyBody key) => key.IsRoot ? null : key.User;
 
     private void Admit(S3KeyBody key)

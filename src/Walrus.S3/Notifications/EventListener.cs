@@ -124,8 +124,8 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
     }
 
     /// <summary>
-    /// Drops events that a later one has outdated. <c>mc mirror</c> handles events in parallel, and copies the current object with the size
-    /// from the event. An outdated event would therefore truncate its copy.
+    /// Keeps only the last event for each key. <c>mc mirror</c> handles events in parallel. It copies the current object, but takes the
+    /// size from the event. An outdated event would therefore truncate the copy.
     /// </summary>
     private static List<StoredEvent> KeepLastOfEachKey(IEnumerable<StoredEvent> events) =>
         [.. events.Reverse().DistinctBy(static stored => (stored.Bucket, stored.Event.Key)).Reverse()];

@@ -32,8 +32,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     public bool IsBroken => Held < ToRead || Unreadable != UnreadableKind.None;
 
     /// <summary>
-    /// Whether blobs are unreadable, or one more failure could make them so. The second condition does not apply to a healthy layout that
-    /// never had redundancy, such as a single disk.
+    /// Whether blobs are unreadable, or one more failure could make them unreadable. A layout that never had redundancy, such as a single
+    /// disk, does not count as exhausted while it is healthy.
     /// </summary>
     public bool IsExhausted => IsBroken || IsUsedUp(GroupByDisk(Layout.Devices)) || IsUsedUp(GroupByDisk([]));
 
@@ -87,8 +87,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
         if (Unreadable == UnreadableKind.None)
             return new ToleranceBody(writes, reads, fullReads);
 
-        // Full blobs count as intact only if no unreadable one was reported and they can survive another failure. The reports alone are not
-        // enough, because nodes report only a sample of the unreadable blobs.
+        // Nodes report only a sample of the unreadable blobs, so a full blob may be unreadable even if only compact blobs were reported. To
+        // count as intact, full blobs must therefore also be able to survive another failure.
         bool areFullIntact = fullReads is null || (Unreadable == UnreadableKind.Compact && fullReads > 0);
         return new ToleranceBody(writes, Reads: -1, areFullIntact ? fullReads : -1);
 
@@ -98,8 +98,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
             int complete = CountOf(
                 needed, member => member is { ServesReads: true, HasRepairs: false } && !Layout.Rebuilding.Contains(member.Name));
 
-            // The result counts only nodes without pending repairs, because the others may lack any blob. Those others still serve reads,
-            // so if they make up the shortfall, the result is zero instead of negative.
+            // A node with pending repairs may lack any blob, so it does not add to the number of tolerated failures. However, it still
+            // serves reads. If enough shards are available only when such nodes are included, return zero instead of a negative number.
             return Math.Max(complete, Math.Min(0, CountOf(needed, static member => member.ServesReads)));
         }
 

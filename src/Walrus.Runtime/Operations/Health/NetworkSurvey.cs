@@ -203,8 +203,8 @@ internal sealed class NetworkSurvey(
         ProbeResult[] withDuties = await probe.QueryAsync(NodesWithDuties, CancellationToken.None);
         ProbeResult[] former = await asking;
 
-        // If a member is missing data, also query recent former members, which may still have it. A member can attest without the compact
-        // blobs that it cannot recover, and without the shards that do not fit on its disk.
+        // If a member is missing data, also query recent former members, which may still have that data. Even a member that has attested
+        // can lack compact blobs that it could not recover, or shards that did not fit on its disk.
         if (replica.Read(machine => withDuties.Any(
             result => IsIncompleteMember(machine, result) && (result.IsReachable || machine.HasCompactBlobs()))))
             former = [.. former, .. await probe.QueryAsync(RecentFormerMembers, CancellationToken.None)];

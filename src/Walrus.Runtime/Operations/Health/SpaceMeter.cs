@@ -73,9 +73,8 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
     }
 
     /// <summary>
-    /// Returns the encoded bytes that fit on this process's disks, or the shortfall as a negative number. Each disk must keep its
-    /// <c>Reserve</c> free, multiplied by <c>1 + margin</c>. Nodes without a working disk are ignored, because freeing space would not help
-    /// them.
+    /// Returns the encoded bytes that fit on this process's disks, or the shortfall as a negative number. Each disk must keep
+    /// <c>Reserve * (1 + margin)</c> bytes free. Nodes without a working disk are ignored, because freeing space would not help them.
     /// </summary>
     public double MeasureRoom(EncodingType type, double margin)
     {

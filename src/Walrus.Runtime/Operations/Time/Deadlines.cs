@@ -12,7 +12,10 @@ internal sealed record Deadlines(int Stretch)
     /// <summary>How long a compact upload waits for the result of probing a node that failed earlier.</summary>
     public TimeSpan OutageProbe => TimeSpan.FromMilliseconds(250) * Stretch;
 
-    /// <summary>How long an upload or its blob grain waits for its replica to reach a block that the other side has already seen.</summary>
+    /// <summary>
+    /// How long an upload waits for its replica to reach a block that the blob's grain has already seen. The same limit applies when the
+    /// grain waits for a block that the upload has seen.
+    /// </summary>
     public TimeSpan KnownBlock => TimeSpan.FromSeconds(2) * Stretch;
 
     /// <summary>How long a request waits for the replica to catch up with the journal.</summary>

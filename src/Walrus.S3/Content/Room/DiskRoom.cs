@@ -5,13 +5,13 @@ using Walrus.Grains.Time;
 namespace Walrus.S3.Content.Room;
 
 /// <summary>
-/// Tells <see cref="StoreBudget"/> how many bytes a write may add to the disks of this process's nodes. A node keeps a minimum of free
-/// space on each disk, and refuses all blobs at that point. Uploads are refused earlier, so that a rewrite and a snapshot still fit.
+/// Tells <see cref="StoreBudget"/> how many bytes a write may add to the disks of this process's nodes. A node refuses all blobs once its
+/// disk's free space falls to a minimum. Uploads are refused before that happens, so that a rewrite and a snapshot still fit.
 /// </summary>
 internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
 {
-    // The disks are measured only once a second, and a conversion can fill them faster. The bytes of each move are therefore subtracted
-    // from the measured free space for this long.
+    // How long the bytes of a move are subtracted from the measured free space. The disks are measured only once a second, so a conversion
+    // could otherwise fill them between two measurements.
     private static readonly TimeSpan MeasurementDelay = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();

@@ -6,11 +6,14 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Content.Room;
 
 /// <summary>
-/// Decides whether there is enough capacity, disk space and WAL (the payment token) for a write. Freeing a deleted file's space takes two
-/// writes: a new blob for the other files of its blob (a rewrite), and a snapshot of the catalog. Uploads must leave room for both, which
-/// is called the reserve. They must also leave enough WAL to keep all data for 14 more days. Usage is measured every few seconds, and this
-/// process's writes are counted immediately.
+/// Decides whether there is enough capacity, disk space and WAL (the payment token) for a write. Usage is measured every few seconds, and
+/// this process's writes are counted immediately.
 /// </summary>
+/// <remarks>
+/// Freeing a deleted file's space takes two writes. First, a rewrite copies the remaining files of its blob to a new blob. Then a snapshot
+/// saves the catalog. Uploads must leave room for both writes, and this room is called the reserve. Uploads must also leave enough WAL to
+/// keep all data for 14 more days.
+/// </remarks>
 internal sealed class StoreBudget(
     S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, LockTerms terms, DiskRoom disks, SpaceMeter meter)
 {
@@ -39,8 +42,8 @@ internal sealed class StoreBudget(
     public Shortage? Refusal => _refused is { } demand ? FindShortage(demand) : null;
 
     /// <summary>
-    /// Normally null. If most of the reserve is used up, this is the room that is missing for an upload. That can happen on a server that
-    /// an earlier release has filled.
+    /// The room that is missing for an upload if most of the reserve is used up, and otherwise null. The reserve can be used up on a server
+    /// that an earlier release has filled.
     /// </summary>
     public Shortage? MissingReserve => CanSave && account.HasSpaceFor(Reserve / 4) ? null : FindShortage(DemandOfBlob(0, Uploading));
 
@@ -131,8 +134,8 @@ internal sealed class StoreBudget(
     public bool Fits(Demand demand) => FindShortage(demand) is null;
 
     /// <summary>
-    /// Returns how much room is missing for a write, or null if it fits. Writes in progress count only once the ledger shows them;
-    /// <c>TryClaim</c> also counts the others.
+    /// Returns how much room is missing for a write, or null if the write fits. Unlike <c>TryClaim</c>, this method ignores writes in
+    /// progress that the ledger does not show yet.
     /// </summary>
     public Shortage? FindShortage(Demand demand)
     {
@@ -257,7 +260,7 @@ internal sealed class StoreBudget(
     }
 
     /// <summary>
-    /// Returns the capacity that must remain free after a write. On a full network, writes that must leave less take precedence.
+    /// Returns the capacity that must remain free after a write. A smaller amount gives the write a higher priority on a full network.
     /// </summary>
     private long RoomToLeave(StorePlan plan) => plan switch
     {

@@ -82,7 +82,8 @@ internal sealed class BlobRewriter(
         if (blobs.MinBy(blob => DemandOf([blob]).Bytes) is not { } smallest)
             return onlyHolds;
 
-        // Compute the advice from the largest listed blob, and add a full snapshot, which may use some of the new room first.
+        // Base the advice on the largest listed blob. Include a full snapshot, because a snapshot may take some of the room that the user
+        // frees or adds before the rewrite can use it.
         SparseBlob largest = blobs.MaxBy(blob => DemandOf([blob]).Bytes)!;
         if (!budget.Fits(DemandOf([smallest])) && budget.FindShortage(DemandOf([largest]).Plus(budget.FullSnapshot)) is { } shortage)
         {

@@ -51,8 +51,9 @@ internal sealed class BucketConverter(
     }
 
     /// <summary>
-    /// Makes room to convert the first blob by deleting the old blobs of earlier conversions, and returns the plan. A conversion normally
-    /// leaves room for uploads. One that frees space may also use that room and <c>StoreBudget.Reserve</c>.
+    /// Returns the plan for a conversion. If the first blob needs room, deletes the blobs that earlier conversions have replaced. A
+    /// conversion normally leaves room for uploads. If the conversion frees space, it may use both that room and
+    /// <c>StoreBudget.Reserve</c>.
     /// </summary>
     private async Task<StorePlan> PlanAsync(List<MovableBlob> blobs, BucketEncoding wanted, CancellationToken cancellationToken)
     {

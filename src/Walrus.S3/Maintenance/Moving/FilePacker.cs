@@ -54,8 +54,8 @@ internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, Bl
     }
 
     /// <summary>
-    /// Returns only as many files as fit in one blob. This limits the delay for a waiting upload, because a restore can leave large files
-    /// in the database.
+    /// Returns only as many files as fit in one blob. A restore can leave large files in the database, and packing them all at once would
+    /// delay a waiting upload.
     /// </summary>
     private List<ExtentSummary> TakeFirstBlob(List<ExtentSummary> files)
     {
