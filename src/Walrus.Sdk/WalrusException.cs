@@ -47,7 +47,9 @@ public sealed class WalrusException(WalrusError error, string message, Exception
     /// <summary>Whether an operator has blocked the blob.</summary>
     internal bool IsBlocked { get; init; }
 
-    /// <summary>Whether the nodes lack too many of the blob's slivers. A retry does not help if they have lost them.</summary>
+    /// <summary>
+    /// Whether too many of the blob's slivers are unavailable. If the nodes have lost those slivers, a retry does not help.
+    /// </summary>
     internal bool LacksSlivers { get; init; }
 
     internal TimeSpan? RetryAfter { get; init; }

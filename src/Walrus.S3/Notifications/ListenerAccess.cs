@@ -22,7 +22,10 @@ internal sealed class ListenerAccess(Subscription subscription, TimeProvider tim
 
     private AccessContext ListingContext => Context.With("s3:prefix", subscription.Filter.FindCommonPrefix());
 
-    /// <summary>Returns the reason why the key may not listen to a bucket, or to the whole server if the bucket is null.</summary>
+    /// <summary>
+    /// Returns the reason why the access key may not listen to a bucket, or null if listening is allowed. Pass a null bucket to check
+    /// access to the whole server.
+    /// </summary>
     public ValueTask<string?> FindRefusalAsync(Bucket? bucket)
     {
         S3Action action = bucket is null ? S3Action.ListAllMyBuckets : S3Action.ListBucket;

@@ -2,7 +2,8 @@ namespace Walrus.S3.Notifications;
 
 /// <summary>
 /// Limits the number of concurrent requests to a webhook. A target with a single worker queues requests, and processes them even after they
-/// have timed out. The limit therefore drops to one after a timeout, and grows only while such a target would respond in time.
+/// have timed out. The limit therefore drops to one after a timeout. The limit grows when response times show that a single worker could
+/// handle one more request in time.
 /// </summary>
 internal sealed class RequestLimit(TimeSpan timeout)
 {

@@ -1,8 +1,9 @@
 namespace Walrus.S3.Notifications;
 
 /// <summary>
-/// Decides when to retry the events of one webhook, and when to set one aside. An event that fails gets a pause of its own, so other keys
-/// continue. If the target seems to be down, all events get a pause. The schedule may be lost at any time, which only repeats attempts.
+/// Decides when to retry the events of one webhook, and when to set an event aside. A failed event waits for its retry while the events of
+/// other keys continue. If the target seems to be down, all events wait. The schedule is kept only in memory, because losing it causes
+/// nothing worse than extra attempts.
 /// </summary>
 internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
 {
@@ -86,8 +87,8 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
     }
 
     /// <summary>
-    /// Starts the next, longer pause. A failure during a pause does not extend it, so concurrent failures count once. A timeout always
-    /// extends the pause, because the target may still be processing that request.
+    /// Starts the next, longer pause. If a pause is already running, it is left unchanged, so that concurrent failures count once. A
+    /// timeout is the exception: it always starts a new pause, because the target may still be processing that request.
     /// </summary>
     private Backoff Extend(Backoff last, Attempt attempt) => last.EndsAt > Now && !attempt.IsTimeout
         ? last

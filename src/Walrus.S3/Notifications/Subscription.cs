@@ -11,7 +11,9 @@ internal sealed record Subscription(S3KeyBody Key, Bucket? Bucket, EventFilter F
     public FeedScope Scope { get; } =
         new(Bucket?.Id ?? FeedScope.AnyBucket, Bucket is null && !Key.IsRoot ? Key.User : FeedScope.AnyOwner);
 
-    /// <summary>The access request of the original HTTP request. Later access checks reuse its caller and its condition values.</summary>
+    /// <summary>
+    /// The access check for the HTTP request that started the subscription. Later checks reuse its caller and its condition values.
+    /// </summary>
     public AccessRequest Question { get; init; } = new(new Caller(Key), S3Action.ListAllMyBuckets, Bucket: null);
 
     /// <summary>Runs an access check, and returns the reason if access is denied.</summary>

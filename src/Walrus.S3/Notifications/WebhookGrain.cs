@@ -51,7 +51,7 @@ internal sealed class WebhookGrain(
         }
         catch
         {
-            // The grain moves to another process only after a failure, because moving it loses the retry pauses.
+            // Move the grain if this process cannot follow the ledger. Check only after a failure, because a move loses the retry schedule.
             this.MoveIfCutOff(replica);
             throw;
         }

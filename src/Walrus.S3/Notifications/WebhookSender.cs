@@ -21,7 +21,8 @@ internal sealed class DeliveryResults
 /// </summary>
 internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time)
 {
-    // Retries of timed-out events may use only half of the requests, so that other events can still be sent.
+    // A repeat is a retry of an event that timed out. Repeats may use only half of the request slots, so that other events can still be
+    // sent.
     private const int MaxRepeats = RequestLimit.Max / 2;
 
     private readonly long _created = time.GetTimestamp();
@@ -30,7 +31,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     // Retries after a timeout have their own limit, so that an event that always times out does not slow down new events.
     private readonly RequestLimit _limit = new(limits.RequestTimeout), _repeatLimit = new(limits.RequestTimeout);
 
-    // The last event whose first request timed out, and the time until which events near it are sent last.
+    // The most recent event that timed out, not counting repeats. Events with nearby sequence numbers are sent last until the given time.
     private (long Sequence, TimeSpan Until) _avoided;
     private TimeSpan _lastRetry;
 
@@ -44,8 +45,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         public int LaterSuccesses { get; set; }
 
         /// <summary>
-        /// Whether later requests have succeeded first, which shows that this request is slow because of its event and is not waiting in
-        /// the target's queue.
+        /// Whether later requests have succeeded before this one. If so, this request is probably not waiting in the target's queue. The
+        /// target is just slow to process this particular event.
         /// </summary>
         public bool IsOvertaken { get; set; }
 
@@ -58,8 +59,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     public bool IsBusy => _open.Count > 0;
 
     /// <summary>
-    /// Whether a new event can be sent now. Repeats that use spare room do not count against the adaptive limit here, because they are
-    /// likely to time out again.
+    /// Whether a new event can be sent now. The adaptive limit ignores repeats that started while no new event was waiting, because those
+    /// repeats are likely to time out again.
     /// </summary>
     public bool HasRoom => _open.Count < RequestLimit.Max && Load - _open.Count(static request => request.UsesSpareRoom) < _limit.Value;
 
@@ -150,8 +151,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     private static (string Bucket, string Key) KeyOf(StoredEvent stored) => (stored.Event.Bucket, stored.Event.Key);
 
     /// <summary>
-    /// Returns the most overdue retry if no retry has been sent for a long time. Otherwise returns null. Without this, a lasting backlog
-    /// of new events would block the keys of failed events forever.
+    /// Returns the most overdue retry if retries have been passed over for too long. Otherwise returns null. New events normally go first,
+    /// so a constant backlog could block a failed event, and all later events of its key, forever.
     /// </summary>
     private StoredEvent? FindStarvedRetry(StoredEvent[] due) => Now - _lastRetry > MaxDeferral && Retries.IsAccepting
         ? due.Where(stored => Retries.TimeOverdue(stored.Sequence) > MaxDeferral).MaxBy(stored => Retries.TimeOverdue(stored.Sequence))
@@ -169,8 +170,9 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         List<Request> passed = _open.FindAll(other => other.Started <= request.Started);
         int load = Math.Max(request.Load - passed.Count(static earlier => earlier.IsLoad), 1);
 
-        // If a later request succeeds first, an earlier one is probably slow by itself and not waiting in the target's queue. Conclude that
-        // only after one fast success or many slow ones, because a busy target may process its queue in any order.
+        // This request finished before some earlier ones, so those are probably slow to process and not waiting in the target's queue.
+        // However, a busy target may process its queue in any order. A request therefore counts as overtaken only after one later request
+        // has succeeded quickly, or many have succeeded slowly.
         foreach (Request earlier in passed)
             earlier.IsOvertaken |= duration < limits.RequestTimeout / 10 || ++earlier.LaterSuccesses == RequestLimit.Max;
 

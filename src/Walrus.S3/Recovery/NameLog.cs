@@ -9,12 +9,14 @@ using Walrus.Storage;
 
 namespace Walrus.S3.Recovery;
 
-/// <summary>The end of a complete step in a <see cref="NameLog"/>. The checksum covers all bytes before it.</summary>
+/// <summary>
+/// The position at which a complete step ends in a <see cref="NameLog"/>, and the checksum of all bytes before that position.
+/// </summary>
 internal sealed record NameLogEnd(string Log, long Length, uint Checksum);
 
 /// <summary>Describes the steps of a log.</summary>
 /// <param name="Base">The snapshot that the steps build on, or null if the first step has all rows.</param>
-/// <param name="LastSnapshot">The steps include every snapshot up to this number.</param>
+/// <param name="LastSnapshot">The number of the newest snapshot that the steps cover. They cover all earlier snapshots too.</param>
 internal sealed record NameLogSummary(ObjectId? Base, long LastSnapshot);
 
 /// <summary>

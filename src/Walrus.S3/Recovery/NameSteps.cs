@@ -8,8 +8,8 @@ namespace Walrus.S3.Recovery;
 
 /// <summary>
 /// Writes the catalog's changes into a <see cref="NameLog"/>, and starts a new log after each snapshot. Each step captures the catalog at
-/// an exact ledger position. A newer catalog could refer to blobs that the ledger does not have yet, and an older catalog to blobs that the
-/// ledger has deleted. Only one step may run at a time, and no other process may use the catalog.
+/// an exact ledger position, because the two must match. A catalog that is ahead of the ledger could refer to blobs that do not exist yet.
+/// A catalog that is behind could refer to deleted blobs. Only one step may run at a time, and no other process may use the catalog.
 /// </summary>
 internal sealed class NameSteps(
     S3Setup setup, CatalogDatabase catalog, ISqlEngine engine, CatalogSnapshots snapshots, SnapshotIndex index, ChangeGate gate,
@@ -19,12 +19,16 @@ internal sealed class NameSteps(
     private Numbering? _numbering;
     private long _lastChange, _firstStepBytes;
 
-    /// <summary>The ids in the table <c>change</c> may restart when any of these values changes, so a new log is started then.</summary>
+    /// <summary>
+    /// A new log is started when any of these values changes, because the ids in the <c>change</c> table may have been reset.
+    /// </summary>
     private sealed record Numbering(ObjectId? Head, long LoadStamp, long Failures);
 
     /// <summary>Appends the changes since the last call, if there are any. The next call may dispose the log.</summary>
     /// <param name="folder">The folder for new logs.</param>
-    /// <param name="maxGrowth">A log that has grown by this much is replaced, which drops the overwritten rows.</param>
+    /// <param name="maxGrowth">
+    /// The number of bytes by which a log may exceed twice its initial size. A larger log is replaced, which drops the overwritten rows.
+    /// </param>
     /// <exception cref="S3Exception">The catalog is unavailable or outdated.</exception>
     public async Task<(LedgerPlace Place, NameLog Log)> TakeAsync(string folder, long maxGrowth, CancellationToken cancellationToken)
     {
@@ -42,7 +46,8 @@ internal sealed class NameSteps(
     public void Dispose() => Interlocked.Exchange(ref _log, null)?.Dispose();
 
     /// <summary>
-    /// Takes a step, and returns its ledger position. Returns null if a block arrived while the transaction was starting.
+    /// Logs the catalog's changes, and returns the matching ledger position. Returns null if the ledger advanced while the database
+    /// transaction was starting.
     /// </summary>
     private async Task<LedgerPlace?> TryTakeAsync(SqlSession db, string folder, CancellationToken cancellationToken)
     {
@@ -62,7 +67,9 @@ internal sealed class NameSteps(
         return place;
     }
 
-    /// <summary>Runs the transaction's first query, which fixes the state of the catalog that its later queries see.</summary>
+    /// <summary>
+    /// Runs the transaction's first query. All later queries in the transaction see the catalog as it was at this moment.
+    /// </summary>
     private async Task<(LedgerPlace, SnapshotState)?> TryBeginAsync(SqlSession db, CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await gate.EnterAsync(cancellationToken);

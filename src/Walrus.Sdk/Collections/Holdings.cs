@@ -84,7 +84,7 @@ internal sealed class Holdings(ClientDependencies parts)
 {
     private const int ProofsAtOnce = 8;
 
-    /// <summary>Whether the gateway also asks the nodes, and marks the blobs that they have lost.</summary>
+    /// <summary>Whether the gateway also checks each blob on the storage nodes, and marks lost blobs as unreadable.</summary>
     public bool Probes { get; init; }
 
     /// <summary>Gets the stored copies of each blob, in the given order.</summary>

@@ -328,9 +328,9 @@ internal sealed class Publication
         if (IsUsable() && IsReadable(holding))
             return id;
 
-        // Derive the idempotency key from the content, so that an interrupted upload is not paid for twice. Add a suffix if an earlier copy
-        // exists but is not usable, so that the gateway stores a new one. A usable copy that the nodes have lost gets no suffix, so that
-        // the gateway restores it for free.
+        // Derive the idempotency key from the content, so that an interrupted upload is not paid for twice. If an earlier copy exists but
+        // does not meet this publication's requirements, add a suffix to make the gateway store a new copy. If the only problem is that the
+        // nodes have lost the data, keep the same key. The gateway then restores the data for free.
         string suffix = holding.EndEpoch is null || IsUsable() ? "" : $"/{_need.End}";
         StoreOptions options = new()
         {

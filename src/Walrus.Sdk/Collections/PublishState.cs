@@ -38,7 +38,10 @@ internal sealed class PublishState
 
     public BlobId? Collection { get; }
 
-    /// <summary>The encoding of the last published collection's packs. It is saved because the network may no longer have them.</summary>
+    /// <summary>
+    /// The encoding of the last published collection's packs. The encoding is saved locally, because the packs may no longer be on the
+    /// network.
+    /// </summary>
     public EncodingType? Encoding { get; }
 
     public IReadOnlyDictionary<(Bytes32 Digest, EncodingType Encoding), BlobId> Packs => _packs;

@@ -11,8 +11,8 @@ internal static partial class EncryptionKeyFile
     /// <summary>Returns the key, or null if the content is not a key.</summary>
     public static byte[]? Parse(ReadOnlySpan<byte> content)
     {
-        // Reject 32 printable bytes. Random bytes are almost never all printable, so the file probably holds a password or half of a hex
-        // key.
+        // Reject a raw key if all 32 bytes are printable. Random bytes almost never are, so the file probably holds a password or half of a
+        // hex key.
         if (content.Length == KeyBytes)
             return IsPrintable(content) ? null : content.ToArray();
         if (content.Length > MaxBytes)

@@ -7,8 +7,8 @@ using Walrus.Ledger.Accounts;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// Recognizes key files and backups by their content, so that renamed copies are detected too. Encryption keys are detected only in files
-/// named <c>*.key</c>, because they look like hashes.
+/// Recognizes key files and backups by their content, so that renamed copies are detected too. An encryption key looks like a hash, so it
+/// is recognized only in a file named <c>*.key</c>.
 /// </summary>
 internal static partial class SecretContent
 {

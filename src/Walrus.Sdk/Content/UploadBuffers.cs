@@ -6,8 +6,8 @@ using Walrus.Core.Parameters;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// Provides random access to the streams of one upload, which encoding and retries need. Non-seekable streams and ciphertext are buffered
-/// in memory if they are small, and otherwise in a temporary file. Content that is to be encrypted never reaches that file in the clear.
+/// Provides random access to the streams of one upload, for encoding and retries. Non-seekable streams and ciphertext must be buffered.
+/// Small content is buffered in memory, and large content in a temporary file. An encrypted upload never writes plaintext to that file.
 /// </summary>
 internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? encryption, string idempotencyKey) : IDisposable
 {

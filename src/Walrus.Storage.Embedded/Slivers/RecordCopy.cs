@@ -17,8 +17,8 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
     }
 
     /// <summary>
-    /// Reads an entry, and tolerates one wrong byte in its header. Returns null if the damage is worse. This is safe because the header
-    /// contains checksums, so a different payload, key or location would change more than one byte.
+    /// Reads an entry whose header may have one wrong byte. Returns null if the damage is worse. Accepting one wrong byte is safe because
+    /// the header contains checksums: a different payload, key or location would change more than one byte.
     /// </summary>
     public static async ValueTask<RecordCopy?> SalvageAsync(LogSegment segment, EntryKey key, LogLocation location, uint seed)
     {

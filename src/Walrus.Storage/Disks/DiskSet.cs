@@ -153,8 +153,8 @@ internal sealed class DiskSet
             if (disk.IsReadOnly || !_inService.Any(other => other != disk && other is { IsLeaving: false, IsReadOnly: false }))
                 return;
 
-            // The unsynced slivers are lost. Change the set's id before making the disk read-only, so that the node cannot confirm those
-            // slivers after a flush that skips this disk.
+            // The unsynced slivers are lost, but later flushes will succeed because they skip a read-only disk. Change the set's id first,
+            // so that the node cannot confirm the lost slivers after such a flush.
             RecordLoss();
             disk.StopWrites(reason);
         }

@@ -10,7 +10,9 @@ namespace Walrus.Storage.Disks;
 /// </summary>
 internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads, IBitRot
 {
-    /// <summary>Creates a store over the given disks, and takes ownership of their stores. Without a disk, it refuses writes.</summary>
+    /// <summary>
+    /// Creates a store over the given disks, and takes ownership of each disk's store. If the list is empty, all writes are rejected.
+    /// </summary>
     public MultiDiskStore(IReadOnlyList<DiskStore> disks, DiskRoster? before = null)
     {
         Disks = new DiskSet(disks, before);

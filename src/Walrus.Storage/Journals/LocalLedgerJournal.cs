@@ -114,7 +114,10 @@ public sealed class LocalLedgerJournal : ILedgerJournal
             yield return record;
     }
 
-    /// <summary>Reads up to a head that the caller knows to be durable. The head file may lag behind it after a power failure.</summary>
+    /// <summary>
+    /// Reads the records before position <c>head</c>, which the caller knows to be durable. After a power failure, the head file may
+    /// contain an earlier position.
+    /// </summary>
     internal async IAsyncEnumerable<JournalRecord> ReadAsync(
         long from, long head, bool isUncached, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

@@ -32,8 +32,8 @@ internal sealed record ScrubCursor
 {
     private const byte Version = 3;
 
-    // The version that release 1.3 wrote, with the same fields. That release did not detect failed syncs, so its stores may have lost
-    // writes and need a new pass.
+    // The format version of release 1.3, which has the same fields as the current version. That release did not detect failed syncs, so its
+    // stores may have lost writes and must be scrubbed again.
     private const byte UnsyncedVersion = 2;
 
     /// <summary>When the last complete pass ended; null before the first.</summary>

@@ -176,7 +176,7 @@ internal sealed class Outages(OutageSide ours, OutageSide minio, S3BenchmarkOpti
         double megabytes = new[] { Small, Parts, Large }.Sum(static set => (double)set.Bytes * set.Count) / Megabyte;
         List<TimeSpan> times = [], minioTimes = [];
 
-        // These repairs are not counted, because the JIT optimizes a method only after 400 calls.
+        // Warm up with repairs that are not measured. The server's JIT optimizes a method only after 400 calls.
         foreach (int index in (int[])[2, 9, 3])
             await HealAsync(ours, index, null);
         foreach (int index in (int[])[0, 5, 7])
@@ -219,7 +219,7 @@ internal sealed class Outages(OutageSide ours, OutageSide minio, S3BenchmarkOpti
     {
         using CancellationTokenSource limit = new(TimeSpan.FromSeconds(90));
 
-        // Each poll of Walrus.Cloud takes about 6 ms of its processor time, while polling MinIO only reads a file.
+        // Poll Walrus.Cloud less often, because each poll costs the server about 6 ms of processor time. Polling MinIO only reads a file.
         using PeriodicTimer tick = new(TimeSpan.FromMilliseconds(meanwhile is null && side is MinioSide ? 25 : 100));
         side.Uncache();
         await side.ReplaceAsync(index);

@@ -114,7 +114,8 @@ public sealed class LedgerFolderTests
         ServerPorts ports = ServerPorts.Find();
         string ledger = Path.Combine(data.Path, "ledger"), head = Path.Combine(ledger, "head");
 
-        // Save the head file as a power failure would leave it. It is synced when the journal is created, but not after genesis.
+        // Keep a copy of the new journal's head file, to simulate a power failure later. The file is synced when the journal is created but
+        // not after genesis, so a power failure can revert it to this state.
         await using (LocalLedgerJournal created = new(ledger))
             await created.AcquireWriterAsync();
         byte[] synced = await File.ReadAllBytesAsync(head);

@@ -74,7 +74,8 @@ public sealed class StorageServerTests(Browser browser) : IDisposable
 
     private Task<ServerProcessHandle> StartAsync(bool isNew, params string[] options)
     {
-        // These folders are on the same disk as the data folder. A production server accepts that only if they contain "slivers".
+        // These folders are on the same disk as the data folder. A production server accepts such a folder only if it already has a
+        // "slivers" subfolder.
         if (isNew)
             Array.ForEach(Disks, static disk => Directory.CreateDirectory(Path.Combine(disk, "slivers")));
         string[] layout = ["--nodes", "5", "--shards", "50", "--disks", string.Join(',', Disks)];

@@ -41,8 +41,8 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     private const int MostQuestions = 5;
 
     /// <summary>
-    /// Builds an access request that a long-running request can check again later. It includes all condition values, because the policy may
-    /// change and then test any of them.
+    /// Builds an access check that can be repeated during a long-running request. The check includes all condition values, because the
+    /// policy may be changed to use any of them.
     /// </summary>
     public static AccessRequest AskForLater(S3Request request)
     {
@@ -139,7 +139,9 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
             throw S3Exception.AccessDenied(reason);
     }
 
-    /// <summary>Returns the actions that the headers of a new bucket imply. Only a key's policy can deny them.</summary>
+    /// <summary>
+    /// Returns the extra actions that the headers of a CreateBucket request imply. Only the access key's policy can deny these actions.
+    /// </summary>
     private static IEnumerable<S3Action> DescribeNewBucketAccess(S3Request request)
     {
         string owner = request.Caller.Key!.User;

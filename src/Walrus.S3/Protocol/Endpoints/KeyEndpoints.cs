@@ -51,7 +51,7 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
 
     public async Task DeleteAsync(S3Request request, string id)
     {
-        // Try to delete the row even if the configuration has a key with this id, because that key may hide a stored key.
+        // A configured key can hide a stored key with the same id, so try to delete the stored key even if the id is configured.
         if (!await catalog.WriteAsync(db => db.TryDeleteKeyAsync(id), request.Aborted))
             throw ExplainMissingRow(id);
         keys.Forget(id);

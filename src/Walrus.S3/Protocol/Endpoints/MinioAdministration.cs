@@ -3,8 +3,8 @@ using Walrus.S3.Protocol.Requests;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>
-/// Refuses the calls of MinIO's admin API, and names the command that replaces each one. Their paths look like objects in a bucket named
-/// <c>minio</c>, so <c>mc admin</c> would otherwise store objects there and report success.
+/// Rejects calls to MinIO's admin API, and tells the caller which command to use instead. The API's paths look like objects in a bucket
+/// named <c>minio</c>. Without this check, <c>mc admin</c> would store objects in that bucket and report success.
 /// </summary>
 internal static class MinioAdministration
 {

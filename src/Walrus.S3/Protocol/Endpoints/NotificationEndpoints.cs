@@ -107,7 +107,10 @@ internal sealed class NotificationEndpoints(
         };
     }
 
-    /// <summary>Returns whether the client gets pings. Other clients get spaces, because they may mistake a ping for an event.</summary>
+    /// <summary>
+    /// Returns whether to keep the connection alive with pings. The default is to send spaces, because a client may mistake a ping for an
+    /// event.
+    /// </summary>
     /// <remarks>minio-js does not ask for pings, but after <c>stop()</c> it closes its connection only when a line arrives.</remarks>
     private static bool NeedsPings(S3Request request) => request.Number("ping") is not null || IsFrom(request, "minio-js");
 

@@ -6,8 +6,8 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers.Scrub;
 
 /// <summary>
-/// Checks a blob's entries in suspect segments one by one, and rewrites those that are readable but at risk. An entry is at risk if its
-/// bundle's header is damaged, because an index rebuild would miss it. It is also at risk if it exists only in the page cache.
+/// Checks each entry that a blob has in a suspect segment, and rewrites the entries that are readable but at risk. An entry is at risk if
+/// it exists only in the page cache. A damaged bundle header also puts an entry at risk, because an index rebuild would miss the entry.
 /// </summary>
 internal sealed class BlobCheck(ISliverStore store, StoreWriter writer, BlobId blob, ScrubCallbacks callbacks)
 {

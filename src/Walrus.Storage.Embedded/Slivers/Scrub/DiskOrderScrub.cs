@@ -32,7 +32,8 @@ internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, 
         return ScrubCursor.Parse(saved.Bytes, store.StoreId);
     }
 
-    // Save through the write queue, which rejects work after the store is closed. By then, another disk may be mounted at the same folder.
+    // Save through the write queue, because the queue rejects work after the store is closed. A late save could otherwise write to another
+    // disk that has been mounted at the same folder.
     public ValueTask SaveAsync(ScrubCursor cursor) => writer.Queue.RunAsync(() => _slots.PutAsync(++_saves, cursor.ToBytes(store.StoreId)));
 
     public async Task<ScrubPass> StepAsync(ScrubPass pass, ScrubCallbacks callbacks, CancellationToken cancellationToken)

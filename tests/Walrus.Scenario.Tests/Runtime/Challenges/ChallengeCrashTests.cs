@@ -36,8 +36,8 @@ public sealed class ChallengeCrashTests
             await MoveToAsync(network, schedule.RevealMs(0) + 1);
             await network.RestartSiloAsync(victim);
 
-            // A node must retry if its first attempt called a grain on the killed silo. Wait for all nodes, because advancing the clock
-            // would otherwise pass the deadline before that retry.
+            // A node must retry if its first attempt called a grain on the killed silo. Wait for all nodes to answer before advancing the
+            // clock. Otherwise, a retry could miss the deadline.
             await Until("all have answered", () => network.Ledger.Read(static machine => machine.Challenge.Commitments.Count == 10));
             await network.Clock.AdvanceEpochsAsync(1, Test);
             Settlements.AssertAllProven(network, when);

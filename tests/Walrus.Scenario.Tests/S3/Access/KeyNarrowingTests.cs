@@ -55,8 +55,8 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
         await TestBucket.CreateAsync(_network, "other");
         await ResetAsync();
 
-        // Keep only the requests that match an operation. With an unknown key they return 403, while the others are rejected before the
-        // signature is checked.
+        // Keep only the requests that match an S3 operation. To find them, sign every request with an unknown key. A matching request
+        // returns 403. Any other request fails with a different status before its signature is checked.
         TestBucket stranger = _root with { Key = new S3Credentials("unknown", "unknown") };
         List<Call> routed = [];
         foreach (Call call in ListCandidates())

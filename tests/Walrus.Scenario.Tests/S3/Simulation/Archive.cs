@@ -14,7 +14,7 @@ internal sealed record Archive(
     string File, Moment Moment, ILookup<ObjectVersion, Place> Places, HashSet<string> Blobs, Dictionary<ObjectId, long> Permanent,
     S3HoldBody? Hold)
 {
-    /// <summary>The versions that restoring this archive need not recover, because an exception in the manual applies.</summary>
+    /// <summary>The versions that may be lost when this archive is restored. The manual documents each of these exceptions.</summary>
     public HashSet<ObjectVersion> Uncovered { get; } = [];
 
     /// <summary>Whether there was no room for a snapshot that records the hold. If so, losing the database also loses the hold.</summary>

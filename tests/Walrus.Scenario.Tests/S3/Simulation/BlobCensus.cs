@@ -8,7 +8,8 @@ namespace Walrus.S3.Tests.Simulation;
 /// <summary>Calculates how much of each blob is still in use, from only the ledger and the objects' response headers.</summary>
 internal sealed class BlobCensus(Site site, Requests requests, Timeline timeline)
 {
-    // The most file bytes ever seen in each quilt. A quilt's size on the ledger cannot be used instead, because it includes padding.
+    // For each quilt, the largest total size of its files seen so far. The quilt's size on the ledger cannot be used instead, because that
+    // size includes padding.
     private readonly Dictionary<string, long> _quiltBytes = [];
 
     /// <summary>The encoded sizes of all permanent blobs. They keep their space even after a restore has removed their versions.</summary>

@@ -15,8 +15,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
 
     private readonly List<Archive> _archives = [];
 
-    // Normally null. Set to the last restore if it restored S3's catalog while locks or holds were using space that the restored files may
-    // need. Only after such a restore may a snapshot fail for lack of space.
+    // The last restore, if it may have left the server short of space. Otherwise null. A shortage can occur when S3's catalog is restored
+    // while locks or holds use space that the restored files need. A snapshot is allowed to fail for lack of space only in this case.
     private Step.RestoreArchive? _crowded;
 
     public async Task<string> TakeSnapshotAsync()
@@ -133,11 +133,13 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
         return await CheckContentAsync(names with { HasRestoredNames = !step.WithLedger }, promised);
     }
 
-    /// <summary>Stops expecting an archive to recover the versions stored in blobs. Call this when the archive's hold ends.</summary>
+    /// <summary>
+    /// Marks the versions that are stored in blobs as no longer guaranteed by the archive. Call this when the archive's hold ends.
+    /// </summary>
     private static void UncoverHeldFiles(Archive archive) => archive.Uncover(static (_, place) => place.Blob is not null);
 
     /// <summary>
-    /// Stops expecting the archives to recover a bucket's large objects or their copies, because changing the bucket's encoding moves those
+    /// Marks a bucket's large objects and their copies as no longer guaranteed by the archives. Changing the bucket's encoding moves those
     /// objects to new blobs.
     /// </summary>
     private void UncoverLargeObjects(string bucket, IEnumerable<Archive> archives)

@@ -148,7 +148,8 @@ internal sealed class SpaceSimulation
         string outcome = await _clients.SettleAsync();
         await CheckReadsAsync();
 
-        // Let maintenance catch up, because the clock may have jumped just before the kill. A real server would have had that time.
+        // Let maintenance catch up, because the clock may have jumped just before the kill. On a real server, maintenance would have run
+        // during the skipped time.
         await _site.WaitAsync(TimeSpan.FromSeconds(1));
         return outcome;
     }

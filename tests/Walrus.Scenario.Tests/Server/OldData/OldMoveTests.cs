@@ -8,8 +8,8 @@ using Walrus.Support.Servers;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// Tests that compact, merged and converted objects written by earlier releases are still usable. Also tests their undelivered events and a
-/// backup with a hold.
+/// Tests that data written by earlier releases is still usable. The data includes compact, merged and converted objects, undelivered
+/// events, and a backup with a hold.
 /// </summary>
 [LinuxOnly]
 public sealed class OldMoveTests

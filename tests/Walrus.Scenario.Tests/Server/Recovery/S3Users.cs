@@ -74,7 +74,7 @@ internal sealed class S3Users(string data) : IDisposable
     /// <summary>Excludes an object from later verification.</summary>
     public void Forget(string key) => _objects.TryRemove(key, out _);
 
-    /// <summary>Excludes from verification the objects that were changed within <c>span</c> before <c>moment</c>, or later.</summary>
+    /// <summary>Excludes recently changed objects from verification. The cutoff time is <c>moment</c> minus <c>span</c>.</summary>
     public void ForgetLast(TimeSpan span, long moment)
     {
         foreach ((string key, _) in _objects.Where(known => Stopwatch.GetElapsedTime(known.Value.Acknowledged, moment) <= span))

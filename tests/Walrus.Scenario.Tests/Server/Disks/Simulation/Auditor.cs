@@ -58,8 +58,8 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
     }
 
     /// <summary>
-    /// Compares the status with the disks until it is stable. The status may be slow to show a fault, but it must be accurate as soon as
-    /// it consistently reports recovery.
+    /// Polls the status until it matches the real state of the disks. The status may be slow to show a fault. However, the test fails if
+    /// the status keeps reporting a recovery that the disks do not confirm.
     /// </summary>
     private async Task<Verdict> WaitForVerdictAsync(List<SimulatedDisk> readable, bool isRecovering)
     {

@@ -33,7 +33,9 @@ internal sealed class DiskInspection
         return tolerance;
     }
 
-    /// <summary>Counts the blobs that are missing from some shard, or for which some node holds fewer shards than it should.</summary>
+    /// <summary>
+    /// Counts the incomplete blobs. A blob is incomplete if any shard lacks its sliver, or if any node holds less than its share.
+    /// </summary>
     public int CountIncompleteBlobs(Layout layout) => _blobs.Count(blob =>
     {
         HeldSliver[] held = [.. _disks.SelectMany(disk => disk[blob.Id])];

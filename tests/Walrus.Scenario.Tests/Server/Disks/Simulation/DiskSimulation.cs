@@ -402,8 +402,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
     }
 
     /// <summary>
-    /// Prepares replacement disks, and leaves the server stopped. For older copies, it copies the current disks and then runs the server to
-    /// store more data, so that the copies are out of date.
+    /// Prepares replacement disks, and leaves the server stopped. If <c>areOlderCopies</c> is true, the replacements are outdated copies of
+    /// the current disks. To make them outdated, the server stores more data after the disks are copied.
     /// </summary>
     private async Task<List<SimulatedDisk>> PrepareSparesAsync(List<SimulatedDisk> disks, bool areOlderCopies)
     {

@@ -89,7 +89,8 @@ public sealed class DiskSimulationCampaign
     }
 
     /// <summary>
-    /// Runs eight random scenarios. In half of the runs, the server is nearly full for the last two, one of which is a dead disk.
+    /// Runs eight random scenarios. Half of the runs nearly fill the server before the last two scenarios, and kill a disk in one of those
+    /// two.
     /// </summary>
     private static Task<string> RunAsync(int seed)
     {
@@ -101,8 +102,8 @@ public sealed class DiskSimulationCampaign
         {
             accidents[^random.Next(1, 3)] = random.Next(2) == 0 ? Accident.DeadForDays : Accident.DeadForWeeks;
 
-            // Advance two epochs before filling the server, so that nodes delete the shards they no longer own. This also resets the
-            // capacity, which a server in the Kill scenario measures on the real disk instead of the simulated ones.
+            // Advance two epochs before filling the server, so that nodes delete the shards they no longer own. This also corrects the
+            // capacity after a Kill scenario, in which the server measures the real disk instead of the simulated disks.
             accidents.InsertRange(accidents.Count - 2, [Accident.Time, Accident.Time, Accident.Crowding]);
 
             // Give every node the same number of shards. Otherwise, if a dead node has one shard more than others, the ledger's rounding
@@ -110,7 +111,8 @@ public sealed class DiskSimulationCampaign
             layout = layout with { Shards = layout.Nodes == 4 ? 12 : layout.Shards };
         }
 
-        // Skip conversions on two disks. S3 stores no compact blobs there, because they would not survive the loss of either disk.
+        // Skip conversions if the layout has only two disks. S3 then stores no compact blobs, because losing either disk would destroy
+        // them.
         for (int conversions = layout.WriteMargin > 0 ? random.Next(3) : 0; conversions > 0; conversions--)
             accidents.Insert(random.Next(accidents.Count), Accident.Convert);
         return DiskSimulation.RunAsync(seed, layout, [.. accidents, Accident.TotalLoss]);

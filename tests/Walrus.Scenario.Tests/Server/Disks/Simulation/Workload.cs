@@ -197,7 +197,8 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     }
 
     /// <summary>
-    /// Returns true if an upload was rejected because the workload filled the network, and not because the network's capacity shrank.
+    /// Returns true if an upload was rejected because the workload filled the network. Returns false if the network is full because its
+    /// capacity shrank.
     /// </summary>
     private async Task<bool> IsSoldOutAsync(Response response)
     {
