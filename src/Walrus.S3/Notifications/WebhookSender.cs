@@ -33,7 +33,9 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
 
     // The most recent event that timed out, not counting repeats. Events with nearby sequence numbers are sent last until the given time.
     private (long Sequence, TimeSpan Until) _avoided;
-    private TimeSpan _lastRetry;
+
+    // The earliest time at which a retry may be sent ahead of new events.
+    private TimeSpan _nextRetryTurn;
 
     /// <param name="Load">The number of requests that counted against the limit when this request started, including itself.</param>
     /// <param name="IsRepeat">Whether this request retries an event whose last request timed out.</param>
@@ -78,7 +80,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
 
     /// <summary>
     /// Returns the oldest event of each key, if it is due and the key has no open request. Events that have failed come last, so that they
-    /// do not block other events.
+    /// do not block other events. However, one retry that has waited too long comes first.
     /// </summary>
     public Queue<StoredEvent> ChooseDue(List<StoredEvent> waiting)
     {
@@ -101,7 +103,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
             if (!(isRepeat ? HasRoomForRepeat : HasRoom))
                 return;
             if (Retries.CountAttempts(next.Sequence) > 0)
-                _lastRetry = Now;
+                _nextRetryTurn = Now + MaxDeferral;
 
             due.Dequeue();
             bool isNewEventWaiting = due.TryPeek(out StoredEvent? behind) && Retries.CountAttempts(behind.Sequence) == 0;
@@ -154,7 +156,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     /// Returns the most overdue retry if retries have been passed over for too long. Otherwise returns null. New events normally go first,
     /// so a constant backlog could block a failed event, and all later events of its key, forever.
     /// </summary>
-    private StoredEvent? FindStarvedRetry(StoredEvent[] due) => Now - _lastRetry > MaxDeferral && Retries.IsAccepting
+    private StoredEvent? FindStarvedRetry(StoredEvent[] due) => Now >= _nextRetryTurn && Retries.IsAccepting
         ? due.Where(stored => Retries.TimeOverdue(stored.Sequence) > MaxDeferral).MaxBy(stored => Retries.TimeOverdue(stored.Sequence))
         : null;
 
@@ -179,6 +181,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         _limit.RecordSuccess(load, duration);
         if (request.IsRepeat)
             _repeatLimit.RecordSuccess(load, duration);
+        if (Retries.CountAttempts(request.Stored.Sequence) > 0)
+            _nextRetryTurn = Now;
         Retries.RecordSuccess(request.Stored.Sequence);
         results.Delivered.Add(request.Stored.Sequence);
     }

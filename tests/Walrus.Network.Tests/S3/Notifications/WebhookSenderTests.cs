@@ -131,6 +131,20 @@ public sealed class WebhookSenderTests
     }
 
     [Fact]
+    public async Task Retries_follow_each_other_beside_a_backlog_while_they_succeed()
+    {
+        (_secondsFor, _statusFor) = (_ => _now < 2 ? 0 : 1, _ => _now < 2 ? 500 : 200);
+        Add("early", 50);
+        await RunAsync(2);
+        Add("photo", 900);
+
+        await RunAsync(100);
+
+        Assert.NotEmpty(_waiting);
+        Assert.DoesNotContain(_waiting, static stored => stored.Event.Key.StartsWith("early", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task An_older_event_that_is_queued_again_waits_for_the_open_request_of_its_key()
     {
         _secondsFor = static _ => 5;
