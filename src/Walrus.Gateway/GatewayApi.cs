@@ -81,7 +81,10 @@ public static class GatewayApi
     {
         UnreadableBlobs probe = ActivatorUtilities.CreateInstance<UnreadableBlobs>(services);
         ProbeBudget budget = new(services.GetRequiredService<NetworkClock>().Underlying);
-        services.GetService<HealthRegistry>()?.Watch(new Problem("probes_skipped"), budget.FindProblem);
+
+        // Without the grace period, a stranger could raise an alert with a few requests.
+        Problem skipped = new("probes_skipped") { Grace = TimeSpan.FromSeconds(30) };
+        services.GetService<HealthRegistry>()?.Watch(skipped, budget.FindProblem);
         ActivatorUtilities.CreateInstance<HoldingEndpoints>(services, probe, budget).Map(routes);
     }
 

@@ -7,7 +7,7 @@ namespace Walrus.Gateway.Collections;
 /// <summary>Limits how many blobs clients may probe, because each blob costs a request to every node.</summary>
 internal sealed class ProbeBudget(TimeProvider time)
 {
-    private static readonly TimeSpan ReportTime = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReportTime = TimeSpan.FromSeconds(10);
 
     private readonly ClientBudget _eachClient = new(burst: 2000, perSecond: 200, maxWait: TimeSpan.FromSeconds(5), time);
     private readonly ClientBudget _allClients = new(burst: 6000, perSecond: 600, maxWait: TimeSpan.FromSeconds(1), time);

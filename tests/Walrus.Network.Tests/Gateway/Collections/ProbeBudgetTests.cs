@@ -24,7 +24,7 @@ public sealed class ProbeBudgetTests
     }
 
     [Fact]
-    public async Task A_probe_beyond_the_shared_budget_is_skipped_and_reported_for_a_minute()
+    public async Task A_probe_beyond_the_shared_budget_is_skipped_and_reported()
     {
         for (int client = 1; client <= 3; client++)
             Assert.True(await ProbeAsync(client));
@@ -32,7 +32,7 @@ public sealed class ProbeBudgetTests
         Assert.False(await ProbeAsync(client: 4));
         Assert.Contains("may reuse a pack", _budget.FindProblem(), StringComparison.Ordinal);
 
-        _time.Advance(TimeSpan.FromMinutes(1));
+        _time.Advance(TimeSpan.FromSeconds(10));
         Assert.Null(_budget.FindProblem());
         Assert.True(await ProbeAsync(client: 4));
     }
