@@ -6,7 +6,9 @@ namespace Walrus.Pack;
 /// <summary>Builds the NuGet packages of a checkout. Directory.Build.targets decides which projects become packages.</summary>
 internal sealed class Packages(Checkout checkout)
 {
-    /// <summary>The commit of release 1.3.0, whose API includes that of all earlier releases and must remain compatible.</summary>
+    /// <summary>
+    /// The commit of release 1.3.0. The current API must stay compatible with that release's API, which includes all earlier ones.
+    /// </summary>
     private const string BaselineCommit = "908ba1bd";
 
     /// <summary>The platforms that the server runs on. RocksDB is not available for any others.</summary>

@@ -17,7 +17,7 @@ internal sealed class BucketHealthCheck(WalrusBucketResource bucket) : IHealthCh
             return HealthCheckResult.Unhealthy(
                 $"The parameters '{id.Name}' and '{secret.Name}' go into a connection string, and cannot contain ';'.");
 
-        // Use the root key, because a bucket's own key may not create buckets.
+        // Use the root key, because a bucket's own key is not allowed to create buckets.
         string accessKey = await bucket.RootKey.AccessKey.GetValueAsync(cancellationToken) ?? "",
             secretKey = await bucket.RootKey.SecretKey.GetValueAsync(cancellationToken) ?? "";
         S3Signer signer = new(new Uri(bucket.Parent.S3Endpoint.Url), accessKey, secretKey, TimeProvider.System);

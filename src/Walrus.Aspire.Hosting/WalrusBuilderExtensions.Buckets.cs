@@ -38,8 +38,7 @@ public static partial class WalrusBuilderExtensions
     }
 
     /// <summary>
-    /// Gives the services that reference the bucket a key that can access only this bucket's objects. By default, services get the root
-    /// key.
+    /// Creates a key that can access only this bucket's objects. Services that reference the bucket get this key instead of the root key.
     /// </summary>
     /// <param name="accessKey">The key's id, or null to generate one.</param>
     /// <param name="secretKey">The key's secret of at least 8 characters, or null to generate one.</param>

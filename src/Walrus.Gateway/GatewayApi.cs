@@ -82,7 +82,7 @@ public static class GatewayApi
         UnreadableBlobs probe = ActivatorUtilities.CreateInstance<UnreadableBlobs>(services);
         ProbeBudget budget = new(services.GetRequiredService<NetworkClock>().Underlying);
 
-        // Without the grace period, a stranger could raise an alert with a few requests.
+        // Without the grace period, any client could trigger an alert by using up the probe budget with a few requests.
         Problem skipped = new("probes_skipped") { Grace = TimeSpan.FromSeconds(30) };
         services.GetService<HealthRegistry>()?.Watch(skipped, budget.FindProblem);
         ActivatorUtilities.CreateInstance<HoldingEndpoints>(services, probe, budget).Map(routes);

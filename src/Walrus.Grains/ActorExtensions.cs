@@ -201,7 +201,7 @@ public static class ActorExtensions
             services.AddHostedService(static provider => provider.GetRequiredService<LedgerCopier>());
     }
 
-    /// <summary>Registers the jobs that monitor the ledger and the clock, and advance epochs and challenges.</summary>
+    /// <summary>Registers the jobs that advance epochs and storage challenges by monitoring the ledger and the clock.</summary>
     private static void AddDrivers(this IServiceCollection services)
     {
         services.AddHostedService<LedgerGauges>();

@@ -41,12 +41,17 @@ export class WalrusClient {
     return storeBlob(this.#network, content, options);
   }
 
-  /** Reads a blob, or a range of it, into memory. Unless the gateway is trusted, a full blob is fetched whole to check its id. */
+  /**
+   * Reads a blob, or a range of it, into memory. Unless the gateway is trusted, a blob with the full encoding is fetched whole to check its
+   * id.
+   */
   async read(blobId: string, options: ReadOptions & TrustOptions = {}): Promise<Bytes> {
     return collect(this.#reader(blobId, options)(options.signal));
   }
 
-  /** Streams a blob, or a range of it. Unless the gateway is trusted, a full blob is fetched whole first, to check its id. */
+  /**
+   * Streams a blob, or a range of it. Unless the gateway is trusted, a blob with the full encoding is first fetched whole to check its id.
+   */
   async openRead(blobId: string, options: ReadOptions & TrustOptions = {}): Promise<ReadableStream<Bytes>> {
     return openStream(this.#reader(blobId, options), options.signal);
   }

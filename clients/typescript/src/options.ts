@@ -53,7 +53,7 @@ export interface LifetimeOptions {
   readonly expiresOn?: Date | undefined;
 }
 
-/** A compact blob takes a third of the space of a full one. It survives fewer lost nodes, and storing it needs every node. */
+/** `compact` takes a third of the space of `full`. However, a compact blob survives fewer lost nodes, and storing it needs every node. */
 export type BlobEncoding = 'full' | 'compact';
 
 /** Notes that let an interrupted upload resume. A `Map` fits, and `openJournal` of the `/node` entry keeps them in a file. */

@@ -23,8 +23,8 @@ function rootOf(nodes: Uint8Array[]): Uint8Array {
 }
 
 /**
- * Returns random column roots, followed by the real row hashes. Random roots work because readers never check data against them. The tests
- * with a real network use real roots.
+ * Returns random column roots, followed by the real row hashes. Reads never check data against the column roots, so random ones work. Tests
+ * on a real network use real roots.
  */
 function hashesOf(bytes: Bytes, shards: number): Uint8Array[] {
   const { rows, symbolSize, rowSize } = compactGeometry(bytes.length, shards);
@@ -79,7 +79,7 @@ test('a range of a compact blob fetches only its rows', async () => {
 
 test('a changed, shortened or shifted row is never passed on', async () => {
   const gateway = new MemoryGateway();
-  // The blob ends in zeros, which a shortened response could pass off as padding.
+  // The blob ends in zeros. If a response omits them, the reader's zero padding restores them, so the row's hash would still match.
   const bytes = concat([random.bytes(9990), new Uint8Array(10)]);
   const blobId = add(gateway, bytes);
   const { rowSize } = compactGeometry(bytes.length, gateway.shards);

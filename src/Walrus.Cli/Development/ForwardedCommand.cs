@@ -4,7 +4,7 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Cli.Development;
 
-/// <summary>A command that runs the server executable's command of the same name.</summary>
+/// <summary>A command that is forwarded to the server executable, which has a command of the same name.</summary>
 /// <param name="readArguments">Returns the arguments to pass to the server ahead of the options.</param>
 internal sealed class ForwardedCommand(CommandConsole console, Command command, Func<ParseResult, string[]> readArguments)
 {

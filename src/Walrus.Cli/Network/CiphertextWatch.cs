@@ -1,7 +1,7 @@
 namespace Walrus.Cli.Network;
 
 /// <summary>
-/// Forwards writes to another stream, and detects whether the data starts with an encryption header. Does not dispose that stream.
+/// Forwards writes to a destination stream, and detects whether the data starts with an encryption header. Leaves the destination open.
 /// </summary>
 internal sealed class CiphertextWatch(Stream destination) : Stream
 {

@@ -108,7 +108,7 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
         }.OfType<string>()));
     }
 
-    /// <summary>Makes an expelled node a candidate again. It still has its stake.</summary>
+    /// <summary>Makes an expelled node a candidate for the committee again. The node still has its stake.</summary>
     private async Task<IReport> ReadmitAsync(RegisteredNodeBody node)
     {
         AccountSession account = owner.Require(node);

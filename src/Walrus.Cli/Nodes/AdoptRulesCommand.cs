@@ -36,8 +36,8 @@ internal static class AdoptRulesCommand
     }
 
     /// <summary>
-    /// Lists the rules that the network has not adopted yet and that all members support. Rules from an earlier release can therefore be
-    /// adopted before every member has upgraded.
+    /// Lists the rules that all committee members support but the network has not adopted yet. Each rule is checked separately, so an
+    /// earlier release's rules can be adopted before every member runs the latest release.
     /// </summary>
     /// <exception cref="CommandFailedException">Rules are missing, but none can be adopted until a member upgrades.</exception>
     private static MissingRuleBody[] ListAdoptable(StakingBody network, CommandConsole console)
@@ -49,7 +49,7 @@ internal static class AdoptRulesCommand
                select new GovernedChange.Activate(feature),
         ];
 
-        // The vote for gradual expiry comes last, because it can end an overdue epoch, which closes all proposals.
+        // Adopting gradual expiry can end an overdue epoch, and the end of an epoch closes all proposals. That vote therefore comes last.
         MissingRuleBody[] adoptable =
         [
             .. changes.Where(change => !IsWaiting(change))

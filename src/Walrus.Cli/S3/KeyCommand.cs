@@ -119,7 +119,7 @@ internal sealed class KeyCommand(CommandConsole console)
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException or ArgumentException)
         {
-            // The path is not shown, because the user may have passed the secret itself.
+            // The user may have passed the secret itself instead of a path, so do not print the value.
             throw new CommandFailedException($"The file of {option.Name} does not exist.", "Name a file, or - for standard input.");
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)

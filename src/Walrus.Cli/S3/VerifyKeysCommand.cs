@@ -52,7 +52,8 @@ internal static class VerifyKeysCommand
 
         public void Show(S3VerifiedBody line)
         {
-            // Fail if the server reports no total. An older server ignores the request to read the content, but would still report success.
+            // An older server ignores the request to read the content, but still reports success. Such a server sends no total, so fail if
+            // the total is missing.
             _total ??= line.TotalBytes
                 ?? throw new CommandFailedException("The server cannot read the content for this check.", "Upgrade it, or omit --read.");
             if (line.ReadBytes is not { } read || (_shownAt is { } shown && console.Clock.GetElapsedTime(shown) < Period))

@@ -20,7 +20,7 @@ internal static class TemporaryFile
         return file;
     }
 
-    /// <summary>Returns true if the exception's message names a file that this class created in the system's temporary folder.</summary>
+    /// <summary>Returns true if the exception's message mentions a file that this class created in the system's temporary folder.</summary>
     public static bool IsNamedIn(Exception failure) =>
         failure.Message.Contains(Path.Combine(Path.GetTempPath(), Prefix), StringComparison.Ordinal);
 }

@@ -23,8 +23,8 @@ internal sealed record ServedAddresses(Uri Gateway, Uri S3, string? Certificate)
     public string Format() => $"GATEWAY={Gateway}\nS3={S3}\n{(Certificate is null ? "" : $"CERTIFICATE={Certificate}\n")}";
 
     /// <summary>
-    /// Configures a handler to bypass proxies and to accept only the server's own certificate, if it has one. No certificate authority or
-    /// DNS name is needed.
+    /// Configures a handler to bypass proxies. If the server has a certificate, the handler accepts only that certificate, and needs no
+    /// certificate authority or DNS name.
     /// </summary>
     public void Configure(SocketsHttpHandler handler)
     {

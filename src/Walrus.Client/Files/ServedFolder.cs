@@ -5,7 +5,9 @@ namespace Walrus.Client.Files;
 /// <summary>The data folder of <c>walrus serve</c>. Commands find the server by reading the files that it writes here.</summary>
 internal sealed record ServedFolder(string Root)
 {
-    /// <summary>The name of the settings file. It is stored in the keys folder, so that backups and key shares include it.</summary>
+    /// <summary>
+    /// The name of the settings file. The file is in the keys folder, so it is saved with the keys in backups and on the disks.
+    /// </summary>
     public const string SettingsName = "serve.json";
 
     public const string SystemRoot = "/var/lib/walrus";

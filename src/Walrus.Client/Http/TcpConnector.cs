@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace Walrus.Client.Http;
 
 /// <summary>
-/// Connects to a host that may have several addresses, as RFC 8305 describes. <see cref="Socket"/> tries them one after another, so a
-/// silent first address would hide the others for minutes.
+/// Connects to a host by trying its addresses in parallel, as RFC 8305 describes. <see cref="Socket"/> tries them one after another, so an
+/// address that does not respond would delay the others for minutes.
 /// </summary>
 internal static class TcpConnector
 {

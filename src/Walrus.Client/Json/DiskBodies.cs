@@ -44,7 +44,7 @@ internal sealed record DiskBody(
         ? "The server's log says what to do."
         : "Keep the other disks and nodes in service until the rebuild ends.");
 
-    /// <summary>Returns a copy without the folder. Advice that names any other path is dropped.</summary>
+    /// <summary>Returns this record without the folder's path. If the advice contains any other path, the advice is removed too.</summary>
     public DiskBody WithoutPaths()
     {
         string? advice = Folder is null ? Advice : Advice?.Replace(Folder, "its folder", StringComparison.Ordinal);

@@ -3,7 +3,7 @@ namespace Walrus.Client.Json;
 /// <summary>User-facing descriptions of problems caused by a failed or full disk. They contain no host names or paths.</summary>
 internal static class ProblemWords
 {
-    /// <summary>Returns the description for a problem's name in <c>/health</c>, or null if there is none.</summary>
+    /// <summary>Returns a problem's description, given its name in <c>/health</c>. Returns null if there is no description.</summary>
     public static string? Find(string name, string? node = null) => name switch
     {
         "disk_failed" => "A disk has failed.",

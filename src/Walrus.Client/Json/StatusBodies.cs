@@ -224,7 +224,7 @@ internal sealed record ProcessStatusBody(
     public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
 
     /// <summary>
-    /// Describes a problem of this process. If the problem's reason was withheld, describes the affected disks and their remedies instead.
+    /// Describes a problem of this process. If the server withheld the problem's cause, describes the affected disks and how to fix them.
     /// </summary>
     public string Describe(ActiveProblemBody problem)
     {

@@ -37,7 +37,9 @@ internal sealed record S3StatusBody(
     /// <summary>The reason why compact buckets currently get full blobs.</summary>
     public string? Fallback { get; init; }
 
-    /// <summary>The reason why packing, merging and converting objects is paused. It is sent only to callers with the root key.</summary>
+    /// <summary>
+    /// The reason why the server has paused the packing, merging and conversion of objects. Only callers with the root key receive it.
+    /// </summary>
     public string? MovesPaused { get; init; }
 
     /// <summary>The capacity that the network has not sold.</summary>
@@ -67,13 +69,13 @@ internal sealed record S3WebhookBody(string Name, bool HasUrl, long Waiting)
     /// </summary>
     public string? Host { get; init; }
 
-    /// <summary>The buckets whose rules name this target.</summary>
+    /// <summary>The buckets whose notification rules use this webhook.</summary>
     public string[]? Buckets { get; init; }
 
     /// <summary>The number of events that the target has rejected repeatedly.</summary>
     public long SetAside { get; init; }
 
-    /// <summary>The number of events that did not fit into a backlog, or that a restore has discarded.</summary>
+    /// <summary>The number of events that were discarded because of a full backlog or a restore.</summary>
     public long Lost { get; init; }
 
     /// <summary>The largest number of undelivered events of any bucket.</summary>

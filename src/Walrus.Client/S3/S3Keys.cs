@@ -24,9 +24,7 @@ internal sealed record S3KeyBody(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDeclared { get; init; }
 
-    /// <summary>
-    /// Warnings about parts of the policy that have no effect. They are included only in the response that creates the key.
-    /// </summary>
+    /// <summary>Warnings that parts of the policy have no effect. Only the response that creates the key includes them.</summary>
     public string[]? Warnings { get; init; }
 
     public bool Includes(string bucket) => Bucket is null || Bucket == bucket || Buckets?.Contains(bucket) == true;
@@ -47,8 +45,8 @@ internal sealed record S3KeyBody(
 }
 
 /// <summary>
-/// The properties of an access key that is being created or is declared in the configuration. This is the body of <c>PUT /_walrus/keys</c>,
-/// and is also stored in the catalog. Unknown properties are rejected, because ignoring one could drop a restriction.
+/// The properties of an access key, as given in the body of <c>PUT /_walrus/keys</c> or in the configuration. They are also stored in S3's
+/// database. Unknown properties are rejected, because ignoring one could drop a restriction.
 /// </summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 internal sealed record S3KeyOrder(
@@ -62,7 +60,9 @@ internal sealed record S3KeyOrder(
     internal bool IsExtended =>
         this is not { Name: null, AccessKey: null, SecretKey: null, Buckets: null or [_], Policy: null, Expires: null };
 
-    /// <summary>Reads a file with a policy or a secret, in any encoding that an editor or a shell may have used.</summary>
+    /// <summary>
+    /// Reads a file that contains a policy or a secret. Accepts any text encoding that an editor or a shell may have used.
+    /// </summary>
     /// <exception cref="IOException">The file cannot be read, or is too large.</exception>
     public static string ReadText(Stream file)
     {

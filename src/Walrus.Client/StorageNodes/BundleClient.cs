@@ -68,7 +68,7 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
         hasBody: false);
 
     /// <summary>
-    /// Lists the slivers of a blob that the node holds. Returns null if the node lacks this route, which was added in release 1.4.
+    /// Asks the node which of a blob's slivers it stores. Returns null if the node lacks this route, which was added in release 1.4.
     /// </summary>
     public async Task<SliverInventory?> TryListAsync(BlobId blob, int shards, CancellationToken cancellationToken)
     {

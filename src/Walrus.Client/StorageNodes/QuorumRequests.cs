@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// Limits the first requests to as many nodes as are needed. Another node is asked whenever the pending requests cover fewer shards than
-/// the caller still needs.
+/// Settings for asking only as many nodes as necessary at first. Another node is asked whenever the pending requests cover fewer shards
+/// than the caller still needs.
 /// </summary>
 /// <param name="Missing">Returns the number of shards that the caller still needs.</param>
 /// <param name="Weigh">Returns the number of a node's shards.</param>

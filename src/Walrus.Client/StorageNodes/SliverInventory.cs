@@ -3,8 +3,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// Records which slivers of a blob a node holds. Each sliver pair has one byte, in which bit 0 stands for the primary sliver and bit 1 for
-/// the secondary sliver.
+/// Records which of a blob's slivers are stored on a node. Each sliver pair has one byte, in which bit 0 stands for the primary sliver and
+/// bit 1 for the secondary sliver.
 /// </summary>
 internal sealed class SliverInventory(byte[] bytes)
 {

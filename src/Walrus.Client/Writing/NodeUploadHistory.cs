@@ -70,8 +70,8 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
     }
 
     /// <summary>
-    /// Returns true if the node responds. If the node failed again after passing an earlier probe, its health is checked too, because a
-    /// node with a failed disk can keep responding for days.
+    /// Returns true if the node responds. However, a node with a failed disk can keep responding for days. If the node failed again after
+    /// passing an earlier probe, its health is therefore checked too.
     /// </summary>
     private async Task<bool> ProbeAsync(bool hasRelapsed)
     {

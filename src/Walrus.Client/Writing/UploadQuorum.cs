@@ -69,7 +69,10 @@ internal sealed class UploadQuorum : IDisposable
         }
     }
 
-    /// <summary>Prepares the certificate in the background if all nodes must confirm, and all run in this process.</summary>
+    /// <summary>
+    /// Prepares the certificate in the background. Does so only if the upload needs every node's confirmation and every node runs in this
+    /// process.
+    /// </summary>
     public void Anticipate(StorageNodeClients clients)
     {
         if (!_job.Metadata.IsCompact)

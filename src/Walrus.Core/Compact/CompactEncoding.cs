@@ -47,8 +47,8 @@ internal sealed unsafe class CompactEncoding : IUnitWorker, IDisposable
     }
 
     /// <summary>
-    /// Encodes a range of rows, and reads only that range from the source. The range must consist of whole blocks, except at the end of the
-    /// blob.
+    /// Encodes a range of rows, and reads only that range from the source. The range must consist of whole blocks of
+    /// <c>CompactHashes.BlockRows</c> rows, except at the end of the blob.
     /// </summary>
     public static void RunRows(
         CompactGeometry geometry, int first, int count, IBlobSource source, SliverOutput output, CompactHashes hashes,

@@ -4,7 +4,9 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>Decodes one stripe of a full blob. A stripe is the same range of symbols in every sliver of one axis.</summary>
+/// <summary>
+/// Decodes one stripe of a blob with the full encoding. A stripe is the same range of symbols in every sliver of one axis.
+/// </summary>
 internal sealed class StripeDecoding : IUnitWorker, IDisposable
 {
     private readonly ErasurePattern _pattern;

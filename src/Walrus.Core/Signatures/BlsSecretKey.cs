@@ -91,7 +91,7 @@ public sealed class BlsSecretKey
     public override string ToString() => $"secret key of {PublicKey}";
 
     /// <summary>
-    /// Returns the aggregate of these keys' signatures, at the cost of one signature. Returns null if the keys cancel each other out.
+    /// Returns the aggregate of these keys' signatures, but computes only one signature. Returns null if the keys sum to zero.
     /// </summary>
     internal static BlsSignature? SignTogether(IEnumerable<BlsSecretKey> keys, ReadOnlySpan<byte> message) =>
         SecretScalar.TrySum(keys.Select(static key => key._scalar), out SecretScalar sum) ? Sign(sum, message) : null;

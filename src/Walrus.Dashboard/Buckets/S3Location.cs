@@ -14,7 +14,7 @@ internal sealed record S3Location(Uri? PublicUrl = null, string? Obstacle = null
     /// <summary>Configures a handler to accept the certificate of this process's S3 endpoint. Null if TLS is off.</summary>
     public Action<SocketsHttpHandler>? TrustLocal { get; init; }
 
-    /// <summary>Returns the root key of this process's S3. The overview uses the key to list the buckets for the server's owner.</summary>
+    /// <summary>Returns this process's S3 root key. The overview page uses the key to list the buckets for the server's owner.</summary>
     public Func<(string AccessKey, string SecretKey)>? FindRootKey { get; init; }
 
     /// <summary>Whether this process serves S3, or knows a server that does.</summary>

@@ -39,7 +39,9 @@ internal sealed class S3SignIns(DashboardOptions options) : IDisposable
     public S3Client CreateClient(string accessKey, string secretKey) =>
         new(_network, options.S3.Endpoint!, accessKey, secretKey, TimeProvider.System);
 
-    /// <summary>Returns a client with the root key, or null if this process does not serve S3. Only the owner may use it.</summary>
+    /// <summary>
+    /// Returns a client with the root key, or null if this process does not serve S3. Only the server's owner may use the client.
+    /// </summary>
     public S3Client? CreateRootClient() =>
         options.S3.FindRootKey?.Invoke() is var (accessKey, secretKey) ? CreateClient(accessKey, secretKey) : null;
 

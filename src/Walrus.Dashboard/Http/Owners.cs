@@ -7,8 +7,8 @@ namespace Walrus.Dashboard.Http;
 
 /// <summary>
 /// Recognizes the owner, who is the local user that runs the server. Only the owner may see the server's folders and use the development
-/// controls. A page's buttons use the page's connection, so the request that opens the connection is checked. A request from another origin
-/// never counts as the owner's.
+/// controls. Button clicks arrive over a page's existing connection, so the check applies to the request that opens that connection. A
+/// request from another origin never counts as the owner's.
 /// </summary>
 internal static class Owners
 {

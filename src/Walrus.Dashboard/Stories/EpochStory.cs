@@ -9,7 +9,7 @@ namespace Walrus.Dashboard.Stories;
 /// <param name="Nodes">The nodes that had an incident, with the most severe first.</param>
 internal sealed record EpochStory(string Committee, string Challenge, NodeStory[] Nodes)
 {
-    /// <summary>Returns the story of a past epoch or of the current one so far. Returns null if the epoch is not known.</summary>
+    /// <summary>Describes what happened in an epoch, which may still be running. Returns null if the epoch is not known.</summary>
     public static EpochStory? Of(NetworkView view, uint epoch)
     {
         Membership membership = new(view.Moment);

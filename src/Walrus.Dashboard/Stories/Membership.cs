@@ -11,7 +11,9 @@ internal sealed class Membership(NetworkMoment moment)
 {
     private readonly Dictionary<uint, HashSet<ObjectId>?> _members = [];
 
-    /// <summary>Returns the members of an epoch, or null if they are not known. Those of the next epoch may be a forecast.</summary>
+    /// <summary>
+    /// Returns an epoch's committee members, or null if they are not known. For the next epoch, the result may be a forecast.
+    /// </summary>
     public HashSet<ObjectId>? Find(uint epoch) =>
         _members.TryGetValue(epoch, out HashSet<ObjectId>? known) ? known : _members[epoch] = List(epoch)?.ToHashSet();
 
@@ -24,7 +26,9 @@ internal sealed class Membership(NetworkMoment moment)
         return HasFailed(node, past) && hadFailedBefore ? Exclusion.Expelled : Exclusion.Absent;
     }
 
-    /// <summary>Returns why a node got no shards after its last epoch, or null if the cause is older than the history.</summary>
+    /// <summary>
+    /// Returns why a node got no shards after its last epoch in the committee. Returns null if the history does not go back far enough.
+    /// </summary>
     public Exclusion? FindCause(ObjectId node, uint lastEpoch)
     {
         if (moment.Ledger.Nodes[node].Node.IsRetired && moment.History.Retirements.GetValueOrDefault(node) <= lastEpoch)

@@ -8,7 +8,7 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
 {
     private bool IsNow => epoch == view.Clock.Epoch;
 
-    /// <summary>Returns the node's story, or null if the node had no incidents in the epoch.</summary>
+    /// <summary>Describes the node's incidents in the epoch, or returns null if it had none.</summary>
     public NodeStory? Tell()
     {
         Incident?[] candidates = [TellStart(), TellOutage(), TellChallenge(), TellExclusion(), IsNow ? TellProspect() : TellEnd()];
@@ -58,8 +58,8 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
 
     private Incident? TellChallenge()
     {
-        // Report a failure only if the challenge counts. It does not count while a round is still collecting answers, or if the ledger
-        // ignored its result because of an outage.
+        // Report no failure if a challenge round is still collecting answers, or if the ledger ignored the challenge's result because of an
+        // outage.
         bool isJudged = IsNow ? view.Moment.Ledger.Round is null : view.Moment.History.Find(epoch)?.Challenge is { Applied: true };
         if (!isJudged || view.ChallengeOf(epoch) is not { } challenge || (IsNow && !challenge.WasOpened))
             return null;

@@ -110,7 +110,9 @@ public sealed record NetworkHealth(
         return OutlookView.Judge(moment, health.WritesAreSafe);
     }
 
-    /// <summary>Describes a member from the dashboard's own probe, which is newer than the status.</summary>
+    /// <summary>
+    /// Describes a committee member. Uses the result of the dashboard's own probe, which is newer than the network status.
+    /// </summary>
     private static MemberState Describe(CommitteeMember member, NetworkMoment moment)
     {
         NodeSign sign = moment.SignOf(member.Node) ?? new NodeSign(Answers: true);

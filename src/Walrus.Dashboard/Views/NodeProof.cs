@@ -34,7 +34,7 @@ public sealed record NodeProof(
         }
     }
 
-    /// <summary>Whether so few shards are proven that the ledger counts a failure.</summary>
+    /// <summary>Whether the node proved too few shards to pass the storage challenge.</summary>
     internal bool IsFailing => ChallengeStrength.IsFailing(Proven, Shards);
 
     /// <summary>Returns the results of all committee members, ordered by name.</summary>
@@ -53,7 +53,7 @@ public sealed record NodeProof(
         int? RoundOf(ObjectId node) => rounds.TryGetValue(node, out int round) ? round : null;
     }
 
-    // Silent lists the shards without an answer. If the node answered at all, it left those shards out because it lacked their data.
+    // The Silent property lists the shards without an answer. If the node answered at all, it omitted them because it lacked their data.
     private string DescribeSilence() => (Round, Silent.Length == Shards) switch
     {
         (null, true) => "did not answer",

@@ -88,7 +88,7 @@ public static class Notices
 
     private static string Describe(string problem) => ProblemWords.Find(problem) ?? $"The status reports the problem {problem}.";
 
-    /// <summary>Lists the nodes that have lost their shards by their own faults, and still have stake.</summary>
+    /// <summary>Lists the nodes that still have stake, but have lost their shards through their own fault.</summary>
     private static IEnumerable<NodeFacts> ListShutOut(LedgerFacts ledger) => ledger.Nodes.Values
         .Where(node => node.Stake > 0 && ledger.Standings.GetValueOrDefault(node.Node.Id) is { IsAtFault: true, IsMember: false })
         .OrderBy(static node => node.Name, NaturalOrder.Comparer);

@@ -16,7 +16,7 @@ internal sealed class HistoryWriter
 
     private ImmutableDictionary<ObjectId, uint> _retirements = ImmutableDictionary<ObjectId, uint>.Empty;
 
-    // The height of the block that ended the last epoch. That block also contains the exclusion events of the epoch.
+    // The height of the block that ended the last epoch. That block's events also report which nodes were excluded from the committee.
     private ulong? _lastChange;
 
     /// <summary>Processes the next event.</summary>

@@ -72,7 +72,7 @@ public sealed record NetworkMoment
     /// </summary>
     internal bool IsStorageServer { get; init; }
 
-    /// <summary>The disks that have failed or are being rebuilt, without their folders.</summary>
+    /// <summary>The disks that have failed or are being rebuilt. Their folder paths are omitted.</summary>
     internal IEnumerable<(string Trouble, DiskBody Disk)> TroubledDisks => Status?.ListTroubledDisks() ?? [];
 
     /// <summary>Every sample of the last hour, oldest first.</summary>

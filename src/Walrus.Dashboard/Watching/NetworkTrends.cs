@@ -120,7 +120,7 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
 
         public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
         {
-            // Measure the elapsed time in whole steps, because a busy machine may skip steps.
+            // A busy machine may skip steps, so measure the time since the last sample, and round it to whole steps.
             TimeSpan length = Step * Math.Max(1, Math.Round(clock.Underlying.GetElapsedTime(_sampled) / Step));
             _sampled = clock.Underlying.GetTimestamp();
             TrendPoint point = await trends.SampleAsync(_traffic, length, cancellationToken);

@@ -18,7 +18,7 @@ public interface INodeProbe
 }
 
 /// <summary>
-/// Probes the committee's storage nodes with the same probe as the network status. Also records response times, and collects detailed
+/// Probes the committee's storage nodes in the same way as the network status does. Also records response times, and collects detailed
 /// reports from the nodes in this cluster.
 /// </summary>
 public sealed class NodeProbe(

@@ -13,7 +13,7 @@ public sealed record PastEpoch(EpochRewardsPaid Rewards, ChallengeSettled? Chall
     /// <summary>The epoch number.</summary>
     public uint Number => Rewards.Epoch.Value;
 
-    /// <summary>The nodes that the ledger, at the end of this epoch, excluded from the candidates for the next committee.</summary>
+    /// <summary>The nodes that the ledger removed from the list of committee candidates when this epoch ended.</summary>
     internal ImmutableArray<ObjectId> Excluded { get; init; } = [];
 
     /// <summary>The members of the epoch's committee.</summary>

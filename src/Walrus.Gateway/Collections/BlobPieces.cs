@@ -11,8 +11,8 @@ using Walrus.Gateway.Aggregating;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Reads short ranges of blobs through a cache of verified pieces. A piece consists of whole slivers, or of whole rows of a compact blob,
-/// because nothing smaller can be verified. Pieces are cached because the neighbors of a small file are often requested next.
+/// Reads short ranges of blobs through a cache of verified pieces. A piece consists of the smallest units that can be verified: slivers in
+/// the full encoding, or rows in the compact encoding. A piece can hold several small files, which are often requested in succession.
 /// </summary>
 internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = null)
 {

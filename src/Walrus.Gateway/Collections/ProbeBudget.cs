@@ -4,7 +4,9 @@ using Walrus.Gateway.Http;
 
 namespace Walrus.Gateway.Collections;
 
-/// <summary>Limits how many blobs clients may probe, because each blob costs a request to every node.</summary>
+/// <summary>
+/// Limits how many blobs clients may probe. A probe checks that a blob is still stored, and costs a request to every node.
+/// </summary>
 internal sealed class ProbeBudget(TimeProvider time)
 {
     private static readonly TimeSpan ReportTime = TimeSpan.FromSeconds(10);
@@ -14,8 +16,8 @@ internal sealed class ProbeBudget(TimeProvider time)
     private long _skippedAt;
 
     /// <summary>
-    /// Returns false if the probe must be skipped, because other clients have used up the shared budget. Refusing the request instead would
-    /// let strangers stop all publishing.
+    /// Returns false if other clients have used up the shared budget. The caller must then answer without probing. Publishing depends on
+    /// these requests, so refusing them would let anyone stop all publishing by using up the budget.
     /// </summary>
     /// <exception cref="RefusalException">The client has used up its own budget.</exception>
     public async Task<bool> TryPayAsync(IPAddress? client, int blobs, CancellationToken cancellationToken)

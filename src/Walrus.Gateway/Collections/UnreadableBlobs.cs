@@ -11,8 +11,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Finds certified blobs that too few nodes store. This can happen when a restored ledger lists blobs that the nodes have deleted. Any
-/// client can trigger the check, so it is kept cheap: each node looks up one sliver in its index and signs nothing.
+/// Finds certified blobs that are stored on too few nodes to be read. For example, a restored ledger may list blobs that the nodes have
+/// deleted. Any client can trigger the check, so it must be cheap: each node looks up one sliver in its index and signs nothing.
 /// </summary>
 internal sealed class UnreadableBlobs(LedgerReplica replica, ReadingCommittees committees, StorageNodeClients clients, NetworkClock clock)
 {
@@ -43,7 +43,7 @@ internal sealed class UnreadableBlobs(LedgerReplica replica, ReadingCommittees c
     }
 
     /// <summary>
-    /// Returns whether the members hold the needed number of shards, without waiting for responses that cannot change the result.
+    /// Returns whether the committee stores the blob on enough shards. Stops waiting for responses once the result is certain.
     /// </summary>
     private async Task<bool> HoldsAsync(CommitteeSnapshot committee, BlobId blob, int needed, CancellationToken cancellationToken)
     {

@@ -94,16 +94,16 @@ internal sealed partial class ReadSettler(
             _isDue = true;
         }
 
-        // Settlement normally waits for reads to finish. It cannot wait if the epoch has changed or a payment channel is closing, because
-        // the readers' vouchers could become worthless.
+        // Settlement normally waits for reads to finish. But if the epoch has changed or a payment channel is closing, the readers'
+        // vouchers could soon become worthless, so settle at once.
         Epoch epoch = replica.Read(static machine => machine.Epoch);
         bool isUrgent = epoch != _epoch || accounts.IsAnyClosing();
         _epoch = epoch;
         if (Interlocked.Exchange(ref _isDue, false) || isUrgent)
             await TryAsync(token => SettleAsync(whileReading: isUrgent, token), cancellationToken);
 
-        // Back off if an urgent settlement failed. An aborted settlement still creates a block, and without a backoff that block would
-        // trigger an immediate retry.
+        // An aborted settlement still creates a block, and that block would trigger an immediate retry. Therefore back off if an urgent
+        // settlement failed.
         return isUrgent && Failure is { } cause
             ? StepResult.FailedIf($"Paid reads cannot be settled: {cause}")
             : StepResult.DueIn(_nextSweep - clock.Elapsed, clock);

@@ -29,7 +29,8 @@ internal sealed class EpochDriver(LedgerReplica replica, LedgerWakeUps wakeUps, 
         if (wait > TimeSpan.Zero)
             return StepResult.DueIn(wait < MaxWait ? wait : MaxWait, clock);
 
-        // If the step is still due, the ledger rejected it, so retry. Frequent retries are harmless, because the grain has its own backoff.
+        // If the epoch's next step is still due, the ledger must have rejected it, so retry. Frequent retries are harmless, because the
+        // grain has its own backoff.
         TimeSpan retry = position == _retriedPosition ? LaterRetry : Period;
         _retriedPosition = position;
         return StepResult.DueIn(retry, clock.Underlying);

@@ -37,8 +37,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     protected override SavedState ReadState() => ArchivedState.Read(archive);
 
     /// <summary>
-    /// Imports S3's catalog. Packed files are marked to be packed again, because their quilts may have been compacted since the backup.
-    /// Files stay packed if <c>walrus backup --hold</c> has protected their quilts.
+    /// Imports S3's database. The quilts that held small files may have been replaced by compaction since the backup, so those files are
+    /// queued to be packed into new quilts. Files stay in their quilts if <c>walrus backup --hold</c> has protected those quilts.
     /// </summary>
     protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {
@@ -77,8 +77,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     }
 
     /// <summary>
-    /// Returns whether a recovery copy may be discarded without further confirmation. That is the case if the operator is replacing the
-    /// ledger that the copy was made from, or has already discarded the copy.
+    /// Returns whether a recovery copy (the ledger and S3's database, as saved on the nodes' disks) may be discarded without confirmation.
+    /// That is the case if the operator is replacing the ledger that the copy was made from, or has already discarded the copy.
     /// </summary>
     private async Task<bool> IsGivenUpAsync(StoredCopy copy, CancellationToken cancellationToken)
     {
@@ -119,8 +119,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     }
 
     /// <summary>
-    /// Exports the existing holds so that the restored catalog keeps them. A hold keeps files on the storage nodes for an archive that has
-    /// no copy of those files.
+    /// Exports the records that <c>walrus backup --hold</c> has created, so that S3's database still has them after the restore. Each
+    /// record protects files on the storage nodes from deletion, because the backup's archive does not contain those files.
     /// </summary>
     private async Task<Stream> SaveExistingHoldsAsync(CatalogBackup catalog)
     {

@@ -10,7 +10,7 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Backups;
 
 /// <summary>
-/// Writes a data folder's newest snapshot and its committee hand-overs into an archive. Earlier releases ignore these entries.
+/// Copies the newest snapshot and the committee hand-overs from a data folder into an archive. Earlier releases ignore these entries.
 /// </summary>
 internal sealed class ArchivedState(string data, BackupArchive.Writer archive, ProgressLog progress)
 {

@@ -17,7 +17,7 @@ internal sealed record BackupManifest(
 
 internal sealed record SavedLedger(long Records, ulong Block, uint Epoch)
 {
-    /// <summary>The number of records that the saved snapshot covers, or null if there is no snapshot.</summary>
+    /// <summary>The number of journal records that the saved snapshot covers, or null if there is no snapshot.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Snapshot { get; init; }
 

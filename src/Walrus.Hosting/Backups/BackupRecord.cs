@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Walrus.Hosting.Backups;
 
-/// <summary>A file in the data folder that describes the last backup. It is used only to report the server's status.</summary>
+/// <summary>Describes the last backup. It is saved as a file in the data folder, and is used only to report the server's status.</summary>
 /// <param name="Keys">The fingerprints of the key files in that backup.</param>
 internal sealed record BackupRecord(DateTimeOffset Taken, string[] Keys)
 {

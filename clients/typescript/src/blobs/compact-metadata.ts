@@ -18,7 +18,7 @@ const NO_SIBLING = new Uint8Array(HASH_SIZE);
 export interface CompactMetadata {
   readonly size: number;
   readonly symbolSize: number;
-  /** The number of the blob's bytes in a row. */
+  /** How many bytes of the blob's content each row holds. */
   readonly rowSize: number;
   readonly columnRoots: readonly Uint8Array[];
   readonly rowHashes: readonly Uint8Array[];
@@ -43,8 +43,8 @@ export function parseCompactMetadata(response: Uint8Array, blobId: string, shard
     const rowHashes = reader.vector(() => reader.fixed(HASH_SIZE));
     const { rows, symbolSize, rowSize } = compactGeometry(size, shards);
     demand(columnRoots.length === shards && rowHashes.length === rows, `it does not fit a network of ${shards} shards`);
-    // Reject a last row hash that equals the Merkle tree's padding. Appending padding does not change the root. A gateway could therefore
-    // append padding and overstate the number of shards, which would shift every row by one.
+    // Appending the Merkle tree's padding hash does not change the root. A gateway could append it and claim one more shard, so that each
+    // row would be checked against the next row's hash. Therefore reject metadata that ends in the padding hash.
     demand(toHex(itemAt(rowHashes, rows - 1)) !== toHex(NO_SIBLING), 'its last row has no hash');
     demand(toBlobId(ledgerHash(typeAndSize, rootOf([...columnRoots, ...rowHashes]))) === blobId, 'it does not hash to the blob id');
     return { size, symbolSize, rowSize, columnRoots, rowHashes };
@@ -56,8 +56,8 @@ export function matchesRow(metadata: CompactMetadata, index: number, bytes: Uint
 }
 
 /**
- * Returns whether the content matches both the row hashes and the roots of the source columns. The row hashes are not enough, because the
- * nodes verify only the column roots. They would accept columns that hold other content.
+ * Returns whether the content matches both the row hashes and the Merkle roots of the source columns. Nodes check their data only against
+ * the column roots, so they could be storing other content even if the row hashes match.
  */
 export function matchesContent(metadata: CompactMetadata, content: Uint8Array): boolean {
   const { size, symbolSize, rowSize, columnRoots, rowHashes } = metadata;

@@ -18,8 +18,8 @@ export class CompactBlob {
   }
 
   /**
-   * Fetches and verifies a blob's metadata. Returns undefined if the gateway reports a full blob or has no metadata, in which case the
-   * caller must verify the blob in another way.
+   * Fetches and verifies a blob's metadata. Returns undefined if the gateway has no metadata, or reports that the blob has the full
+   * encoding. The caller must then verify the blob in another way.
    */
   static async find(gateway: Gateway, blobId: string, shards: number, signal: AbortSignal | undefined): Promise<CompactBlob | undefined> {
     const response = await fetchMetadata(gateway, blobId, maxMetadataSize(shards), signal);

@@ -8,8 +8,8 @@ import { download } from './download.js';
 import { maxBlobSize } from './geometry.js';
 
 /**
- * Opens a blob and, unless `isTrusted` is set, verifies it. A compact blob is verified row by row. A full blob can be verified only as a
- * whole, so all of it is fetched first.
+ * Opens a blob and, unless `isTrusted` is set, verifies it. A compact blob is verified row by row. A blob with the full encoding can be
+ * verified only as a whole, so all of it is fetched first.
  */
 export async function openBlob(network: Network, blobId: string, isTrusted: boolean, signal: AbortSignal | undefined): Promise<StoredBlob> {
   if (isTrusted) return openUnchecked(network.gateway, blobId, signal);

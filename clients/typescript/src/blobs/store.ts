@@ -102,8 +102,8 @@ export async function storeBlob(network: Network, content: Content, options: Sto
 }
 
 /**
- * Uploads content and, unless `isTrusted` is set, verifies that the blob id from the gateway matches the content. A full blob's id is
- * computed before anything is paid.
+ * Uploads content and, unless `isTrusted` is set, verifies that the blob id from the gateway matches the content. With the full encoding,
+ * the expected id is computed before anything is paid.
  */
 export async function uploadChecked(
   network: Network,

@@ -38,7 +38,10 @@ export function isUsable(holding: Holding, term: Term): boolean {
   return findOwnCopy(holding, term.permanent) !== undefined || assuredEnd(holding, term) >= term.endEpoch;
 }
 
-/** Gets the holdings and has the gateway check the nodes too, because a restored ledger may list blobs that the nodes have deleted. */
+/**
+ * Returns the ledger's information about each blob. A restored ledger may list blobs that the nodes have deleted, so the gateway also
+ * checks that the nodes still store each blob.
+ */
 export function probeHoldings(network: Network, blobIds: readonly string[], signal: AbortSignal | undefined): Promise<Holding[]> {
   return getHoldings(network.gateway, blobIds, network.address, signal, { probe: true });
 }

@@ -17,7 +17,7 @@ const CHUNKS_FOR_NEW_PAGE = 1024;
 
 type PackContent = 'files' | 'pages';
 
-/** Stores packs of files or of pages, and returns their blob ids in the same order. */
+/** Stores packs, which are blobs that combine files or manifest pages. Returns their blob ids in the same order. */
 export type StorePacks = (packs: readonly Pack[], content: PackContent) => Promise<string[]>;
 
 export function chunkSizeOf(maxBlobSize: number): number {

@@ -14,8 +14,8 @@ const PACKS_AT_ONCE = 3;
 export const LAST_PUBLISHED = 'collection';
 
 /**
- * The journal key for the last published collection's encoding. The encoding is saved because the network may no longer have that
- * collection's packs.
+ * The journal key for the encoding of the last published collection. That collection's blobs may be gone from the network, so the encoding
+ * cannot always be looked up there.
  */
 export const LAST_ENCODING = 'encoding';
 

@@ -18,7 +18,7 @@ import { type EarlierVersion, findReusable, groupByPack } from './reuse.js';
 import type { Root } from './root.js';
 
 export interface Basis {
-  /** The encoding of the new version's file packs. */
+  /** The encoding of the blobs that hold the new version's files. */
   readonly encoding: BlobEncoding;
   /** The previous version. Undefined if none was given, or if it cannot be read or fails verification. */
   readonly earlier?: EarlierVersion;
@@ -43,7 +43,7 @@ export async function readPrevious(network: Network, files: readonly HashedFile[
     if (allowLeftovers && term.permanent) network.warn('Leftovers of removed or changed files become permanent with this version.');
     return { encoding, earlier };
   } catch (error) {
-    // Continue without the previous version if the nodes have lost one of its blobs, because retrying would not help.
+    // If the nodes have lost a blob of the previous version, retrying would not help, so continue without that version.
     if (!(error instanceof WalrusError) || (error.isTransient && error.reason !== 'BLOB_UNAVAILABLE')) throw error;
     network.warn(`Everything counts as new, because the previous version is not used. ${error.message}`);
     return { encoding };
@@ -56,7 +56,7 @@ function findEncoding(packs: readonly Holding[]): BlobEncoding | undefined {
   return known.some(isCompact) ? 'compact' : 'full';
 }
 
-/** Returns the packs that have the encoding the new version needs: `encoding` for file packs, and always `full` for page packs. */
+/** Returns the packs whose encoding suits the new version. Packs of files need `encoding`, and packs of manifest pages need `full`. */
 function inEncoding(packs: readonly Holding[], root: Root, encoding: BlobEncoding): Holding[] {
   const ofPages = new Set(root.pages.flatMap(({ content }) => (content instanceof Uint8Array ? [] : [content.blobId])));
   return packs.filter((pack) => isCompact(pack) === (encoding === 'compact' && !ofPages.has(pack.blobId)));

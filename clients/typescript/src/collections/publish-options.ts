@@ -5,7 +5,10 @@ export interface PublishOptions extends CallOptions, LifetimeOptions, TrustOptio
   readonly name?: string | undefined;
   /** If true, not even its owner can delete the collection before it expires. Only a permanent collection can be kept. */
   readonly permanent?: boolean | undefined;
-  /** The encoding of the file packs, which affects the collection's id. Defaults to the previous version's encoding, or else `full`. */
+  /**
+   * The encoding of the blobs that hold the files. It affects the collection's id. Defaults to the previous version's encoding, or else
+   * `full`.
+   */
   readonly encoding?: BlobEncoding | undefined;
   /** An earlier version. Its unchanged packs are not sent again. They are downloaded and checked, unless it is the journal's last. */
   readonly previous?: string | undefined;

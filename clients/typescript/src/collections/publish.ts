@@ -20,7 +20,7 @@ export interface PublishedCollection {
   readonly fileCount: number;
   /** The bytes of all files. */
   readonly size: number;
-  /** The encoding of the files' packs. */
+  /** The encoding of the blobs that hold the files. */
   readonly encoding: BlobEncoding;
   /** The bytes that this call has uploaded. */
   readonly sentBytes: number;

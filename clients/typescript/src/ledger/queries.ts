@@ -102,7 +102,10 @@ const holdings = json.record({ renewalFee: json.amount, blobs: json.list(holding
 export type Holding = ReturnType<typeof holding> & { readonly renewalFee: bigint };
 export type OwnedCopy = NonNullable<Holding['owned']>[number];
 
-/** Returns one holding for each blob, in the same order. With `probe`, the gateway marks the blobs that the nodes have lost. */
+/**
+ * Returns the ledger's information about each blob, in the order of `blobIds`. With `probe`, the gateway also reports which blobs the nodes
+ * have lost.
+ */
 export async function getHoldings(
   gateway: Gateway,
   blobIds: readonly string[],
@@ -144,7 +147,10 @@ export async function getLimits(gateway: Gateway, signal: AbortSignal | undefine
 
 const support = json.record({ compactPacks: json.optional(json.flag) });
 
-/** Throws unless the gateway supports compact packs. An older gateway would store them, but could not prove or serve their content. */
+/**
+ * Throws unless the gateway supports compact blobs in collections. An older gateway would store such blobs, but could not prove or serve
+ * their content.
+ */
 export async function requireCompactSupport(gateway: Gateway, signal: AbortSignal | undefined): Promise<void> {
   if ((await gateway.get('v1/holdings', { blobs: ANY_BLOB }, support, signal)).compactPacks) return;
   throw new WalrusError('Refused', 'The compact encoding needs a gateway of release 1.4, on a network that has adopted compact blobs.');

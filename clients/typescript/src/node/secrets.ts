@@ -24,8 +24,8 @@ export function refusingKeys(source: ContentSource, path: string): ContentSource
 }
 
 /**
- * Detects an encryption key. Only `*.key` files are checked, because a key cannot be told from a hash by its content. A file of 32
- * printable bytes is treated as text, because random bytes are almost never all printable.
+ * Detects an encryption key. A key looks the same as a hash, so only `*.key` files are checked. Random bytes are almost never all
+ * printable, so a file of 32 printable bytes is treated as text.
  */
 function isEncryptionKey(path: string, content: Uint8Array): boolean {
   if (!/\.key$/i.test(path)) return false;

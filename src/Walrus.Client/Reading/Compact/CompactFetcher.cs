@@ -16,7 +16,7 @@ internal sealed class CompactFetcher(VerifiedBlobMetadata metadata, ColumnSource
 
     private readonly CompactGeometry _geometry = metadata.Geometry;
 
-    /// <summary>Fetches k whole columns, and optionally verifies each against its root.</summary>
+    /// <summary>Fetches as many whole columns as decoding needs, and optionally verifies each against its Merkle root.</summary>
     /// <exception cref="BlobUnavailableException">Too few valid columns are available.</exception>
     public async Task<FetchedColumns> FetchWholeAsync(bool verifies, CancellationToken cancellationToken)
     {

@@ -55,7 +55,7 @@ internal sealed class CompactRead : IAsyncDisposable
 
     public required ServedTally Served { get; init; }
 
-    /// <summary>The memory that the read needs: for the columns of a window, for decoding them, and for both adjacent windows.</summary>
+    /// <summary>The memory needed to fetch and decode one window of rows, while also holding the previous and next windows.</summary>
     public long MemoryBytes => WindowBytes + BufferBytes + (WindowFrom(_range.Offset) == _range ? 0 : 2 * WindowBytes);
 
     private long WindowBytes => (long)_rowsPerWindow * _geometry.RowLength;
@@ -149,8 +149,8 @@ internal sealed class CompactRead : IAsyncDisposable
     }
 
     /// <summary>
-    /// Fetches k columns of a window. If verification is off and the window is shorter than a row, first tries to fetch only the columns
-    /// that hold the window's bytes.
+    /// Fetches enough columns to decode a window. An unverified read of a window that is shorter than a row needs only the columns that
+    /// hold the window's bytes, so it tries those first.
     /// </summary>
     private async Task<FetchedColumns> FetchAsync(ByteRange window, CancellationToken cancellationToken)
     {
