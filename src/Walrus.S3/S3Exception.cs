@@ -13,7 +13,7 @@ internal sealed class S3Exception(int status, string code, string message) : Exc
     /// <summary>Elements of the error response in addition to its code and message.</summary>
     public (string Name, string? Value)[] Details { get; init; } = [];
 
-    /// <summary>Whether a write was refused because the capacity or the disks are full.</summary>
+    /// <summary>Whether a write was refused because the storage capacity is used up or the disks are full.</summary>
     public bool IsOutOfRoom { get; set; }
 
     public static S3Exception InvalidArgument(string message) => new(400, nameof(InvalidArgument), message);

@@ -106,7 +106,7 @@ internal sealed class S3Setup
     public int BucketMetrics { get; init; }
 
     /// <summary>
-    /// Whether the sliver disks store recovery copies of the object names. These copies can be newer than the last snapshot.
+    /// Whether the nodes' disks also store copies of S3's catalog, for recovery. These copies can be newer than the last snapshot.
     /// </summary>
     public bool HasRecoveryCopies { get; set; }
 

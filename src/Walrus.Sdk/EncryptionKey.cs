@@ -23,7 +23,7 @@ public sealed class EncryptionKey
             : EncryptionKeyFile.Parse(key)
                 ?? throw new ArgumentException($"A key has {KeyBytes} bytes, not {key.Length}. They may be in hex or Base64.", nameof(key));
 
-    /// <summary>The first bytes of all encrypted content.</summary>
+    /// <summary>The prefix with which all encrypted content starts.</summary>
     internal static ReadOnlySpan<byte> Magic => "WCE1"u8;
 
     /// <summary>Generates a random key. Save its bytes, because the content cannot be decrypted without them.</summary>

@@ -212,9 +212,9 @@ public sealed record PublishOptions
     public Epoch? KeepUntil { get; init; }
 
     /// <summary>
-    /// The encoding of the file packs, which affects the collection's id. The default is the previous version's encoding, or else
-    /// <see cref="EncodingType.RS2"/>. <see cref="EncodingType.Compact"/> takes a third of the space, but survives fewer lost nodes, and
-    /// can be published only while every node is up.
+    /// The encoding of the blobs that hold the files. The encoding affects the collection's id. The default is the previous version's
+    /// encoding, or <see cref="EncodingType.RS2"/> if there is no previous version. <see cref="EncodingType.Compact"/> takes a third of the
+    /// space, but survives fewer lost nodes, and can be published only while every node is up.
     /// </summary>
     public EncodingType? Encoding { get; init; }
 
@@ -250,7 +250,7 @@ public sealed record PublishOptions
 public sealed record PublishedCollection(
     BlobId Id, Uri Url, long FileCount, long Size, long UploadedBytes, ulong Cost, CollectionStatus Status)
 {
-    /// <summary>The encoding of the files' packs.</summary>
+    /// <summary>The encoding of the blobs that hold the files.</summary>
     public EncodingType Encoding { get; init; } = EncodingType.RS2;
 }
 

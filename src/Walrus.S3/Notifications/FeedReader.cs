@@ -15,7 +15,7 @@ internal sealed class FeedPage(CatalogDatabase catalog)
 
     public required List<StoredEvent> Events { get; init; }
 
-    /// <summary>The page contains all events up to this sequence number.</summary>
+    /// <summary>The sequence number up to which the feed was read for this page.</summary>
     public required long Last { get; init; }
 
     /// <summary>Whether the feed had no further events when the page was read.</summary>
@@ -32,8 +32,8 @@ internal sealed class FeedPage(CatalogDatabase catalog)
 }
 
 /// <summary>
-/// Reads the feed once for all listeners of a process, and caches the last few pages. A listener that falls behind the cache reads its own
-/// pages, so it uses little memory and does not delay other listeners.
+/// Reads the event feed once for all listeners of a process, and caches the last few pages. If a slow listener needs a page that is no
+/// longer cached, the page is read again. A slow listener therefore uses little memory and does not delay other listeners.
 /// </summary>
 internal sealed class FeedReader(CatalogDatabase catalog, TimeProvider time)
 {
@@ -54,7 +54,7 @@ internal sealed class FeedReader(CatalogDatabase catalog, TimeProvider time)
     }
 
     /// <summary>
-    /// Returns a page that continues from a position without a gap. The page may also contain earlier events, or be empty.
+    /// Returns a page with the events that directly follow a position. The page may also contain earlier events, or be empty.
     /// </summary>
     public Task<FeedPage> ReadAsync(long position)
     {

@@ -6,14 +6,14 @@ namespace Walrus.S3.Notifications;
 internal enum Visibility { Nothing, CurrentObjects, AllVersions }
 
 /// <summary>
-/// Decides what a listener may see. A listener sees the keys that a listing with its prefix would return, and the metadata of the objects
-/// that it may read.
+/// Decides what an event listener may see. A listener sees an object's key if listing the bucket with the listener's prefix would return
+/// that key. The listener sees the object's metadata only if it may also read the object.
 /// </summary>
 internal sealed class ListenerAccess(Subscription subscription, TimeProvider time)
 {
     private Caller Caller => subscription.Question.Caller;
 
-    // A listener has no delimiter and no key limit, so policy conditions on those parameters are evaluated as if they were absent.
+    // Listening takes no delimiter or max-keys parameter, so policy conditions treat both parameters as absent.
     private AccessContext Context =>
         subscription.Question.Context.With("s3:prefix", null).With("s3:delimiter", null).With("s3:max-keys", null) with
         {
@@ -49,8 +49,8 @@ internal sealed class ListenerAccess(Subscription subscription, TimeProvider tim
     }
 
     /// <summary>
-    /// Removes the metadata if the access key may not read the object. Removes the writer's name and address unless the access key is the
-    /// root key or belongs to the bucket's owner.
+    /// Removes the details of an event that the access key may not see. Seeing the metadata requires permission to read the object. Only
+    /// the root key and the bucket owner's keys see the writer's name and address.
     /// </summary>
     public async ValueTask<ObjectEvent> RedactAsync(ObjectEvent change, Bucket bucket)
     {

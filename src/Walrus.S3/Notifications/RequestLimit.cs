@@ -1,9 +1,9 @@
 namespace Walrus.S3.Notifications;
 
 /// <summary>
-/// Limits the number of concurrent requests to a webhook. A target with a single worker queues requests, and processes them even after they
-/// have timed out. The limit therefore drops to one after a timeout. The limit grows when response times show that a single worker could
-/// handle one more request in time.
+/// Limits the number of concurrent requests to a webhook's server (the target). If the target has only one worker, requests wait in a
+/// queue, and are processed even after they have timed out. The limit therefore drops to one after a timeout, so that the queue can drain.
+/// The limit grows when response times show that a single worker could handle one more request in time.
 /// </summary>
 internal sealed class RequestLimit(TimeSpan timeout)
 {

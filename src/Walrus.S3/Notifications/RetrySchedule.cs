@@ -1,9 +1,9 @@
 namespace Walrus.S3.Notifications;
 
 /// <summary>
-/// Decides when to retry the events of one webhook, and when to set an event aside. A failed event waits for its retry while the events of
-/// other keys continue. If the target seems to be down, all events wait. The schedule is kept only in memory, because losing it causes
-/// nothing worse than extra attempts.
+/// Decides when to retry the events of one webhook, and when to stop retrying an event and set it aside. While a failed event waits for its
+/// retry, events for other object keys are still sent. If the target seems to be down, all events wait. The schedule is kept only in
+/// memory, because losing it just causes extra attempts.
 /// </summary>
 internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
 {
@@ -38,7 +38,7 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
     public bool IsDue(long sequence) => Pause == TimeSpan.Zero
         && (!_failures.TryGetValue(sequence, out Failure? failure) || (failure.RetriesAt <= Now && RetryPause == TimeSpan.Zero));
 
-    /// <summary>Returns how long ago a failed event's own pause ended, or zero if the event has not failed.</summary>
+    /// <summary>Returns how long ago an event's retry became due, or zero if the event has not failed.</summary>
     public TimeSpan TimeOverdue(long sequence) => Now - _failures.GetValueOrDefault(sequence)?.RetriesAt ?? TimeSpan.Zero;
 
     public int CountAttempts(long sequence) => _failures.GetValueOrDefault(sequence)?.Attempts ?? 0;
@@ -67,7 +67,7 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
         Failure last = _failures.GetValueOrDefault(sequence) ?? new(Attempts: 0, Rejections: 0, _accepted, RetriesAt: default, false);
         if (!isTargetWorking && !attempt.RejectsEvent)
         {
-            // Only an event's first failure delays new events. A repeated failure reveals nothing new about the target.
+            // A repeated failure reveals nothing new about the target, so only an event's first failure delays new events.
             _ofRetries = Extend(_ofRetries, attempt);
             _ofTarget = attempt.IsOutage && last.Attempts == 0 ? Extend(_ofTarget, attempt) : _ofTarget;
         }

@@ -12,14 +12,17 @@ internal sealed record Subscription(S3KeyBody Key, Bucket? Bucket, EventFilter F
         new(Bucket?.Id ?? FeedScope.AnyBucket, Bucket is null && !Key.IsRoot ? Key.User : FeedScope.AnyOwner);
 
     /// <summary>
-    /// The access check for the HTTP request that started the subscription. Later checks reuse its caller and its condition values.
+    /// The access check for the HTTP request that started the subscription. Later checks reuse that request's caller and its values for
+    /// policy conditions.
     /// </summary>
     public AccessRequest Question { get; init; } = new(new Caller(Key), S3Action.ListAllMyBuckets, Bucket: null);
 
     /// <summary>Runs an access check, and returns the reason if access is denied.</summary>
     public Func<AccessRequest, ValueTask<string?>> FindRefusalAsync { get; init; } = static asked => new(AccessRules.FindRefusal(asked));
 
-    /// <summary>Whether the client is a mirror. A mirror ignores version ids, and deletes its copy of a key on any removal event.</summary>
+    /// <summary>
+    /// Whether the client is <c>mc mirror</c>, which ignores version ids and deletes its copy of an object on any removal event.
+    /// </summary>
     public bool IsMirror { get; init; }
 
     /// <summary>Returns the event in the form that this client receives, or null if the client's filter excludes it.</summary>

@@ -83,8 +83,8 @@ internal sealed class WebhookClient(S3Setup setup, NetworkClock clock) : IDispos
         }
         catch (ProxiedRequestException page) when (page.StatusCode is { } status && target.Url.Scheme == Uri.UriSchemeHttp)
         {
-            // The handler throws this for an HTML error page, assuming that a proxy sent it. Web frameworks send such pages too, so treat
-            // the status as the webhook's own.
+            // The HTTP handler assumes that an HTML error page comes from a proxy, and throws this exception. However, web frameworks send
+            // such pages too, so treat the status code as the webhook's response.
             return Attempt.Of((int)status);
         }
         catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))

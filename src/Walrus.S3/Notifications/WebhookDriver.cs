@@ -23,8 +23,8 @@ internal sealed partial class WebhookDriver(
     private readonly WakeUpSignal _changes = new();
     private readonly ConcurrentDictionary<string, string> _failures = [];
 
-    // _woken holds the targets that were woken since their last call began. _busy holds the targets that are in a call or in the pause
-    // after a call.
+    // _woken holds the webhooks that need another grain call. _busy holds the webhooks that have a grain call running, or are pausing after
+    // one.
     private readonly ConcurrentDictionary<string, bool> _woken = [], _busy = [];
 
     public JobOptions Options { get; } = new("s3_webhook_delivery") { Problem = Stalled, NeedsLedger = false, RetriesOnWakeUp = true };

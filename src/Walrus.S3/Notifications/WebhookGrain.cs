@@ -30,8 +30,8 @@ internal sealed class WebhookGrain(
     // Only the oldest events are in memory, however long the backlog is.
     private const int WindowSize = 1000;
 
-    // A grain call returns after about this time, so that newer events are read and few events are resent after a crash. Open HTTP requests
-    // continue after the call returns.
+    // The approximate time limit of a grain call. It is short, so that the next call soon reads newer events, and few events are resent
+    // after a crash. Open HTTP requests continue after the call returns.
     private static readonly TimeSpan CallTime = TimeSpan.FromSeconds(2);
 
     private readonly WebhookSender _sender = new(setup.Settings.Notifications, clock.Underlying);
@@ -51,13 +51,14 @@ internal sealed class WebhookGrain(
         }
         catch
         {
-            // Move the grain if this process cannot follow the ledger. Check only after a failure, because a move loses the retry schedule.
+            // Move the grain to another silo if this one cannot follow the ledger. Moving loses the retry schedule, so do this check only
+            // after a failure.
             this.MoveIfCutOff(replica);
             throw;
         }
     }
 
-    // Wait for the open requests, so that the next activation cannot send an event for a key that still has a request open.
+    // Wait for the open requests. Otherwise, the next activation could send a second, concurrent request for the same object key.
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
         _sender.WaitForAllAsync(cancellationToken);
 

@@ -57,7 +57,8 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
     }
 
     /// <summary>
-    /// Describes every webhook that has a URL or events. Counts only the events and rules of buckets that <c>includes</c> accepts.
+    /// Describes every webhook that has a URL or events. A bucket's events and rules are counted only if <c>includes</c> returns true for
+    /// that bucket.
     /// </summary>
     public async Task<S3WebhookBody[]> ReadAsync(SqlSession db, Func<long, bool> includes)
     {

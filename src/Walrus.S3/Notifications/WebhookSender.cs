@@ -2,7 +2,7 @@ using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Notifications;
 
-/// <summary>The results of requests that have yet to be saved in the catalog.</summary>
+/// <summary>Collects the results of webhook requests until those results are saved in the catalog.</summary>
 internal sealed class DeliveryResults
 {
     public List<long> Delivered { get; } = [];
@@ -17,7 +17,7 @@ internal sealed class DeliveryResults
 
 /// <summary>
 /// Tracks the open requests of one webhook, and chooses the next event to send. Requests complete independently, so a slow request delays
-/// only the events of the same key. This class is not thread-safe.
+/// only the events for the same object key. This class is not thread-safe.
 /// </summary>
 internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time)
 {
@@ -31,7 +31,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     // Retries after a timeout have their own limit, so that an event that always times out does not slow down new events.
     private readonly RequestLimit _limit = new(limits.RequestTimeout), _repeatLimit = new(limits.RequestTimeout);
 
-    // The most recent event that timed out, not counting repeats. Events with nearby sequence numbers are sent last until the given time.
+    // The most recent event that timed out, not counting repeats. Until the given time, events with nearby sequence numbers are sent last.
     private (long Sequence, TimeSpan Until) _avoided;
 
     // The earliest time at which a retry may be sent ahead of new events.
@@ -61,8 +61,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     public bool IsBusy => _open.Count > 0;
 
     /// <summary>
-    /// Whether a new event can be sent now. The adaptive limit ignores repeats that started while no new event was waiting, because those
-    /// repeats are likely to time out again.
+    /// Whether a new event can be sent now. Repeats are likely to time out again, and should not block new events. A repeat therefore
+    /// counts against the adaptive limit here only if it was sent ahead of a waiting new event.
     /// </summary>
     public bool HasRoom => _open.Count < RequestLimit.Max && Load - _open.Count(static request => request.UsesSpareRoom) < _limit.Value;
 
@@ -79,8 +79,9 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     private TimeSpan Now => time.GetElapsedTime(_created);
 
     /// <summary>
-    /// Returns the oldest event of each key, if it is due and the key has no open request. Events that have failed come last, so that they
-    /// do not block other events. However, one retry that has waited too long comes first.
+    /// Returns the events that can be sent now, in sending order. Only the oldest event of each object key is considered. That event must
+    /// be due, and its key must have no open request. Retries come last, so that they do not block new events. However, one retry may come
+    /// first if it has waited too long.
     /// </summary>
     public Queue<StoredEvent> ChooseDue(List<StoredEvent> waiting)
     {
@@ -94,7 +95,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
             select stored);
     }
 
-    /// <summary>Takes events from the queue and starts their requests, as long as there is room and no pause has begun.</summary>
+    /// <summary>Sends events from the queue until a request limit is reached, or until a failure has paused sending.</summary>
     public void Start(Queue<StoredEvent> due, Func<StoredEvent, Task<Attempt>> postAsync)
     {
         while (due.TryPeek(out StoredEvent? next) && Retries.IsDue(next.Sequence))
@@ -153,16 +154,16 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     private static (string Bucket, string Key) KeyOf(StoredEvent stored) => (stored.Event.Bucket, stored.Event.Key);
 
     /// <summary>
-    /// Returns the most overdue retry if retries have been passed over for too long. Otherwise returns null. New events normally go first,
-    /// so a constant backlog could block a failed event, and all later events of its key, forever.
+    /// Returns the most overdue retry if it has waited too long. Otherwise returns null. New events normally go first. Without this check,
+    /// a steady flow of new events could forever block a failed event and all later events for the same object key.
     /// </summary>
     private StoredEvent? FindStarvedRetry(StoredEvent[] due) => Now >= _nextRetryTurn && Retries.IsAccepting
         ? due.Where(stored => Retries.TimeOverdue(stored.Sequence) > MaxDeferral).MaxBy(stored => Retries.TimeOverdue(stored.Sequence))
         : null;
 
     /// <summary>
-    /// Returns how far an event is from the one that has just timed out, or zero if none has. Events that hang often come in bursts, so a
-    /// distant event is the most likely to succeed.
+    /// Returns the distance, in sequence numbers, from the event that last timed out. Returns zero if there was no recent timeout. Timeouts
+    /// often affect consecutive events, so a distant event is the most likely to succeed.
     /// </summary>
     private long DistanceFromTimeout(long sequence) => Now < _avoided.Until ? Math.Abs(sequence - _avoided.Sequence) : 0;
 

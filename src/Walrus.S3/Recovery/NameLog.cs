@@ -10,7 +10,7 @@ using Walrus.Storage;
 namespace Walrus.S3.Recovery;
 
 /// <summary>
-/// The position at which a complete step ends in a <see cref="NameLog"/>, and the checksum of all bytes before that position.
+/// The end of a completely written step in a <see cref="NameLog"/>: its position, and the checksum of all bytes before it.
 /// </summary>
 internal sealed record NameLogEnd(string Log, long Length, uint Checksum);
 
@@ -20,8 +20,9 @@ internal sealed record NameLogEnd(string Log, long Length, uint Checksum);
 internal sealed record NameLogSummary(ObjectId? Base, long LastSnapshot);
 
 /// <summary>
-/// A temporary file with the encrypted catalog changes since a snapshot, appended in steps. Each step is encrypted once, and every disk
-/// copies the file at its own pace. The format is described in <c>docs/reference/storage-format.md</c>.
+/// A temporary file that holds the catalog's changes since a snapshot. Changes are appended in batches, called steps. Each step is
+/// encrypted once, and the file is then copied to each disk independently. The format is described in
+/// <c>docs/reference/storage-format.md</c>.
 /// </summary>
 internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapshot) : IDisposable
 {
@@ -37,7 +38,7 @@ internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapsh
     public NameLogEnd End { get; private set; } = new(RandomNumberGenerator.GetHexString(16, lowercase: true), Length: 0, Checksum: 0);
 
     /// <summary>Decrypts a copy of a log, and writes its steps as a chain of snapshots. Returns null if the log is empty.</summary>
-    /// <exception cref="InvalidDataException">The log is damaged, or was sealed with another key.</exception>
+    /// <exception cref="InvalidDataException">The log is damaged, or was encrypted with another key.</exception>
     public static NameLogSummary? Unseal(Stream log, MasterKey key, Stream steps)
     {
         NameLogSummary? summary = null;

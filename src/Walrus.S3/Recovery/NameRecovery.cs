@@ -8,8 +8,9 @@ using Walrus.S3.Maintenance;
 namespace Walrus.S3.Recovery;
 
 /// <summary>
-/// Rebuilds the catalog at the first start after a restore from the disks. The restore cannot do this itself, because the name log builds
-/// on a snapshot that only running nodes can deliver. S3 refuses requests until the catalog is rebuilt, and then takes a full snapshot.
+/// Rebuilds the catalog at the first start after a server was restored from its disks. Rebuilding needs the log of catalog changes and the
+/// snapshot that the log builds on. Only running nodes can deliver that snapshot, so the restore itself cannot rebuild the catalog. S3
+/// refuses requests until the catalog is rebuilt, and then takes a snapshot of all rows.
 /// </summary>
 internal sealed partial class NameRecovery(
     S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, SnapshotIndex index, SnapshotReader reader, NetworkClock clock,
@@ -69,7 +70,8 @@ internal sealed partial class NameRecovery(
     }
 
     /// <summary>
-    /// Writes the base snapshot and the log's steps to a file. If a snapshot is newer than the steps, writes only that snapshot.
+    /// Writes the log's base snapshot to a file, followed by the logged changes. If the newest snapshot is more recent than the log, writes
+    /// only that snapshot instead.
     /// </summary>
     private async Task CollectAsync(FileStream rows, CancellationToken cancellationToken)
     {

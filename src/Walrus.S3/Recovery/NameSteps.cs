@@ -7,9 +7,10 @@ using Walrus.S3.Maintenance;
 namespace Walrus.S3.Recovery;
 
 /// <summary>
-/// Writes the catalog's changes into a <see cref="NameLog"/>, and starts a new log after each snapshot. Each step captures the catalog at
-/// an exact ledger position, because the two must match. A catalog that is ahead of the ledger could refer to blobs that do not exist yet.
-/// A catalog that is behind could refer to deleted blobs. Only one step may run at a time, and no other process may use the catalog.
+/// Writes the catalog's changes into a <see cref="NameLog"/>, and starts a new log after each snapshot. Each step (a batch of changes)
+/// captures the catalog at an exact ledger position, because the two must match. A catalog that is ahead of the ledger could refer to blobs
+/// that do not exist yet. A catalog that is behind could refer to deleted blobs. Only one step may run at a time, and no other process may
+/// use the catalog.
 /// </summary>
 internal sealed class NameSteps(
     S3Setup setup, CatalogDatabase catalog, ISqlEngine engine, CatalogSnapshots snapshots, SnapshotIndex index, ChangeGate gate,
@@ -20,14 +21,15 @@ internal sealed class NameSteps(
     private long _lastChange, _firstStepBytes;
 
     /// <summary>
-    /// A new log is started when any of these values changes, because the ids in the <c>change</c> table may have been reset.
+    /// If any of these values changes, the ids in the <c>change</c> table may have been reset, so a new log must be started.
     /// </summary>
     private sealed record Numbering(ObjectId? Head, long LoadStamp, long Failures);
 
-    /// <summary>Appends the changes since the last call, if there are any. The next call may dispose the log.</summary>
+    /// <summary>Appends the changes since the last call, if there are any. The next call may dispose the returned log.</summary>
     /// <param name="folder">The folder for new logs.</param>
     /// <param name="maxGrowth">
-    /// The number of bytes by which a log may exceed twice its initial size. A larger log is replaced, which drops the overwritten rows.
+    /// The number of bytes by which a log may exceed twice its initial size. A log that grows further is replaced by a new one, which omits
+    /// the outdated versions of rows.
     /// </param>
     /// <exception cref="S3Exception">The catalog is unavailable or outdated.</exception>
     public async Task<(LedgerPlace Place, NameLog Log)> TakeAsync(string folder, long maxGrowth, CancellationToken cancellationToken)

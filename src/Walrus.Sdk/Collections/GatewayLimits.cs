@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Sdk;
 
-/// <summary>A gateway's maximum blob sizes for uploads and for downloads, and whether it supports compact packs.</summary>
+/// <summary>A gateway's maximum blob sizes for uploads and for downloads, and whether it supports compactly encoded collections.</summary>
 internal sealed record GatewayLimits(long Accepted, long Served, bool HasCompactPacks)
 {
     // With smaller packs, most of the cost would be overhead.

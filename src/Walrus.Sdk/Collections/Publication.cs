@@ -203,7 +203,8 @@ internal sealed class Publication
         }
         catch (WalrusException busy) when (busy is { IsTransient: true, LacksSlivers: false } && !knowsEncoding)
         {
-            // Without the previous version, the encoding would default to full. If the collection was compact, that would triple its cost.
+            // If publishing continued without the previous version, it would default to the full encoding. That would triple the cost of a
+            // collection that used the compact encoding.
             string advice = "The previous version's encoding is unknown. Try again, or specify the encoding.";
             throw new WalrusException(busy.Error, $"{advice} {busy.Message}", busy);
         }
@@ -214,7 +215,8 @@ internal sealed class Publication
     }
 
     /// <summary>
-    /// Adopts the earlier version's encoding unless the options specify one, and returns the packs that can be reused with that encoding.
+    /// Returns the earlier version's packs that are still usable and have the right encoding. If the options specify no encoding, first
+    /// adopts the earlier version's encoding.
     /// </summary>
     private async Task<HashSet<BlobId>> SelectPacksAsync(ManifestRoot earlier, CancellationToken cancellationToken)
     {
@@ -240,7 +242,7 @@ internal sealed class Publication
         }
     }
 
-    /// <summary>Records which of the blobs are usable, and returns the holdings of all of them.</summary>
+    /// <summary>Asks the gateway for the status of each blob, and records which blobs are usable. Returns every blob's status.</summary>
     private async Task<HoldingBody[]> FindUsableAsync(IEnumerable<BlobId> blobs, CancellationToken cancellationToken)
     {
         HoldingBody[] holdings = (await _probed.GetAsync(blobs, cancellationToken).ConfigureAwait(false)).Blobs;
@@ -328,9 +330,9 @@ internal sealed class Publication
         if (IsUsable() && IsReadable(holding))
             return id;
 
-        // Derive the idempotency key from the content, so that an interrupted upload is not paid for twice. If an earlier copy exists but
-        // does not meet this publication's requirements, add a suffix to make the gateway store a new copy. If the only problem is that the
-        // nodes have lost the data, keep the same key. The gateway then restores the data for free.
+        // Derive the idempotency key from the content, so that an interrupted upload is not paid for twice. If a blob object exists but
+        // does not meet this publication's requirements, add a suffix to the key, so that the gateway creates a new blob object. If the
+        // only problem is that the nodes have lost the data, keep the same key. The gateway then restores the data for free.
         string suffix = holding.EndEpoch is null || IsUsable() ? "" : $"/{_need.End}";
         StoreOptions options = new()
         {

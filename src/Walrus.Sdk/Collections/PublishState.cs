@@ -9,7 +9,7 @@ namespace Walrus.Sdk;
 /// </summary>
 internal sealed class PublishState
 {
-    // Compact packs are saved under a different keyword, so that an earlier release does not mistake them for full packs.
+    // Packs with the compact encoding have their own keyword, so that an earlier release does not assume that they use the full encoding.
     private const string FullPack = "pack", CompactPack = "compact-pack";
 
     private readonly string? _path;

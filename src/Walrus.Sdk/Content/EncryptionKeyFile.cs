@@ -11,8 +11,7 @@ internal static partial class EncryptionKeyFile
     /// <summary>Returns the key, or null if the content is not a key.</summary>
     public static byte[]? Parse(ReadOnlySpan<byte> content)
     {
-        // Reject a raw key if all 32 bytes are printable. Random bytes almost never are, so the file probably holds a password or half of a
-        // hex key.
+        // A random key almost never consists of 32 printable bytes. Such content is probably a password or half of a hex key, so reject it.
         if (content.Length == KeyBytes)
             return IsPrintable(content) ? null : content.ToArray();
         if (content.Length > MaxBytes)
@@ -34,7 +33,7 @@ internal static partial class EncryptionKeyFile
     [GeneratedRegex("^(0x)?[0-9a-fA-F]{64}$")]
     private static partial Regex Hex();
 
-    // The last character before "=" ends in two zero bits, so only 16 characters are valid there.
+    // The last character before "=" encodes four key bits and two zero bits, so it has only 16 possible values.
     [GeneratedRegex("^[A-Za-z0-9+/_-]{42}[AEIMQUYcgkosw048]=$")]
     private static partial Regex Base64();
 }

@@ -5,8 +5,8 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// Rescues entries that have an intact payload in a damaged record, by appending them to the log again. The entries stay readable
-/// throughout, and no data from other nodes is needed.
+/// Appends an entry to the log again when its record is damaged but its payload is intact. The entry stays readable throughout, and no data
+/// from other nodes is needed.
 /// </summary>
 internal static class EntryRescue
 {

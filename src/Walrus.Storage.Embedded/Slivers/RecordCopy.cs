@@ -42,7 +42,9 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
         }
     }
 
-    /// <summary>Appends the copies that are still live, and returns the appended entries. The caller still owns the copies.</summary>
+    /// <summary>
+    /// Appends each copy whose original is still in use, and returns the appended entries. The caller still owns the copies.
+    /// </summary>
     /// <param name="log">The log that the copies were read from. Nothing is appended if it has been wiped since.</param>
     public static async Task<List<LogEntry>> AppendAsync(StoreWriter writer, SliverLog log, List<RecordCopy> copies)
     {

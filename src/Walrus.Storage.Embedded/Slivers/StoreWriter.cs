@@ -61,7 +61,7 @@ internal sealed class StoreWriter : IAsyncDisposable
     /// <summary>The reason why the last write was rejected, or null while writes succeed.</summary>
     public string? Refusal => _log.Broken ?? _refusal;
 
-    /// <summary>The number of damaged records that reads have found. The node starts a scrub when this number increases.</summary>
+    /// <summary>The number of damaged records found while reading. The node starts a scrub when this number increases.</summary>
     public long Damaged => Interlocked.Read(ref _damaged);
 
     public void CountDamaged(int records) => Interlocked.Add(ref _damaged, records);
@@ -151,7 +151,7 @@ internal sealed class StoreWriter : IAsyncDisposable
         return ValueTask.CompletedTask;
     });
 
-    /// <summary>Makes a hidden entry available again.</summary>
+    /// <summary>Makes an entry available again after it was hidden as unreadable.</summary>
     public ValueTask UnhideAsync(EntryKey key) => Queue.RunAsync(() =>
     {
         Hidden.Remove(key);
@@ -219,7 +219,7 @@ internal sealed class StoreWriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Persists the index when the store closes. A failure does not trigger a rebuild, which would have to read the whole disk.
+    /// Persists the index when the store closes. If this fails, the index is not rebuilt, because rebuilding reads the whole disk.
     /// </summary>
     private ValueTask PersistIndexAsync()
     {

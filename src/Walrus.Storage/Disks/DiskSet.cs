@@ -10,8 +10,8 @@ namespace Walrus.Storage.Disks;
 internal sealed record DiskRoster(Guid StoreId, Guid[] Stores, Guid[] WithDuplicates);
 
 /// <summary>
-/// The disks that a node has in service. Their combined id changes whenever a disk is lost, which makes the node recover its missing data.
-/// A store that leaves service is closed only later, because readers may still be using it.
+/// The set of disks that a node is using. The set's id changes whenever a disk is lost, and a new id makes the node recover its missing
+/// data. When a disk is removed from the set, readers may still be using its store, so the store is closed later.
 /// </summary>
 internal sealed class DiskSet
 {
@@ -120,8 +120,8 @@ internal sealed class DiskSet
     }
 
     /// <summary>
-    /// Flushes a disk. If the flush fails, the disk becomes read-only, because later flushes would fail too. The last writable disk is an
-    /// exception: it stays writable so that its flushes keep failing, which stops the node from confirming more blobs.
+    /// Flushes a disk. After one failed flush, later flushes would fail too, so the disk is made read-only. The last writable disk is an
+    /// exception, and stays writable. Its flushes then keep failing, so the node cannot confirm any more blobs.
     /// </summary>
     public async Task FlushAsync(DiskStore disk, CancellationToken cancellationToken)
     {
@@ -153,8 +153,8 @@ internal sealed class DiskSet
             if (disk.IsReadOnly || !_inService.Any(other => other != disk && other is { IsLeaving: false, IsReadOnly: false }))
                 return;
 
-            // The unsynced slivers are lost, but later flushes will succeed because they skip a read-only disk. Change the set's id first,
-            // so that the node cannot confirm the lost slivers after such a flush.
+            // The unsynced slivers are lost. Later flushes will skip this read-only disk and succeed, so the node could wrongly confirm
+            // those slivers. To prevent that, first report the loss by changing the set's id.
             RecordLoss();
             disk.StopWrites(reason);
         }

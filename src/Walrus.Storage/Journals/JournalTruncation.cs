@@ -43,7 +43,8 @@ internal static class JournalTruncation
     }
 
     /// <summary>
-    /// Writes the new head to both slots of the head file, because an old head beyond the journal's end would look like damage.
+    /// Writes the journal's new end position to both slots of the head file. If one slot kept the old position, it would point past the
+    /// end, and the journal would look damaged.
     /// </summary>
     private static async Task MoveHeadAsync(IStorageDevice device, JournalPoint end, CancellationToken cancellationToken)
     {

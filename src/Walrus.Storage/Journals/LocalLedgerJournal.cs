@@ -115,8 +115,8 @@ public sealed class LocalLedgerJournal : ILedgerJournal
     }
 
     /// <summary>
-    /// Reads the records before position <c>head</c>, which the caller knows to be durable. After a power failure, the head file may
-    /// contain an earlier position.
+    /// Reads the records before position <c>head</c>. The position in the head file may be outdated after a power failure, so the caller
+    /// supplies the position, and must know that all earlier records are durable.
     /// </summary>
     internal async IAsyncEnumerable<JournalRecord> ReadAsync(
         long from, long head, bool isUncached, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -32,8 +32,8 @@ internal sealed record ScrubCursor
 {
     private const byte Version = 3;
 
-    // The format version of release 1.3, which has the same fields as the current version. That release did not detect failed syncs, so its
-    // stores may have lost writes and must be scrubbed again.
+    // The format version that release 1.3 wrote. Its fields are the same as in the current format. Release 1.3 did not detect failed syncs,
+    // so its stores may have lost writes and must be scrubbed again.
     private const byte UnsyncedVersion = 2;
 
     /// <summary>When the last complete pass ended; null before the first.</summary>

@@ -3,7 +3,7 @@ namespace Walrus.Storage.Slivers;
 /// <summary>The totals of one scrub pass.</summary>
 /// <param name="Entries">The number of metadata entries and slivers that were read.</param>
 /// <param name="Bytes">The number of bytes that were read.</param>
-/// <param name="Damaged">The number of damaged entries. The store has dropped them, or stored them again if it could.</param>
+/// <param name="Damaged">The number of damaged entries. The store has rewritten those that it could, and dropped the rest.</param>
 public sealed record ScrubReport(long Entries, long Bytes, long Damaged)
 {
     internal ScrubReport Plus(ScrubReport other) => new(Entries + other.Entries, Bytes + other.Bytes, Damaged + other.Damaged);

@@ -2,7 +2,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Walrus.Architecture.Tests;
 
-/// <summary>Checks that there are no dependency cycles among the classes that free S3's space, or among those that heal a node.</summary>
+/// <summary>Checks for dependency cycles in two groups of classes: those that reclaim space in S3, and those that heal a node.</summary>
 [Scenario]
 public sealed class CycleTests
 {

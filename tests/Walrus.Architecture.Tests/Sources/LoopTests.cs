@@ -2,7 +2,9 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Walrus.Architecture.Tests;
 
-/// <summary>Background work must be a job, so that the status lists it and an exception in it does not stop the process.</summary>
+/// <summary>
+/// Checks that all background work runs as jobs. A job appears in the server's status, and its exceptions do not stop the process.
+/// </summary>
 [Scenario]
 public sealed class LoopTests
 {

@@ -4,8 +4,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Walrus.Architecture.Tests;
 
 /// <summary>
-/// Keeps slow tests out of <c>dotnet test</c>. The check matches calls to methods by name, because compiling the tests to resolve the calls
-/// would take a minute.
+/// Keeps slow tests out of <c>dotnet test</c>. Compiling the tests to resolve their calls would take a minute, so this check identifies
+/// each called method by its name.
 /// </summary>
 [Scenario]
 public sealed class TierTests

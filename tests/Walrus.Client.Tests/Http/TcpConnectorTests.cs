@@ -74,7 +74,7 @@ public sealed class TcpConnectorTests : IDisposable
         return endpoint;
     }
 
-    /// <summary>Returns an endpoint that never responds. It fills a listener's backlog, so Linux ignores new connections.</summary>
+    /// <summary>Returns an endpoint that never responds. Its listen backlog is full, so Linux ignores new connections.</summary>
     private async Task<IPEndPoint> ListenSilentlyAsync()
     {
         IPEndPoint endpoint = Listen(backlog: 0);

@@ -204,7 +204,7 @@ internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key
     public ValueTask<ShardAnswer> SyncShardAsync(SignedMessage request, BlsPublicKey sender, CancellationToken cancellation) =>
         throw new StorageNodeRefusalException(StorageNodeReason.RequestUnauthorized, "shards stay where they are");
 
-    /// <summary>The problems that the node reports in its health.</summary>
+    /// <summary>The problems that the node lists in its health report.</summary>
     public string[] Problems { get; set; } = [];
 
     public ValueTask<NodeHealth> HealthAsync(bool detailed, CancellationToken cancellation) => ValueTask.FromResult(new NodeHealth(

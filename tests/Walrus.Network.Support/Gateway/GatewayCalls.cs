@@ -7,7 +7,7 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests;
 
-/// <summary>Requests and assertions that the tests of several routes share.</summary>
+/// <summary>Helpers that send requests and check responses, shared by the tests of several gateway routes.</summary>
 internal static class GatewayCalls
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

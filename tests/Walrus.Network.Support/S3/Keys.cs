@@ -3,7 +3,7 @@ using Walrus.Client.S3;
 
 namespace Walrus.S3.Tests;
 
-/// <summary>Creates access keys by sending a JSON body, which is the only way to set some of their properties.</summary>
+/// <summary>Creates access keys by sending a JSON body, because some properties of a key can be set only that way.</summary>
 internal static class Keys
 {
     public static Task<Reply> OrderKeyAsync(this TestBucket root, S3KeyOrder order) =>

@@ -41,8 +41,8 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     private const int MostQuestions = 5;
 
     /// <summary>
-    /// Builds an access check that can be repeated during a long-running request. The check includes all condition values, because the
-    /// policy may be changed to use any of them.
+    /// Builds an access check that can be repeated during a long-running request. The policy may change in the meantime, so the check
+    /// includes every value that a policy condition could test.
     /// </summary>
     public static AccessRequest AskForLater(S3Request request)
     {
@@ -96,8 +96,8 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     }
 
     /// <summary>
-    /// Returns the request's bucket. If the bucket does not exist and the key's policy denies the request, the denial is reported instead
-    /// of the missing bucket, as in MinIO.
+    /// Returns the request's bucket, or throws if it does not exist. If the access key's policy also denies the request, the error is
+    /// "access denied" instead of "no such bucket", as in MinIO.
     /// </summary>
     public static Bucket RequireBucket(S3Request request, S3Action action)
     {
@@ -140,7 +140,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     }
 
     /// <summary>
-    /// Returns the extra actions that the headers of a CreateBucket request imply. Only the access key's policy can deny these actions.
+    /// Returns the extra actions implied by a CreateBucket request's headers. Only the access key's policy can deny these actions.
     /// </summary>
     private static IEnumerable<S3Action> DescribeNewBucketAccess(S3Request request)
     {
@@ -166,8 +166,8 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         return values.Where(static pair => pair.Value is not null)
             .ToImmutableDictionary(static pair => pair.Key, static pair => pair.Value!);
 
-        // Only listings expose these parameters to conditions. Other operations ignore the parameters, so a client could add them just to
-        // satisfy a condition.
+        // Operations other than listings ignore these parameters, so a client could add them just to satisfy a policy condition. Conditions
+        // therefore see the parameters only in listing requests.
         string? OfListing(string name) => request.Parameter(name) is { } value && IsListing(request) ? value : null;
     }
 

@@ -30,7 +30,7 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
     }
 
     /// <summary>
-    /// Creates a key whose properties are in the body. This uses PUT, because earlier releases would ignore the body of a POST.
+    /// Creates a key whose properties are in the body. Earlier releases would ignore the body of a POST, so this operation uses PUT.
     /// </summary>
     public Task PutAsync(S3Request request)
     {
@@ -51,7 +51,7 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
 
     public async Task DeleteAsync(S3Request request, string id)
     {
-        // A configured key can hide a stored key with the same id, so try to delete the stored key even if the id is configured.
+        // The configuration and the catalog can each have a key with this id, so try the catalog even if the key is in the configuration.
         if (!await catalog.WriteAsync(db => db.TryDeleteKeyAsync(id), request.Aborted))
             throw ExplainMissingRow(id);
         keys.Forget(id);

@@ -73,8 +73,8 @@ internal sealed class NotificationEndpoints(
     }
 
     /// <summary>
-    /// Discards the events that were set aside, and resets the count of lost events. With <c>waiting=true</c>, also discards the waiting
-    /// events.
+    /// Discards the events that were set aside as undeliverable, and resets the count of lost events. With <c>waiting=true</c>, also
+    /// discards the events that are still queued for delivery.
     /// </summary>
     public async Task ClearAsync(S3Request request, string target)
     {
@@ -102,16 +102,16 @@ internal sealed class NotificationEndpoints(
             Question = RequestAccess.AskForLater(request),
             FindRefusalAsync = question => access.FindRefusalAsync(request, question),
 
-            // `mc mirror` has no user agent of its own. It is recognized by its subscription to bucket creation, which `mc watch` omits.
+            // `mc mirror` and `mc watch` send the same user agent, but only `mc mirror` subscribes to bucket creation events.
             IsMirror = types.Contains(EventNames.BucketCreated) && IsFrom(request, "minio-go"),
         };
     }
 
     /// <summary>
-    /// Returns whether to keep the connection alive with pings. The default is to send spaces, because a client may mistake a ping for an
-    /// event.
+    /// Returns whether to keep the connection alive with ping messages. A client may mistake a ping for an event, so the default is to send
+    /// space characters instead.
     /// </summary>
-    /// <remarks>minio-js does not ask for pings, but after <c>stop()</c> it closes its connection only when a line arrives.</remarks>
+    /// <remarks>After <c>stop()</c>, minio-js disconnects only when a line arrives. It therefore gets pings without asking.</remarks>
     private static bool NeedsPings(S3Request request) => request.Number("ping") is not null || IsFrom(request, "minio-js");
 
     private static bool IsFrom(S3Request request, string library) =>

@@ -54,7 +54,9 @@ internal sealed class LogReclaim(SliverLog log, IndexContents contents)
     public ValueTask<int> EraseBlobAsync(BlobId blob) =>
         EraseRowsAsync(blob, contents.Catalog.EntriesOf(blob), LogRecordKind.DeleteBlob, new EntryKey(blob, 0));
 
-    /// <summary>Erases some slivers of a shard that is being deleted, when the disk has no room for the deletion record.</summary>
+    /// <summary>
+    /// Frees disk space by erasing some of a shard's slivers. Used when the disk is too full to record the shard's deletion.
+    /// </summary>
     /// <returns>The number of slivers erased, or zero if the shard is already empty.</returns>
     public async ValueTask<int> EraseFromShardAsync(EntryKey deletion)
     {

@@ -38,7 +38,9 @@ internal sealed class LogSegment(IStorageFile file, uint number, long? end)
     /// <summary>Whether the index has been rebuilt because of this segment. That happens at most once per process lifetime.</summary>
     public bool HasCausedRebuild { get; set; }
 
-    /// <summary>Whether the rewriter has reported damage in this segment. That happens at most once per process lifetime.</summary>
+    /// <summary>
+    /// Whether the rewriter has reported damage in this segment. Each segment is reported only once until the next restart.
+    /// </summary>
     public bool IsReportedDamaged { get; set; }
 
     /// <summary>Whether an error prevented erasing records or removing the segment. The rewriter retries later.</summary>

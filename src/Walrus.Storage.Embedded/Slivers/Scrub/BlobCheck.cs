@@ -6,8 +6,9 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers.Scrub;
 
 /// <summary>
-/// Checks each entry that a blob has in a suspect segment, and rewrites the entries that are readable but at risk. An entry is at risk if
-/// it exists only in the page cache. A damaged bundle header also puts an entry at risk, because an index rebuild would miss the entry.
+/// Checks a blob's entries in a segment that may be damaged, and rewrites those that are readable but at risk. An entry is at risk if it
+/// exists only in the page cache. It is also at risk if the header of its bundle (a group of entries written together) is damaged, because
+/// rebuilding the index would then miss the entry.
 /// </summary>
 internal sealed class BlobCheck(ISliverStore store, StoreWriter writer, BlobId blob, ScrubCallbacks callbacks)
 {

@@ -101,7 +101,7 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
         if (checksum == walk.Header.PayloadChecksum)
             return new ScrubReport(Entries: 1, payload.Length, Damaged: 0);
 
-        // Confirm the damage with a normal read, because the record may have just been erased or the page cache may have the correct bytes.
+        // The record may have just been erased, or the page cache may still have the correct bytes. Check again with a normal read.
         ScrubReport read = await BlobOrderScrub.CheckAsync(store, walk.Header.Key, callbacks, cancellationToken);
         _differsFromCache |= read is { Entries: 1, Damaged: 0 };
         return read;

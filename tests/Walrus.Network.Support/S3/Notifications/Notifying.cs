@@ -59,7 +59,7 @@ internal static class Notifying
     public static Task<S3WebhookBody> UntilDeliveredAsync(this TestBucket bucket, string name = "inbox") =>
         bucket.UntilWebhookAsync("no event is waiting", static webhook => webhook.Waiting == 0, name);
 
-    /// <summary>Deletes a key as a lifecycle rule does.</summary>
+    /// <summary>Deletes an object in the same way as a lifecycle rule.</summary>
     public static Task ExpireAsync(this TestBucket bucket, string key) => bucket.Service<CatalogDatabase>().WriteAsync(
         async db =>
         {

@@ -73,7 +73,8 @@ public sealed partial class PublishTests
         JsonElement first = await PublishAsync("--encoding", encoding, "--epochs", "9");
         await LoseAsync((await ListBlobsAsync(first))[..1], nodes);
 
-        // Use a different lifetime, or the gateway would replay its cached first response. A real restore clears that cache.
+        // Use a different lifetime, or the gateway would replay its cached response to the first upload. A real server that was restored
+        // from a backup starts with an empty cache.
         JsonElement second = await PublishAsync("--epochs", "8");
 
         Assert.Equal((5000, 0), (Number(second, "uploadedBytes"), Number(second, "cost")));

@@ -41,7 +41,7 @@ public sealed class TokenCommandTests : IDisposable
         List<string> requests = [];
         await using WebApplication gateway = await StartGuardedGatewayAsync(requests);
         string file = _folder.Write("file", [1]), trace = _folder.Of("trace");
-        // Run the command in a separate process, because --trace-cli would also record the requests of other tests.
+        // --trace-cli records every request in the process, including those of other tests, so run the command in a separate process.
         CommandRun run = await CommandRun.OfAsync(
             "store", file, file, "--token", _folder.Write("tokens", Encoding.ASCII.GetBytes(string.Join('\n', tokens))),
             "--url", gateway.Urls.Single(), "--trace-cli", $"file={trace}");
@@ -70,7 +70,7 @@ public sealed class TokenCommandTests : IDisposable
 
     private string SecretFile() => _folder.Write("secret", Encoding.ASCII.GetBytes(Secret + "\n"));
 
-    /// <summary>Starts a gateway that rejects the token of every request to store a blob.</summary>
+    /// <summary>Starts a gateway that rejects every upload's token.</summary>
     private static async Task<WebApplication> StartGuardedGatewayAsync(List<string> requests)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());

@@ -5,7 +5,9 @@ using Walrus.Hosting.Serving;
 
 namespace Walrus.Hosting.Tests.Serving;
 
-/// <summary>Provides a data folder and disks for testing the options that <c>walrus serve</c> computes, without a server.</summary>
+/// <summary>
+/// Provides a data folder and disks, so that tests can compute the options of <c>walrus serve</c> without starting a server.
+/// </summary>
 internal sealed class ServeSite : IDisposable
 {
     public TemporaryFolder Root { get; } = new();

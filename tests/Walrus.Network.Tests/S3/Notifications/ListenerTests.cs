@@ -448,7 +448,7 @@ public sealed class ListenerTests(Networks networks)
             return line is null ? null : new ReceivedEvent(line);
         }
 
-        /// <summary>Returns the subtype and the size of each of the next events.</summary>
+        /// <summary>Reads the next events. For each one, returns the last part of the event's name and the object's size.</summary>
         public async Task<List<string>> DescribeAsync(int count)
         {
             List<string> events = [];

@@ -83,7 +83,7 @@ public sealed class CompactCollectionTests
 
         Assert.Equal([3], await GetAsync("index.html", range: null));
         Assert.Equal(video, await GetAsync("a.mp4", range: null));
-        // The ranges cross a row boundary, a cache piece boundary and a pack boundary, respectively.
+        // Each range crosses one boundary: between rows of the encoding, between cached pieces, and between packs, respectively.
         foreach ((int first, int last) in new[] { (7000, 7300), (35_000, 80_000), (1_834_000, 1_836_000) })
             Assert.Equal(video[first..(last + 1)], await GetAsync("a.mp4", new RangeHeaderValue(first, last)));
         await network.AssertConservedAsync();

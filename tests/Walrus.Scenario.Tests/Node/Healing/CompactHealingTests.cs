@@ -55,7 +55,7 @@ public sealed class CompactHealingTests : IAsyncLifetime
 
         Assert.Equal(_compact.Count, Recovery.Decodes);
 
-        // Healing verified only the lost columns, so it did not determine whether each whole blob is consistent.
+        // Healing verified only the slivers that it rebuilt, so it did not determine whether each whole blob is consistently encoded.
         Assert.All(_compact, blob => Assert.Null(Recovery.FindVerdict(blob.Id)));
         IEnumerable<BlobId> writes =
             from call in StoreOf(0).Calls where call.Method == nameof(ISliverStore.PutMetadataAsync) select call.Blob;
@@ -94,7 +94,7 @@ public sealed class CompactHealingTests : IAsyncLifetime
         Assert.Empty(_network.Nodes[0].Store.ListSlivers(blob));
         Assert.Null(Recovery.FindVerdict(blob));
 
-        // Undo the corruption on node 2. That leaves exactly enough valid columns to heal the blob.
+        // Undo the corruption on node 2. That leaves exactly enough valid slivers to heal the blob.
         await FlipColumnsAsync(2);
         await AssertHealsAsync(0);
 

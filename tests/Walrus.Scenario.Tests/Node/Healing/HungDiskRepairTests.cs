@@ -39,7 +39,7 @@ public sealed class HungDiskRepairTests : IAsyncDisposable
         Task delayed = Task.WhenAll(blobs.Select(blob => Task.Run(() => rebuilder.RebuildAsync(hung, blob))));
         await Until("the repairs wait for the disk", () => rebuilder.Budget.Stalls.Affect(hung));
 
-        // This task requests the whole repair budget, so all later repairs queue behind it.
+        // This task requests all the memory that repairs may use, so all later repairs queue behind it.
         Task large = rebuilder.Budget.RunAsync(RepairBudget.MaxBytes, static _ => Task.CompletedTask);
         Task healing = Task.WhenAll(blobs.Select(blob => Task.Run(() => rebuilder.RebuildAsync(other, blob))));
 

@@ -127,7 +127,7 @@ public sealed class LargeBlobHealingTests : IAsyncLifetime
         return default;
     }
 
-    /// <summary>Deletes a node's slivers of a blob without telling its healer, and returns them.</summary>
+    /// <summary>Deletes a blob's slivers from one node without telling the node's healer. Returns the deleted slivers.</summary>
     private async Task<Dictionary<SliverKey, byte[]?>> LoseAsync(BlobId blob, int node, Axis? axis = null)
     {
         await NodeMonitor.EventuallyHoldsAsync(_network, node, blob);

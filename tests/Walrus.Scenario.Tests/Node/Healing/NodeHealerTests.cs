@@ -8,8 +8,8 @@ namespace Walrus.Node.Tests.Healing;
 
 public sealed class NodeHealerTests
 {
-    // A ledger replica may report a blob as uncertified just before it sees the certification. If the blob is queued again at that moment,
-    // the healer must process it a second time.
+    // The healer may find a blob uncertified just before the certification reaches the ledger replica. If the blob is queued again during
+    // that attempt, the healer must therefore process it a second time.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -36,7 +36,7 @@ public sealed class ReportedDamageTests : IAsyncLifetime
     {
         _site.BreakSlivers();
 
-        // With this node down, the read needs the columns of the first node.
+        // Stop another node, so that the read needs the first node's unreadable slivers.
         await Network.Nodes[3].StopAsync();
         using HttpRequestMessage request = new(HttpMethod.Get, _blob.Path) { Headers = { Range = new(100_000, 150_000) } };
         (await Network.Gateway.SendAsync(request, Test)).Dispose();

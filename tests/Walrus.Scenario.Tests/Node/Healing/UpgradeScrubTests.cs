@@ -66,7 +66,7 @@ public sealed class UpgradeScrubTests : IAsyncDisposable
 
     private int CountSlivers() => Node.Store.ListBlobs(null, 10).Sum(blob => Node.Store.ListSlivers(blob).Count);
 
-    /// <summary>Returns the time at which the last pass ended, in milliseconds.</summary>
+    /// <summary>Returns the time at which the last scrub pass ended, in milliseconds.</summary>
     private async Task<long> WaitForPassAsync()
     {
         await Until("no scrub is running", () => Scrub.State is { IsRunning: false, Ended: not null });

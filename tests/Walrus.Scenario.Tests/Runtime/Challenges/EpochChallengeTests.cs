@@ -30,7 +30,7 @@ public sealed class EpochChallengeTests
         Assert.True(first.Applied);
         Assert.All(first.Members, static member => Assert.Empty(member.Unproven));
 
-        // Wipe the node once reads are paused, so that it cannot recover anything.
+        // Wait until the challenge pauses reads before wiping the node, so that it cannot recover its slivers from other nodes.
         ulong pauseMs = network.Ledger.Read(static machine => machine.ChallengeSchedule)!.PauseMs(0);
         await network.Clock.AdvanceAsync(DateTimeOffset.FromUnixTimeMilliseconds((long)pauseMs) - network.Clock.Read().Now, Test);
         await network.Nodes[3].Store.DropAllAsync(Test);

@@ -115,7 +115,7 @@ public sealed class NodeStatementTests
     private static int CountProfileChanges(WalrusNetwork network) =>
         network.Ledger.Read(static machine => machine.Events(0, int.MaxValue).Count(static item => item.Body is NodeProfileChanged));
 
-    /// <summary>Starts the statement job for the first node, with one dependency replaced.</summary>
+    /// <summary>Starts the <c>NodeStatements</c> job for the first node, with one dependency replaced.</summary>
     private static async Task<JobRunner> StartAsync(WalrusNetwork network, object replaced)
     {
         IServiceProvider services = network.Services(0);

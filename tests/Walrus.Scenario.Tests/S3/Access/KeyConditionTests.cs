@@ -3,7 +3,7 @@ using static Walrus.S3.Tests.Keys;
 
 namespace Walrus.S3.Tests.Access;
 
-/// <summary>Tests that a request cannot get around a key's policy with parameters or headers.</summary>
+/// <summary>Tests that a request cannot use parameters or headers to get around its access key's policy.</summary>
 public sealed class KeyConditionTests(Networks networks)
 {
     [Fact]
