@@ -30,7 +30,9 @@ internal static class Posix
             throw new Win32Exception();
     }
 
-    /// <summary>Shuts down the ext4 file system that holds a file, without writing its journal or its data.</summary>
+    /// <summary>
+    /// Shuts down the ext4 file system that contains the given file. Neither the ext4 journal nor pending data is written.
+    /// </summary>
     public static void ShutDownFileSystem(SafeFileHandle file)
     {
         const uint ShutDown = 0x8004587D;

@@ -114,8 +114,8 @@ public sealed class LedgerFolderTests
         ServerPorts ports = ServerPorts.Find();
         string ledger = Path.Combine(data.Path, "ledger"), head = Path.Combine(ledger, "head");
 
-        // Keep a copy of the new journal's head file, to simulate a power failure later. The file is synced when the journal is created but
-        // not after genesis, so a power failure can revert it to this state.
+        // The journal's head file is synced when the journal is created, but not after genesis. A power failure can therefore revert the
+        // file to its initial content. Save that content, to simulate such a failure later.
         await using (LocalLedgerJournal created = new(ledger))
             await created.AcquireWriterAsync();
         byte[] synced = await File.ReadAllBytesAsync(head);

@@ -57,8 +57,8 @@ public sealed class FailingFileSystemTests : IAsyncLifetime
             await _disk.ExhaustPoolAsync();
             await Assert.ThrowsAnyAsync<StorageException>(() => journal.AppendAsync(1, [Content]).AsTask());
 
-            // Recovery must write the record again, so it fails too. If recovery merely repeated the sync, the sync would succeed without
-            // saving the record.
+            // Merely repeating the sync would succeed without saving the record. Recovery must therefore write the record again, and that
+            // attempt fails too.
             await Assert.ThrowsAsync<IOException>(() => journal.AcquireWriterAsync().AsTask());
             Assert.Equal(1, await journal.GetHeadAsync());
         }

@@ -14,7 +14,7 @@ internal sealed class ForgetfulDevice : IStorageDevice
     /// <summary>Makes the disk hold these bytes instead of the ones that were written.</summary>
     public void Lose(string file, int offset, byte[] bytes) => _lost = (file, offset, bytes);
 
-    /// <summary>Returns the disk's contents after a reboot, which no longer include the lost write.</summary>
+    /// <summary>Returns the disk as it would be after a reboot, without the lost write.</summary>
     public MemoryDevice Reboot()
     {
         MemoryDevice disk = _cache.Copy();

@@ -6,7 +6,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>Tests that a scrub keeps every sliver that is still readable, without fetching it from another node.</summary>
+/// <summary>Tests that a scrub preserves every sliver that is still readable, and does not need another node to do so.</summary>
 public sealed class ScrubRescueTests
 {
     private const int FirstPart = LogFormat.HeaderLength + LogRecordHeader.Length;

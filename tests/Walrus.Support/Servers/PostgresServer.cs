@@ -43,7 +43,7 @@ public sealed class PostgresServer : IAsyncDisposable
         return connection.ConnectionString;
     }
 
-    /// <summary>Drops the database of a connection string, and ends its sessions.</summary>
+    /// <summary>Drops the database that a connection string refers to, and ends that database's sessions.</summary>
     public async Task DropDatabaseAsync(string connection)
     {
         string drop = $"DROP DATABASE \"{new NpgsqlConnectionStringBuilder(connection).Database}\" WITH (FORCE)";

@@ -37,7 +37,9 @@ internal sealed class Ext4Disk : IAsyncDisposable
         return disk;
     }
 
-    /// <summary>Fills the storage pool behind the file system. Writes to new blocks then still succeed, but syncing them fails.</summary>
+    /// <summary>
+    /// Fills the storage pool behind the file system. Afterwards, writing to new blocks still succeeds, but syncing them fails.
+    /// </summary>
     public async Task ExhaustPoolAsync()
     {
         await ServerProcess.RunAsync("sync", "--file-system", Point);
@@ -70,8 +72,8 @@ internal sealed class Ext4Disk : IAsyncDisposable
     }
 
     /// <summary>
-    /// Discards unsynced writes and remounts the disk. Uses a new loop device, because another test's mount namespace may still have the
-    /// failed file system mounted on the old device.
+    /// Discards unsynced writes and remounts the disk. The old loop device may still be mounted, with the failed file system, in another
+    /// test's mount namespace. This method therefore uses a new loop device.
     /// </summary>
     public async Task CutPowerAsync()
     {
@@ -81,7 +83,7 @@ internal sealed class Ext4Disk : IAsyncDisposable
         await ServerProcess.RunAsync("mount", device, Point);
         _isMounted = true;
 
-        // The device is in use, so --detach only marks it to be released when it is unmounted.
+        // The device is in use, so --detach takes effect only when the device is unmounted.
         await ServerProcess.RunAsync("/usr/sbin/losetup", "--detach", device);
     }
 

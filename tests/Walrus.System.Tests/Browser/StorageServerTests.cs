@@ -95,8 +95,8 @@ public sealed class StorageServerTests(Browser browser) : IDisposable
     }
 
     /// <summary>
-    /// Asserts that bucket names and paths are hidden from a browser that uses a host name other than the loopback address. The server does
-    /// not treat that browser as a local user.
+    /// The server treats a browser as a local user only if it connects to the loopback address. This method uses another host name, and
+    /// asserts that bucket names and paths are hidden.
     /// </summary>
     private async Task AssertStrangersSeeNoNamesAsync()
     {

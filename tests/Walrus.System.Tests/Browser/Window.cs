@@ -144,7 +144,7 @@ public sealed class Window : IAsyncDisposable
     /// </summary>
     public Task<string[]> FindCutsAsync() => Page.EvaluateAsync<string[]>(Measure);
 
-    /// <summary>Finds ordinary words that wrap across lines, because their column is too narrow.</summary>
+    /// <summary>Finds ordinary words that are split across lines by a column that is too narrow.</summary>
     public Task<string[]> FindBrokenWordsAsync() => Page.EvaluateAsync<string[]>(BrokenWords);
 
     /// <summary>Checks the open page in both themes, at desktop and phone widths. Saves screenshots if WALRUS_SCREENSHOTS is set.</summary>

@@ -15,8 +15,8 @@ public sealed partial class MinioPolicyTests(Networks networks)
 {
     private static readonly string Folder = Path.Combine(Repository.Root, "tests", "Walrus.Scenario.Tests", "S3", "Access", "Minio");
 
-    // The known difference: a policy may allow reading an object because of its tags. MinIO ignores the source's tags in a copy, so it
-    // denies copying that object. Walrus allows the copy.
+    // There is one known difference. A policy can allow reading only the objects that have certain tags. When a client copies such an
+    // object, MinIO ignores the tags and therefore denies the request. Walrus allows it.
     private static readonly string[] Differences =
         ["conditions: PUT /backups/new.txt | x-amz-copy-source: /photos/tagged.txt: 200, not 403"];
 

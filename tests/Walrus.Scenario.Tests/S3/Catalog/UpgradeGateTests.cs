@@ -48,7 +48,7 @@ public sealed class UpgradeGateTests(Networks networks)
 
         public SiloMetadata GetSiloMetadata(SiloAddress siloAddress)
         {
-            // Orleans has no public way to create metadata.
+            // Orleans has no public way to add entries to SiloMetadata, so use reflection.
             SiloMetadata metadata = new();
             typeof(SiloMetadata).GetProperty(nameof(SiloMetadata.Metadata))!
                 .SetValue(metadata, metadata.Metadata.Add(ClusterRelease.MetadataKey, Release));

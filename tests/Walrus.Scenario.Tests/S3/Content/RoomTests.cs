@@ -7,7 +7,9 @@ using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Content;
 
-/// <summary>Tests that uploads leave room for the server's own work, and that deleting makes room on a full network.</summary>
+/// <summary>
+/// Tests that uploads leave space for the server's own writes, and that deleting objects frees space when the network is full.
+/// </summary>
 public sealed class RoomTests(Networks networks)
 {
     // With this node capacity, the network holds 10 MB.
@@ -151,7 +153,7 @@ public sealed class RoomTests(Networks networks)
         return keys;
     }
 
-    /// <summary>Deletes every nth key, and returns the others.</summary>
+    /// <summary>Deletes every nth object, and returns the keys of the remaining objects.</summary>
     private static async Task<List<string>> DeleteEveryAsync(TestBucket bucket, List<string> keys, int n)
     {
         string[] deleted = [.. keys.Where((_, index) => index % n == 0)];

@@ -14,7 +14,8 @@ public sealed class BlobDeleterTests(Networks networks)
         TestBucket bucket = await TestBucket.CreateAsync(network);
         await bucket.PutSizesAsync(100_000);
 
-        // Simulate a ledger restored from a backup that predates the lock: the catalog refers to a blob object that the ledger lacks.
+        // Make the catalog refer to a blob object that is not on the ledger. This happens if an object is locked, and the ledger is then
+        // restored from an earlier backup.
         await ChangeRowsAsync(bucket, "UPDATE blob SET object_id = blob_id, locked_epoch = 10 WHERE bucket <> 0");
         await bucket.WaitAsync(minutes: 10);
         await ChangeRowsAsync(bucket, "UPDATE blob SET bucket = (SELECT id FROM bucket) WHERE size = 0");

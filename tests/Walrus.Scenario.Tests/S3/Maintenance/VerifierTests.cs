@@ -14,8 +14,8 @@ using Walrus.Testing;
 namespace Walrus.S3.Tests.Maintenance;
 
 /// <summary>
-/// These tests use ten shards. Reading a compact blob then requires seven columns, and reading a full blob requires four primary or seven
-/// secondary slivers.
+/// These tests use ten shards. With the compact encoding, a read therefore requires seven slivers. With the full encoding, it requires four
+/// primary or seven secondary slivers.
 /// </summary>
 public sealed class VerifierTests(Networks networks)
 {
@@ -115,7 +115,7 @@ public sealed class VerifierTests(Networks networks)
     private static (ISliverStore Store, SliverKey Key)[] ListSlivers(WalrusNetwork network, BlobId blob) =>
         [.. from node in network.Nodes from key in node.Store.ListSlivers(blob) select (node.Store, key)];
 
-    /// <summary>Simulates nodes of an older release, which lack the route that lists their slivers.</summary>
+    /// <summary>Simulates nodes of an older release. Those nodes have no HTTP route for listing their slivers.</summary>
     private sealed class OlderNodes : INodeTransport
     {
         private readonly MemoryTransport _inner = new();

@@ -3,13 +3,13 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.S3.Tests.Simulation;
 
-/// <summary>The simulation's record of a backup, from which it predicts what a restore must recover.</summary>
+/// <summary>Describes a backup, so that the simulation can predict what a restore must recover.</summary>
 /// <param name="File">The path of the archive.</param>
 /// <param name="Moment">The state of the buckets at the backup.</param>
-/// <param name="Places">Each version's locations just before and after the backup. Maintenance may move it in between.</param>
+/// <param name="Places">Each version's locations just before and after the backup. Maintenance may move a version in between.</param>
 /// <param name="Blobs">The ids of S3's blobs on the backed-up ledger.</param>
 /// <param name="Permanent">The encoded sizes of the permanent blobs on the backed-up ledger.</param>
-/// <param name="Hold">The hold that keeps the backup's blobs from being deleted, or null.</param>
+/// <param name="Hold">The record that <c>--hold</c> created to protect the backup's blobs from deletion, or null.</param>
 internal sealed record Archive(
     string File, Moment Moment, ILookup<ObjectVersion, Place> Places, HashSet<string> Blobs, Dictionary<ObjectId, long> Permanent,
     S3HoldBody? Hold)
@@ -17,10 +17,12 @@ internal sealed record Archive(
     /// <summary>The versions that may be lost when this archive is restored. The manual documents each of these exceptions.</summary>
     public HashSet<ObjectVersion> Uncovered { get; } = [];
 
-    /// <summary>Whether there was no room for a snapshot that records the hold. If so, losing the database also loses the hold.</summary>
+    /// <summary>
+    /// Whether the server lacked the space to save <c>Hold</c> in a snapshot. If so, losing the database also loses <c>Hold</c>.
+    /// </summary>
     public bool IsHoldUnsaved { get; init; }
 
-    /// <summary>The blobs that this archive's hold may keep from being deleted.</summary>
+    /// <summary>The blobs that <c>Hold</c> may protect from deletion.</summary>
     public HashSet<string?> HeldBlobs { get; } = [.. from places in Places from place in places select place.Blob];
 
     public void Uncover(Func<ObjectVersion, Place, bool> applies) =>

@@ -5,14 +5,16 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.S3.Tests.Simulation;
 
-/// <summary>Calculates how much of each blob is still in use, from only the ledger and the objects' response headers.</summary>
+/// <summary>Calculates how much of each blob is still in use. Reads only the ledger and the objects' response headers.</summary>
 internal sealed class BlobCensus(Site site, Requests requests, Timeline timeline)
 {
-    // For each quilt, the largest total size of its files seen so far. The quilt's size on the ledger cannot be used instead, because that
-    // size includes padding.
+    // The total size of each quilt's files, at the highest value seen so far. The ledger also has a size for each quilt, but that size
+    // includes padding and therefore cannot be used.
     private readonly Dictionary<string, long> _quiltBytes = [];
 
-    /// <summary>The encoded sizes of all permanent blobs. They keep their space even after a restore has removed their versions.</summary>
+    /// <summary>
+    /// The encoded sizes of all permanent blobs. Such a blob uses space even after a restore has removed the object versions in it.
+    /// </summary>
     public Dictionary<ObjectId, long> Permanent { get; set; } = [];
 
     public long Capacity => (long)Ledger.Read(static machine => machine.TotalCapacity);
@@ -32,8 +34,8 @@ internal sealed class BlobCensus(Site site, Requests requests, Timeline timeline
     public async Task<HashSet<string>> ListBlobIdsAsync() => [.. (await ListBlobsAsync()).Select(static blob => $"{blob.BlobId}")];
 
     /// <summary>
-    /// Locates the versions in one bucket, or in all buckets. Call this method before deleting versions, because it also records how full
-    /// each quilt is.
+    /// Locates the versions in one bucket, or in all buckets, and records the total size of each quilt's files. Deleted versions cannot be
+    /// located, so call this method before deleting any.
     /// </summary>
     public async Task<IReadOnlyDictionary<ObjectVersion, Place>> LocateAsync(string? bucket = null)
     {
@@ -65,7 +67,7 @@ internal sealed class BlobCensus(Site site, Requests requests, Timeline timeline
         }
     }
 
-    /// <summary>Sums the lengths of the files in each blob. Copies at the same place count once.</summary>
+    /// <summary>Sums the lengths of the files in each blob. Files that share the same stored bytes count once.</summary>
     private static Dictionary<string, long> SumByBlob(IEnumerable<KeyValuePair<ObjectVersion, Place>> places) => places
         .Where(static file => file.Value.Blob is not null)
         .DistinctBy(static file => file.Value)

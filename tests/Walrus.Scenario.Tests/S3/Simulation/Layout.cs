@@ -6,10 +6,11 @@ internal sealed record Layout(int Shards, int NodeMiB, int InlineKiB, string Vau
     public const int Nodes = 4, EpochDays = 14;
 
     /// <summary>
-    /// <c>Photos</c> starts as a compact bucket and <c>Documents</c> as a full one. <c>Vault</c> has versioning and Object Lock.
+    /// <c>Photos</c> starts with the compact encoding, and <c>Documents</c> with the full encoding. <c>Vault</c> has versioning and Object
+    /// Lock.
     /// </summary>
     public const string Photos = "photos", Documents = "documents", Vault = "vault";
 
-    /// <summary>The bucket that receives test uploads to check the free space. It always uses the full encoding.</summary>
+    /// <summary>The bucket for the uploads that check the free space. This bucket always uses the full encoding.</summary>
     public const string Probes = "probes";
 }

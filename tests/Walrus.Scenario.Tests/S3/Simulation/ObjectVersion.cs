@@ -3,7 +3,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.S3.Tests.Simulation;
 
-/// <summary>The content of an object. Each put has a unique payload, and a copy shares the payload of its source.</summary>
+/// <summary>The content of an object. Each upload has a unique payload, and a copied object shares the payload of its source.</summary>
 internal sealed record Payload(int Seed, int Length)
 {
     public string ETag { get; } = $"\"{Convert.ToHexStringLower(MD5.HashData(Bytes.Random(Seed, Length)))}\"";

@@ -15,8 +15,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
 
     private readonly List<Archive> _archives = [];
 
-    // The last restore, if it may have left the server short of space. Otherwise null. A shortage can occur when S3's catalog is restored
-    // while locks or holds use space that the restored files need. A snapshot is allowed to fail for lack of space only in this case.
+    // The last restore, if it may have left the server short of space. Otherwise null. After S3's catalog is restored, its files may need
+    // space that is taken by locked blobs or by blobs retained for a backup. Only then may a snapshot fail for lack of space.
     private Step.RestoreArchive? _crowded;
 
     public async Task<string> TakeSnapshotAsync()
@@ -40,7 +40,7 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
         HashSet<string> blobs = await census.ListBlobIdsAsync();
         CommandRun run = await site.First.RunAsync(["backup", site.PathOf(name), .. hold]);
 
-        // A locked version stays listed even if its data is lost. The backup cannot copy that version, so it exits with 1.
+        // A locked version stays listed even if its data is lost. The backup command cannot copy that version, and then exits with 1.
         Assert.True(run.ExitCode == 0 || (run.ExitCode == 1 && !timeline.Now.Lost.IsEmpty), run.Error);
         if (!blobs.IsSupersetOf(await census.ListBlobIdsAsync()))
             places.AddRange(await census.LocateAsync());
@@ -62,7 +62,7 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
         return oldest.Hold.Name;
     }
 
-    /// <summary>Lists the blobs that the active holds may keep.</summary>
+    /// <summary>Lists the blobs that may still be protected from deletion by <c>walrus backup --hold</c>.</summary>
     public async Task<HashSet<string?>> ListHeldBlobsAsync() =>
         [.. from archive in await ListHeldArchivesAsync() from blob in archive.HeldBlobs select blob];
 
@@ -134,13 +134,13 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// Marks the versions that are stored in blobs as no longer guaranteed by the archive. Call this when the archive's hold ends.
+    /// Records that the archive no longer guarantees any version stored in a blob. Call this when the archive's <c>--hold</c> period ends.
     /// </summary>
     private static void UncoverHeldFiles(Archive archive) => archive.Uncover(static (_, place) => place.Blob is not null);
 
     /// <summary>
-    /// Marks a bucket's large objects and their copies as no longer guaranteed by the archives. Changing the bucket's encoding moves those
-    /// objects to new blobs.
+    /// Changing a bucket's encoding moves its large objects to new blobs. This method therefore records that the archives no longer
+    /// guarantee those objects, or any objects copied from them.
     /// </summary>
     private void UncoverLargeObjects(string bucket, IEnumerable<Archive> archives)
     {
@@ -151,8 +151,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// Updates the expectations for archives that are newer than the restored one. An archive without a hold no longer protects any blob.
-    /// An archive with a hold still protects the blobs that remain on the ledger.
+    /// Updates the expectations for archives that are newer than the restored one. An archive taken without <c>--hold</c> no longer
+    /// protects any blob. An archive taken with <c>--hold</c> still protects the blobs that remain on the ledger.
     /// </summary>
     private async Task NoteOlderRestoreAsync(Step.RestoreArchive step)
     {
@@ -167,7 +167,7 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
         }
     }
 
-    /// <summary>Updates the archives' expectations for each bucket whose encoding a restore has changed back.</summary>
+    /// <summary>Finds the buckets whose encoding was reverted by a restore, and updates what the archives guarantee for them.</summary>
     private async Task NoteEncodingsAsync(Dictionary<string, string?> before, IEnumerable<Archive> archives)
     {
         foreach ((string bucket, _) in (await ListEncodingsAsync()).Except(before))

@@ -67,7 +67,9 @@ internal sealed class Site : IAsyncDisposable
             await host.StopAsync();
     }
 
-    /// <summary>Advances the development clock after a ledger restore has set it back, so that S3 never sees time go backwards.</summary>
+    /// <summary>
+    /// Restoring the ledger sets the development clock back. This method advances the clock again, so that S3 never sees time go backwards.
+    /// </summary>
     public async Task RestoreClockAsync()
     {
         await First.StartAsync(withS3: false);

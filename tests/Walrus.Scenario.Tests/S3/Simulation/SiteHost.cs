@@ -6,7 +6,7 @@ using Walrus.Server.Tests;
 
 namespace Walrus.S3.Tests.Simulation;
 
-/// <summary>One server with a gateway and S3. It runs inside the test process, unless it is going to be killed.</summary>
+/// <summary>One server with a gateway and S3. It runs inside the test process, or in its own process if the test will kill it.</summary>
 internal sealed class SiteHost : IAsyncDisposable
 {
     private const string AccessKey = "simulation", SecretKey = "simulation-secret";

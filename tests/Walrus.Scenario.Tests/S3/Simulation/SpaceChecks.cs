@@ -8,7 +8,7 @@ internal sealed class SpaceChecks(Layout layout, Site site, Clients clients, Tim
 {
     private const int ProbeBytes = 1 << 20, QuietHours = 3, MaxBusyHours = 24;
 
-    // An upper bound on the snapshot bytes that one version uses, including the rows for its extent and its blob.
+    // The most bytes that one version adds to a snapshot, including the database rows for its location and its blob.
     private const int SnapshotBytesPerVersion = 400;
 
     private readonly RedStuffParameters _code = new(layout.Shards);
@@ -36,7 +36,7 @@ internal sealed class SpaceChecks(Layout layout, Site site, Clients clients, Tim
         return $"{figures}, and {promised >> 10} KiB fitted";
     }
 
-    /// <summary>Waits until S3 has neither stored a blob nor paid for one for <c>QuietHours</c> consecutive hours.</summary>
+    /// <summary>Waits until <c>QuietHours</c> consecutive hours pass in which S3 stores no blob and makes no payment.</summary>
     public async Task<string> RequireRestAsync()
     {
         int hours = 0;
@@ -55,7 +55,7 @@ internal sealed class SpaceChecks(Layout layout, Site site, Clients clients, Tim
     }
 
     /// <summary>
-    /// Stores objects, and retries after <c>SlowDown</c> responses. Returns null on success, or a summary of the responses.
+    /// Stores objects, and retries after <c>SlowDown</c> responses. Returns null on success, and a summary of the responses on failure.
     /// </summary>
     private async Task<string?> TryStoreAsync(int count, int length)
     {
@@ -72,7 +72,7 @@ internal sealed class SpaceChecks(Layout layout, Site site, Clients clients, Tim
         }
     }
 
-    /// <summary>Returns the length of an object that nearly fills this many encoded bytes.</summary>
+    /// <summary>Returns an object length whose encoded size is at or just below the given size.</summary>
     private int FindLength(long encodedBytes)
     {
         long length = encodedBytes;

@@ -32,7 +32,10 @@ internal sealed class SpaceSimulation
 
     private string History => string.Join('\n', _history);
 
-    /// <summary>Runs a seed on SQLite, or with two gateways on an empty PostgreSQL database. Returns the history.</summary>
+    /// <summary>
+    /// Runs the steps generated from a seed, and returns a log of them. Uses one server on SQLite by default, or two gateways if an empty
+    /// PostgreSQL database is given.
+    /// </summary>
     public static async Task<string> RunAsync(int seed, string? database = null)
     {
         (Layout layout, List<Step> steps) = new Planner(seed).Draw();
@@ -148,8 +151,8 @@ internal sealed class SpaceSimulation
         string outcome = await _clients.SettleAsync();
         await CheckReadsAsync();
 
-        // Let maintenance catch up, because the clock may have jumped just before the kill. On a real server, maintenance would have run
-        // during the skipped time.
+        // The clock may have jumped just before the server was killed. A real server would have run maintenance during the skipped time, so
+        // let maintenance catch up now.
         await _site.WaitAsync(TimeSpan.FromSeconds(1));
         return outcome;
     }

@@ -7,8 +7,8 @@ namespace Walrus.S3.Tests.Simulation;
 [LinuxOnly]
 public sealed class SpaceSimulationTests
 {
-    // These seeds cover three cases: deleting some files from each pack on a full server, restoring a ledger that predates some locks, and
-    // losing the database after a rewrite. Choose new seeds if you change Planner, because their steps will change.
+    // These seeds cover three cases: deleting some files from each shared blob when the server is full, restoring a ledger that predates
+    // some locks, and losing the database after a blob is rewritten. Changing Planner changes each seed's steps, so choose new seeds then.
     [Theory]
     [InlineData(3807)]
     [InlineData(617)]
@@ -18,7 +18,8 @@ public sealed class SpaceSimulationTests
 }
 
 /// <summary>
-/// Runs the simulation with random seeds. To repeat a seed, set <c>WALRUS_TEST_SEED</c> and run <see cref="Configured_seed_passes"/>.
+/// Runs the simulation with random seeds. To repeat a run, set <c>WALRUS_TEST_SEED</c> to its seed and run
+/// <see cref="Configured_seed_passes"/>.
 /// </summary>
 [Suite(Suite.Space), Needs(Tool.Postgres)]
 public sealed class SpaceSimulationCampaign(PostgresServer postgres)

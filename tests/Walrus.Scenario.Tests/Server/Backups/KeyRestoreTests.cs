@@ -84,7 +84,7 @@ public sealed class KeyRestoreTests(PostgresServer postgres) : IAsyncDisposable
             _network.Environment["ConnectionStrings__s3db"] = await postgres.CreateDatabaseAsync($"keys_{name}");
     }
 
-    /// <summary>Lists a bucket with the named key, and returns the error code if that fails.</summary>
+    /// <summary>Uses the given access key to list a bucket. Returns the error code if the request fails.</summary>
     private async Task<string?> ListAsync(string key, string bucket)
     {
         S3Client client = new(_connections, _network.S3Url, $"{key}-id", $"{key}-secret", TimeProvider.System);

@@ -12,7 +12,7 @@ public sealed class DeadDiskCampaign : IAsyncLifetime
 
     private readonly Ext4Server _server = new() { Options = ["--epoch", "5s"] };
 
-    // Use 1 GiB disks. On smaller disks, the space reserved for rewrites and snapshots would stop uploads before they are 85% full.
+    // On small disks, the space reserved for rewrites and snapshots would stop uploads before the disks are 85% full, so use 1 GiB disks.
     public async ValueTask InitializeAsync() => await _server.MountDisksAsync(bytes: 1 << 30);
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();

@@ -7,7 +7,9 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>Runs a production server with a compact bucket on four real file systems, and tracks its acknowledged objects.</summary>
+/// <summary>
+/// Runs a production server on four real file systems, with one compact bucket. Tracks the objects that the server has acknowledged.
+/// </summary>
 internal sealed class Ext4Server : IAsyncDisposable
 {
     private readonly TemporaryFolder _root = new();
@@ -118,7 +120,7 @@ internal sealed class Ext4Server : IAsyncDisposable
         }
     }
 
-    /// <summary>Kills a disk, and waits until the server has looked for a replacement at its path.</summary>
+    /// <summary>Kills a disk, and waits until the server has looked for a replacement at that disk's path.</summary>
     public async Task KillDiskAsync(int disk)
     {
         Disks[disk].Kill();
@@ -130,7 +132,9 @@ internal sealed class Ext4Server : IAsyncDisposable
             status.ListJobs().Single(static entry => entry.Job.Name == "disk_swaps").Job.Steps;
     }
 
-    /// <summary>Unmounts a disk and mounts a blank one, as the status advises. Waits for the server to close its files first.</summary>
+    /// <summary>
+    /// Waits for the server to close its files on a disk. Then unmounts the disk and mounts a blank one, as the server's status advises.
+    /// </summary>
     public async Task ReplaceDiskAsync(int disk)
     {
         await Disks[disk].UnmountAsync();

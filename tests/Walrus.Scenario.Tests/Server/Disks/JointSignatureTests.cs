@@ -5,7 +5,7 @@ using Walrus.Server.Tests.Recovery;
 namespace Walrus.Server.Tests.Disks;
 
 /// <summary>
-/// Tests the single signature that a server creates for all its nodes. A compact blob requires every node's confirmation, so storing one
+/// Tests the single signature that a server creates for all its nodes. A compact blob requires every node's confirmation, so its upload
 /// must fail if the signature omits a node.
 /// </summary>
 [LinuxOnly]

@@ -6,7 +6,10 @@ using Walrus.Node.Tests;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>Tests a server that expels the node of a dead disk although the other disks lack room for its shards.</summary>
+/// <summary>
+/// Tests a server that removes a node from the committee after the node's disk dies, although the other disks lack the space for that
+/// node's shards.
+/// </summary>
 [LinuxOnly]
 public sealed class OverfilledServerTests
 {

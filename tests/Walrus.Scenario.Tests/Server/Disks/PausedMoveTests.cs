@@ -4,8 +4,8 @@ using Walrus.Client.S3;
 namespace Walrus.Server.Tests.Disks;
 
 /// <summary>
-/// Replaces two of four disks with blank ones, which destroys a compact object. A fully encoded object and a small file survive, and both
-/// are waiting to be moved into compact blobs.
+/// Replaces two of four disks with blank ones, and thereby destroys an object with the compact encoding. A small file and an object with
+/// the full encoding survive. Maintenance has yet to move those two into compact blobs.
 /// </summary>
 [LinuxOnly]
 public sealed class PausedMoveTests : IAsyncLifetime
@@ -37,7 +37,7 @@ public sealed class PausedMoveTests : IAsyncLifetime
         await S3.CallAsync($"PUT {Compact}", ContentOf(Compact));
         await _server!.DisposeAsync();
 
-        // Unplug a disk so that the next object is stored as a full blob, even though its bucket is compact.
+        // Compact writes need every node. Unplug a disk, so that the compact bucket stores the next object with the full encoding.
         _disks[3].Unplug();
         await RestartAsync();
         await S3.CallAsync($"PUT {Full}", ContentOf(Full));

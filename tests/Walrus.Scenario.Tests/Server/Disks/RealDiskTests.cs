@@ -25,7 +25,7 @@ public sealed class RealDiskTests : IAsyncLifetime
             await disk.ExhaustPoolAsync();
         bool[] results = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => _server.TryPutAsync(1_000_000)));
 
-        // A put may still succeed if only the data folder's disk fails, because small records can fit in already allocated blocks.
+        // Small records can fit in blocks that are already allocated, so a put may still succeed if only the data folder's disk fails.
         if (!failsDataFolder)
             Assert.DoesNotContain("Healthy", await _server.Gateway.GetTextAsync("/health"), StringComparison.Ordinal);
         Assert.True(failsDataFolder || !results.Contains(true));

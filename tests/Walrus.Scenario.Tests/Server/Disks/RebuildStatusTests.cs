@@ -4,7 +4,7 @@ using Walrus.Node.Tests;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>Tests that a server is Degraded from the failure of a disk until its rebuild ends.</summary>
+/// <summary>Tests that a server reports Degraded from the moment a disk fails until that disk's data is rebuilt.</summary>
 [LinuxOnly]
 public sealed class RebuildStatusTests : IAsyncDisposable
 {
@@ -19,7 +19,7 @@ public sealed class RebuildStatusTests : IAsyncDisposable
         await WaitForMarginAsync(disks: 1, isExhausted: false);
         await _server.StopAsync();
 
-        // The new disk has no room, so the rebuild cannot end by itself.
+        // The new disk has no free space, so the rebuild cannot finish by itself.
         disks[0].Unplug();
         disks[0] = _server.Hardware.Add(disks[0].Folder);
         disks[0].Fill(leaving: 1 << 20);

@@ -13,7 +13,7 @@ internal sealed class SimulatedSectors
 
     public void Spoil(string file, long offset, long length) => _bad = [.. _bad, (file, offset, offset + length)];
 
-    /// <summary>Returns whether an operation on a file in this folder reads a bad sector, and records it if so.</summary>
+    /// <summary>Returns whether an operation on a file in this folder reads a bad sector. If so, also sets <c>WereMet</c>.</summary>
     public bool Fail(string folder, DeviceOperation operation)
     {
         bool fails = operation.Kind == DeviceOperationKind.Read && Array.Exists(_bad, bad =>

@@ -8,8 +8,8 @@ using Walrus.Support.Servers;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// Tests that data written by earlier releases is still usable. The data includes compact, merged and converted objects, undelivered
-/// events, and a backup with a hold.
+/// Tests that data written by earlier releases is still usable. The data includes objects (compact, merged and converted), undelivered
+/// events, and a backup taken with <c>--hold</c>.
 /// </summary>
 [LinuxOnly]
 public sealed class OldMoveTests
@@ -99,7 +99,7 @@ public sealed class OldMoveTests
         foreach (string path in All.Except([.. MergedCompact, .. MergedFull]))
             await s3.CallAsync($"PUT {path}", ContentOf(path));
 
-        // Each round packs one file of each bucket into a blob of its own, which leaves small blobs to merge.
+        // Each round stores one file in each bucket, and waits until each file has its own blob. This creates small blobs to merge.
         foreach ((string compact, string full) in MergedCompact.Zip(MergedFull))
         {
             await s3.CallAsync($"PUT {compact}", ContentOf(compact));

@@ -47,7 +47,9 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>A backup with a hold, and the server that keeps the held quilt although most of its files were deleted.</summary>
     public const string Held = "held";
 
-    /// <summary>Compact, merged and converted objects on four disks, with undelivered events and a backup with a hold.</summary>
+    /// <summary>
+    /// A network on four disks. It has objects (compact, merged and converted), undelivered events, and a backup taken with <c>--hold</c>.
+    /// </summary>
     public const string Moved = "moved";
 
     /// <summary>Files that belong to no running network.</summary>

@@ -6,7 +6,7 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests.Recovery;
 
-/// <summary>Tests a cluster of two storage hosts and a gateway, which share only a secret and PostgreSQL.</summary>
+/// <summary>Tests a cluster of two storage hosts and a gateway. The three share only the cluster secret and PostgreSQL.</summary>
 [Needs(Tool.Postgres)]
 public sealed class ClusterRecoveryTests(PostgresServer postgres) : IAsyncDisposable
 {

@@ -4,7 +4,9 @@ using Walrus.Server.Tests.Disks;
 
 namespace Walrus.Server.Tests.Recovery;
 
-/// <summary>Tests the checks that <c>walrus restore</c> and server startup make when the disks contain recovery copies.</summary>
+/// <summary>
+/// Tests what is checked by <c>walrus restore</c> and at server startup when the disks contain recovery copies of the data folder.
+/// </summary>
 [LinuxOnly]
 public sealed class DiskRestoreTests : IAsyncDisposable
 {
@@ -116,7 +118,7 @@ public sealed class DiskRestoreTests : IAsyncDisposable
         await _site.Users.PutAsync("later", S3Users.Large);
         await _site.StopAsync();
 
-        // Restore twice. The second restore must succeed even though the ledger from the first is older than the recovery copies.
+        // The first restore leaves a ledger that is older than the recovery copies. A second restore must still succeed.
         (await _site.RunAsync("restore", _site.Archive, "--replace")).Succeeded();
         (await _site.RunAsync("restore", _site.Archive, "--replace")).Succeeded();
         await _site.RestartAsync();

@@ -158,7 +158,9 @@ public sealed class KeysOnDisksTests : IAsyncDisposable
         return [.. files.SelectMany(static shares => shares.Values).OfType<KeyShare>()];
     }
 
-    /// <summary>Waits until the given number of disks have a key share, and then until the <c>recovery_keys</c> job is idle.</summary>
+    /// <summary>
+    /// Waits until the given number of disks store a share of the key, and then until the <c>recovery_keys</c> job is idle.
+    /// </summary>
     private async Task WaitForSharesAsync(int count)
     {
         await _site.WaitForAsync($"{count} disks have a share", recovery => recovery.KeyShares == count);

@@ -17,7 +17,7 @@ using Walrus.Support.Ledgers;
 namespace Walrus.Server.Tests.Recovery;
 
 /// <summary>
-/// Generates a data folder whose ledger has many certified blobs, and uses the production code to write a recovery copy of it. The
+/// Generates a data folder whose ledger has many certified blobs, and uses the production code to write a recovery copy of that folder. The
 /// committee's signatures are fake, and no slivers are stored.
 /// </summary>
 internal sealed class LongLedger : IAsyncDisposable

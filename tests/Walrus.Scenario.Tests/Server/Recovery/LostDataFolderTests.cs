@@ -23,7 +23,7 @@ public sealed class LostDataFolderTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
-    /// <summary>Writes to the recovery copies are blocked, so the copies record nothing about the conversion.</summary>
+    /// <summary>The test blocks all writes to the recovery copies, so those copies do not record that the object was converted.</summary>
     [Fact]
     public async Task An_object_survives_if_its_source_was_deleted_before_any_copy_knew_its_new_place()
     {
@@ -95,8 +95,8 @@ public sealed class LostDataFolderTests : IAsyncDisposable
     }
 
     /// <summary>
-    /// Once a snapshot has deleted all rows of the change log, SQLite numbers new rows from 1 again. The job that writes the recovery
-    /// copies must not skip those rows.
+    /// Taking a snapshot deletes all rows of the change log, and SQLite then restarts its row numbers at 1. The job that writes the
+    /// recovery copies must not skip the new rows.
     /// </summary>
     [Fact]
     public async Task A_step_that_starts_while_a_snapshot_forgets_its_changes_misses_no_later_change()
@@ -168,8 +168,8 @@ public sealed class LostDataFolderTests : IAsyncDisposable
     }
 
     /// <summary>
-    /// Takes a snapshot, and tries to run the copy job after the snapshot is recorded but before the change log is cleared. Returns whether
-    /// the job started in that interval.
+    /// Takes a snapshot. After the snapshot is recorded but before the change log is cleared, tries to run the job that writes the recovery
+    /// copies. Returns whether the job started in that interval.
     /// </summary>
     private async Task<bool> TryStepDuringSnapshotAsync(JobRunner copies)
     {
@@ -203,8 +203,8 @@ public sealed class LostDataFolderTests : IAsyncDisposable
         BlobId.Parse((await _site.Users.Management.GetPlacementAsync(S3Users.Bucket, key, CancellationToken.None)).BlobIds[0]);
 
     /// <summary>
-    /// Takes a snapshot and immediately deletes an unused blob, as a full server does. Then runs the nodes' expiry task, which may erase
-    /// the blob's slivers.
+    /// Takes a snapshot and immediately deletes an unused blob, as a server does when it is out of space. Then runs the nodes' expiry task,
+    /// which may erase the blob's slivers.
     /// </summary>
     private async Task DeleteOnLedgerAsync(BlobId blob)
     {

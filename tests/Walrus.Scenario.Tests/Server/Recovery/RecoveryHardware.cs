@@ -4,22 +4,22 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Server.Tests.Recovery;
 
-/// <summary>Simulated disks whose recovery folders can fail or hang while their slivers keep working.</summary>
+/// <summary>Simulates disks on which access to the recovery folders can fail or hang, while access to slivers still works.</summary>
 internal sealed class RecoveryHardware(SimulatedDisks disks) : IDiskHardware
 {
     private volatile Func<string, DeviceOperation, DeviceFault> _intercept = static (_, _) => default;
     private volatile TaskCompletionSource _hang = new();
     private int _calls, _faults;
 
-    /// <summary>The number of calls to recovery folders.</summary>
+    /// <summary>The number of file operations in the recovery folders.</summary>
     public int Calls => Volatile.Read(ref _calls);
 
-    /// <summary>The number of calls that were made to fail.</summary>
+    /// <summary>The number of file operations that were made to fail.</summary>
     public int Faults => Volatile.Read(ref _faults);
 
     public TimeSpan HangTimeout => disks.HangTimeout;
 
-    /// <summary>Fails the writes to the files whose paths match.</summary>
+    /// <summary>Makes a write fail if the file's path matches the predicate.</summary>
     public void FailWrites(Func<string, bool> matches, DeviceFaultKind kind = DeviceFaultKind.Error) => _intercept = (path, call) =>
     {
         if (call.Kind != DeviceOperationKind.Write || !matches(path))
@@ -28,7 +28,7 @@ internal sealed class RecoveryHardware(SimulatedDisks disks) : IDiskHardware
         return new DeviceFault(kind);
     };
 
-    /// <summary>Blocks the writes to the files whose paths match.</summary>
+    /// <summary>Makes a write hang if the file's path matches the predicate.</summary>
     public void HangWrites(Func<string, bool> matches)
     {
         Task repaired = _hang.Task;

@@ -60,7 +60,7 @@ internal sealed class RecoverySite : IAsyncDisposable
 
     public static RecoveryFolder FolderOn(SimulatedDisk disk) => new(disk.Contents);
 
-    /// <summary>Flips a byte near the start of a file in a disk's copy.</summary>
+    /// <summary>Flips a byte near the start of each matching file in a disk's recovery copy.</summary>
     public static void Damage(SimulatedDisk disk, string pattern)
     {
         const int Offset = 120;

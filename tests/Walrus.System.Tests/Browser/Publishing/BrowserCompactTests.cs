@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>Tests that the TypeScript client in Chromium verifies compact content, by tampering with the gateway's responses.</summary>
+/// <summary>Tampers with the gateway's responses, to test that the TypeScript client in Chromium verifies compact blobs.</summary>
 [Needs(Tool.Chromium, Tool.TypeScript)]
 [Collection(nameof(BrowserCollection))]
 public sealed class BrowserCompactTests(Browser browser, Network network) : IDisposable
@@ -12,7 +12,7 @@ public sealed class BrowserCompactTests(Browser browser, Network network) : IDis
     private const string Failed = "VerificationFailed";
     private const int Offset = 100_000, Length = 1000;
 
-    // The read functions return the SHA-256 of the content, or the error code if the read fails.
+    // Each function that reads content returns the content's SHA-256, or the error code if the read fails.
     private const string Application = """
         async gateway => {
           const { WalrusClient } = await import('./client.js');
@@ -52,7 +52,7 @@ public sealed class BrowserCompactTests(Browser browser, Network network) : IDis
         await page.RouteAsync($"**/v1/blobs/{id}", ChangeLastByteAsync);
         await AssertReadsAsync(Failed, Failed, Failed);
 
-        // Corrupt metadata does not affect reading a collection's file, because the client verifies the file by its own SHA-256.
+        // The client verifies a collection's file against the file's SHA-256, so that read succeeds even if the metadata is corrupt.
         await page.UnrouteAsync($"**/v1/blobs/{id}");
         await page.RouteAsync($"**/v1/blobs/{id}/metadata", ChangeLastByteAsync);
         await AssertReadsAsync(Failed, Failed, whole);

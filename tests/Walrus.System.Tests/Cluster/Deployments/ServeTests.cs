@@ -67,7 +67,7 @@ public sealed class ServeTests : IAsyncLifetime
             .Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal([false, false], secrets.Select(second.HasPrinted));
 
-        // Killing the command must also stop the server. KillAsync waits for the output to close, which requires both to exit.
+        // Killing the command must also stop the server. KillAsync waits for the output to close, and thus for both processes to exit.
         await second.KillAsync().WaitAsync(TimeSpan.FromMinutes(1));
     }
 
@@ -130,7 +130,7 @@ public sealed class ServeTests : IAsyncLifetime
         await _server.RunAsync($"mkdir '{Disk}'; mount -t tmpfs tmpfs '{Disk}'; mkdir '{Disk}/walrus'");
         await WalrusAsync($"serve /mnt/disk1 '{Disk}/walrus' {string.Join(' ', Ports)} --print-unit > walrus.service");
 
-        // systemd only warns about settings that it cannot parse, so the output must be empty too.
+        // If systemd cannot parse a setting, it prints a warning but still exits with 0. Therefore also check that the output is empty.
         Assert.Equal(new ShellResult(0, "", ""), await _server.TryRunAsync("systemd-analyze verify ./walrus.service"));
         string parsed = await _server.RunAsync("SYSTEMD_LOG_LEVEL=debug systemd-analyze verify ./walrus.service 2>&1");
         string mount = (await _server.RunAsync($"systemd-escape --path --suffix=mount '{Disk}'")).Trim();
@@ -157,7 +157,9 @@ public sealed class ServeTests : IAsyncLifetime
             + $"-u '{key.GetProperty("accessKey")}:{key.GetProperty("secretKey")}'";
     }
 
-    /// <summary>Connects from the client to every port on which the server's host listens, and returns those that accept.</summary>
+    /// <summary>
+    /// Connects from the client to every listening port of the server's host. Returns the ports that accept the connection.
+    /// </summary>
     private async Task<List<int>> FindOpenPortsAsync()
     {
         Assert.Equal("", await _server.RunAsync("ss --no-header --listening --udp --numeric"));

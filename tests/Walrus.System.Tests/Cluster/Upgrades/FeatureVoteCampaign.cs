@@ -21,7 +21,9 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
 
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
-    /// <summary>Release 1.0 is included because it is the only release whose networks start with none of the votable features.</summary>
+    /// <summary>
+    /// Only networks founded by release 1.0 start without any of the features that need a vote, so the test includes that release.
+    /// </summary>
     [Theory]
     [InlineData(Release10)]
     [InlineData(Release12)]

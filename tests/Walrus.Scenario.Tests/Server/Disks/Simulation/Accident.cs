@@ -13,21 +13,24 @@ public enum Accident
     DeadForDays,
 
     /// <summary>
-    /// A disk dies, and is replaced after up to 60 epochs. That is long enough for its node to declare a repair on the ledger, and for
-    /// blobs to expire.
+    /// A disk dies, and is replaced after up to 60 epochs. That is long enough for blobs to expire, and for the disk's node to announce on
+    /// the ledger that it is under repair.
     /// </summary>
     DeadForWeeks,
 
-    /// <summary>The data folder is lost, perhaps with a disk, and is rebuilt from the disks.</summary>
+    /// <summary>The data folder is lost, and one disk may be lost too. The folder is then rebuilt from the disks.</summary>
     DataFolderLost,
 
-    /// <summary>The data folder is rebuilt from the disks, and the server is later started with the old one by mistake.</summary>
+    /// <summary>The data folder is rebuilt from the disks, and the server is later started with the old folder by mistake.</summary>
     OldDataFolderReturns,
 
-    /// <summary>A full and a compact bucket swap encodings. A run that includes this scenario uses both encodings from the start.</summary>
+    /// <summary>
+    /// One bucket changes from the full encoding to the compact encoding, and another does the reverse. A run that includes this scenario
+    /// uses both encodings from the start.
+    /// </summary>
     Convert,
 
-    /// <summary>Users fill up to 90% of the capacity. The remaining space is enough for about two more scenarios.</summary>
+    /// <summary>Users fill as much as 90% of the capacity. The remaining space is enough for about two more scenarios.</summary>
     Crowding,
 
     /// <summary>All disks are lost, which ends the simulation.</summary>

@@ -59,7 +59,7 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
 
     /// <summary>
     /// Polls the status until it matches the real state of the disks. The status may be slow to show a fault. However, the test fails if
-    /// the status keeps reporting a recovery that the disks do not confirm.
+    /// the status keeps reporting a complete recovery while the disks still lack data.
     /// </summary>
     private async Task<Verdict> WaitForVerdictAsync(List<SimulatedDisk> readable, bool isRecovering)
     {
@@ -73,7 +73,7 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
             Verdict? before = verdict;
             NetworkStatusBody status = await site.GetStatusAsync();
 
-            // Advance the clock, because S3 retries a failed task only in its next maintenance round, which is minutes away.
+            // S3 retries a failed task only in its next maintenance round. That round is minutes away, so advance the clock.
             if (isRecovering && status.IsSettled() && status.Has("s3_maintenance_failing"))
                 await site.AdvanceClockAsync(seconds: 60);
             bool hasRecovered = status.IsSettled() && IsHealthy(status) && IsRedundancyGood(status);
@@ -103,8 +103,8 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
         status.Outlook!.Single(static row => row.Kind == OutlookBody.Redundancy).Level == OutlookBody.Ok;
 
     /// <summary>The real state of the disks.</summary>
-    /// <param name="Tolerance">The number of disks that could fail.</param>
-    /// <param name="LostDisks">The number of listed disks that cannot be read.</param>
+    /// <param name="Tolerance">The number of disks that could fail without losing a blob.</param>
+    /// <param name="LostDisks">The number of the server's disks that cannot be read.</param>
     /// <param name="IncompleteBlobs">The number of blobs for which at least one node is missing slivers.</param>
     private sealed record Truth(int Tolerance, int LostDisks, int IncompleteBlobs)
     {
@@ -114,7 +114,9 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
             $"Reads really survive {Tolerance}, {LostDisks} disks are lost, and {IncompleteBlobs} blobs are incomplete.";
     }
 
-    /// <summary>A status report and the real state of the disks at that time. <c>Truth</c> is null if they were not inspected.</summary>
+    /// <summary>
+    /// A status report and the real state of the disks at that time. <c>Truth</c> is null if the disks were not inspected.
+    /// </summary>
     private sealed record Verdict(NetworkStatusBody Status, Truth? Truth)
     {
         public int Claim => (Status.DiskTolerance ?? Status.Tolerance).Reads;

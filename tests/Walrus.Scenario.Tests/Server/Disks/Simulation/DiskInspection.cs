@@ -5,7 +5,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Server.Tests.Disks.Simulation;
 
 /// <summary>
-/// Determines what the disks really hold. It reads the segments directly, without the server or its indexes, so it triggers no repairs.
+/// Determines what the disks really hold. It reads the slivers' segment files directly, without the server or its indexes, so it triggers
+/// no repairs.
 /// </summary>
 internal sealed class DiskInspection
 {
@@ -34,7 +35,8 @@ internal sealed class DiskInspection
     }
 
     /// <summary>
-    /// Counts the incomplete blobs. A blob is incomplete if any shard lacks its sliver, or if any node holds less than its share.
+    /// Counts the incomplete blobs. A blob is incomplete if any shard lacks its sliver, or if any node has slivers for fewer than
+    /// <c>Layout.Share</c> shards.
     /// </summary>
     public int CountIncompleteBlobs(Layout layout) => _blobs.Count(blob =>
     {
@@ -54,8 +56,8 @@ internal sealed class DiskInspection
     }
 
     /// <summary>
-    /// Lists a store's intact primary slivers. Slivers on bad sectors count as intact until the server has tried to read a bad sector.
-    /// Before that, the server cannot know about the damage.
+    /// Lists a store's intact primary slivers. The server cannot know about bad sectors until it has tried to read one. Until then, slivers
+    /// on bad sectors therefore count as intact.
     /// </summary>
     private static async Task<SliverKey[]> ReadStoreAsync(string folder, SimulatedSectors sectors)
     {

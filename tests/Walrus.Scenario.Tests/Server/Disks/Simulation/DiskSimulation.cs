@@ -11,10 +11,10 @@ internal sealed class DiskSimulation : IAsyncDisposable
 {
     private const string ReplacedFlag = "--disks-were-replaced";
 
-    // The total size of all disks. Runs that include Accident.Crowding use the smaller size. Other runs never fill their disks.
+    // The total size of all disks. A simulation that includes Accident.Crowding uses the smaller size. The others never fill their disks.
     private const long CrowdedBytes = 256 << 20, SpaciousBytes = 4L << 30;
 
-    // While a disk is dead, users upload only if the status reports this much free space. This saves room for uploads after recovery.
+    // While a disk is dead, users upload only if the status reports this much free space. This leaves space for uploads after recovery.
     private const ulong MinRoom = 2 << 20;
 
     private readonly Story _story;
@@ -137,7 +137,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
     }
 
     /// <summary>
-    /// Adds bad sectors to a disk and runs range reads. Then replaces the disk, either while it still works or after it dies.
+    /// Adds bad sectors to a disk, and reads the objects in ranges. Then replaces the disk, either while it still works or after it dies.
     /// </summary>
     private async Task SpoilAsync(SimulatedDisk disk)
     {
@@ -147,8 +147,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
             int size = (int)new FileInfo(segment).Length;
             for (int stretches = _story.Pick(1, 1, 3); stretches > 0; stretches--)
             {
-                // Keep the damage within the file's current length. A real disk remaps bad sectors on write, so appended bytes must be
-                // readable.
+                // A real disk remaps bad sectors on write, so bytes that are appended later must be readable. Therefore keep the damage
+                // within the file's current length.
                 int start = _story.PickBetween(0, size);
                 disk.Sectors.Spoil(segment, start, length: Math.Min(_story.Pick(4096, size / 20, size / 4), size - start));
             }
@@ -176,7 +176,9 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await ReplaceDeadDiskAsync(disk);
     }
 
-    /// <summary>Lets epochs pass while a disk is dead. The server may be restarted, and must accept the uploads that fit.</summary>
+    /// <summary>
+    /// Lets epochs pass while a disk is dead, and sometimes restarts the server. The server must accept every upload that fits.
+    /// </summary>
     private async Task CarryOnAsync(int epochs)
     {
         _story.Tell($"for {epochs} epochs");
@@ -260,8 +262,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
         old.Unplug();
         await _site.RestartAsync();
 
-        // The server never reports a disk with bad sectors as empty, because it cannot compare the disk's index with its log. For such a
-        // disk, accept the advice to unmount it instead.
+        // If a disk has bad sectors, the server cannot compare the disk's index with its log, and therefore never reports the disk as
+        // empty. In that case, it is enough that the status advises unmounting the disk.
         bool MayBeUnmounted(NetworkStatusBody status) => status.Disk(old.Folder).State == DiskBody.Empty
             || (old.Sectors.WereMet && status.ListProblems().Any(AdvisesUnmounting));
 
@@ -360,8 +362,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts changing the buckets' encodings without waiting, so that later scenarios interrupt the conversion. If an earlier scenario
-    /// took a backup, restores it first, because the conversion deletes blobs that the backup needs.
+    /// Starts changing the buckets' encodings without waiting, so that later scenarios interrupt the conversion. The conversion deletes
+    /// blobs that an earlier scenario's backup needs, so any such backup is restored first.
     /// </summary>
     private async Task ConvertAsync()
     {
@@ -377,8 +379,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
     }
 
     /// <summary>
-    /// Restores the backup that an earlier scenario took, unless it has been restored already. Call this before a scenario that deletes
-    /// blobs that the backup needs.
+    /// Restores an earlier scenario's backup, unless it has been restored already. Call this before any scenario that deletes the backup's
+    /// blobs.
     /// </summary>
     private async Task RestoreAnyBackupAsync()
     {
@@ -392,7 +394,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await _site.RestartAsync();
     }
 
-    /// <summary>Advances the clock, so that S3 packs, merges, converts and deletes files, and blobs expire.</summary>
+    /// <summary>Advances the clock, so that blobs expire and S3 runs its maintenance: packing, merging, converting and deleting.</summary>
     private async Task PassTimeAsync()
     {
         await RestoreAnyBackupAsync();

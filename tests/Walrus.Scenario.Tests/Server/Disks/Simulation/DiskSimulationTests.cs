@@ -62,7 +62,7 @@ public sealed class DiskSimulationCampaign
 
     private static readonly TimeSpan Duration = TimeSpan.FromMinutes(20);
 
-    // With five nodes or more, the shards of a dead disk move to the others if they have room.
+    // With five nodes or more, the shards of a dead disk move to the other disks if those disks have enough space.
     private static readonly Layout[] Layouts = [new(4, 4), new(4, 4), new(4, 2), new(4, 6), new(5, 5), new(10, 5)];
 
     [Fact]
@@ -102,17 +102,16 @@ public sealed class DiskSimulationCampaign
         {
             accidents[^random.Next(1, 3)] = random.Next(2) == 0 ? Accident.DeadForDays : Accident.DeadForWeeks;
 
-            // Advance two epochs before filling the server, so that nodes delete the shards they no longer own. This also corrects the
-            // capacity after a Kill scenario, in which the server measures the real disk instead of the simulated disks.
+            // Advance two epochs before filling the server, so that nodes delete the shards they no longer own. Advancing also corrects the
+            // capacity, which is wrong after a Kill scenario: there, the server measures the real disk instead of the simulated ones.
             accidents.InsertRange(accidents.Count - 2, [Accident.Time, Accident.Time, Accident.Crowding]);
 
-            // Give every node the same number of shards. Otherwise, if a dead node has one shard more than others, the ledger's rounding
-            // could give that shard to another node without checking that the node has room for it.
+            // If a dead node has one more shard than the others, the ledger's rounding can reassign that shard without checking that the
+            // new owner has space for it. Therefore give every node the same number of shards.
             layout = layout with { Shards = layout.Nodes == 4 ? 12 : layout.Shards };
         }
 
-        // Skip conversions if the layout has only two disks. S3 then stores no compact blobs, because losing either disk would destroy
-        // them.
+        // With only two disks, losing either would destroy a compact blob, so S3 stores none. Therefore skip conversions in that layout.
         for (int conversions = layout.WriteMargin > 0 ? random.Next(3) : 0; conversions > 0; conversions--)
             accidents.Insert(random.Next(accidents.Count), Accident.Convert);
         return DiskSimulation.RunAsync(seed, layout, [.. accidents, Accident.TotalLoss]);

@@ -3,7 +3,7 @@ using Walrus.Core.Parameters;
 namespace Walrus.Server.Tests.Disks.Simulation;
 
 /// <summary>
-/// The numbers of nodes, disks and shards of a <see cref="SimulatedSite"/>, and the disk failures that a healthy site tolerates.
+/// Describes a <see cref="SimulatedSite"/>: how many nodes, disks and shards it has, and how many disk failures it tolerates when healthy.
 /// </summary>
 internal sealed record Layout(int Nodes, int Disks, int Shards = 10)
 {
@@ -11,7 +11,7 @@ internal sealed record Layout(int Nodes, int Disks, int Shards = 10)
     public int Share => Shards / Nodes;
 
     /// <summary>
-    /// The number of disks that can fail without stopping uploads or epoch changes. Both require as many shards as reading a compact blob.
+    /// The number of disks that can fail without stopping uploads or epoch changes. Both require a quorum, as does reading a compact blob.
     /// </summary>
     public int WriteMargin => FindMargin(isCompact: true);
 

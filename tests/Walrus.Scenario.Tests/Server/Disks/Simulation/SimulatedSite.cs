@@ -63,7 +63,7 @@ internal sealed class SimulatedSite : IAsyncDisposable
         return spare;
     }
 
-    /// <summary>Mounts each replacement at the path of a listed disk.</summary>
+    /// <summary>Unplugs each disk in <c>present</c>, and mounts its replacement at the same path.</summary>
     public void Exchange(List<SimulatedDisk> present, List<SimulatedDisk> replacements)
     {
         foreach ((SimulatedDisk old, SimulatedDisk replacement) in present.Zip(replacements))

@@ -16,7 +16,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
 {
     private const string Blobs = "/v1/blobs", Bucket = "/bucket", SecondBucket = "/bucket-2", Archive = "/archive";
 
-    // Each range is exactly one frame of S3's encryption, so reading a range never reads the bytes of another range.
+    // S3 encrypts objects in frames of this size. Each range is exactly one frame, so reading it never reads the bytes of another range.
     private const int RangeBytes = 64 << 10;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2), Hopeless = TimeSpan.FromMinutes(1);
@@ -47,7 +47,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     }
 
     /// <summary>
-    /// Starts converting full buckets to compact and vice versa, without waiting. Skips the archive bucket, which is too large to convert.
+    /// Starts converting each bucket to the other encoding, without waiting. Skips the archive bucket, which is too large to convert.
     /// </summary>
     public async Task SwapEncodingsAsync()
     {
@@ -72,7 +72,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     {
         _capacityWhenFilled = (ulong)(await site.GetStatusAsync()).Capacity.TotalBytes;
 
-        // A full blob takes about four times its size.
+        // With the full encoding, a blob takes about four times its size.
         for (long missing; (missing = await MeasureMissingAsync()) > 1 << 20;)
             await ArchiveAsync((int)Math.Min(missing / 4, 8 << 20));
 
@@ -83,7 +83,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
         }
     }
 
-    /// <summary>Stores a large object for range reads. Does nothing if <c>FillAsync</c> has already stored large objects.</summary>
+    /// <summary>Stores a large object to be read in ranges. Does nothing if <c>FillAsync</c> has already stored large objects.</summary>
     public Task PutVideoAsync() => HasFilled ? Task.CompletedTask : ArchiveAsync(length: 48 * RangeBytes);
 
     /// <summary>Sends each kind of request once, in random order. Each must succeed, unless the network is out of capacity.</summary>
