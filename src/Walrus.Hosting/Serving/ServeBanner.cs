@@ -57,7 +57,7 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
         await output.WriteLineAsync("ready");
     }
 
-    /// <summary>Surveys the nodes, and retries briefly, because a node counts as failed until it has checked its store.</summary>
+    /// <summary>Gets the network's status. A node counts as failed until it has checked its store, so this retries briefly.</summary>
     private static async Task<SurveyResult> SurveyAsync(IServiceProvider services)
     {
         CancellationToken stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
@@ -82,12 +82,12 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
             ? $"{dashboard}/sign-in#{token.Token}"
             : null;
 
-        // Assume that compact blobs exist if S3 is configured to store them. The status ignores their lower fault tolerance until the first
-        // compact blob is stored.
+        // Compact blobs tolerate fewer failures, but the status shows that only after the first one is stored. Therefore, if S3 is
+        // configured to store compact blobs, assume that some exist.
         bool isCompact = options.S3Settings.Encoding == BucketEncoding.Compact;
         int mayFail = (margin with { HasCompactBlobs = isCompact || margin.HasCompactBlobs }).OfDisks().Reads;
 
-        // Report the room for full blobs if no compact blob fits. That happens while a disk is missing, and S3 then stores full blobs.
+        // While a disk is missing, no compact blob fits, and S3 uses the full encoding. Report the free space for that encoding then.
         (string encoding, ulong bytes) = isCompact && status.Room?.CompactBytes is { Value: > 0 and var compact }
             ? ("compact", compact)
             : ("full", status.Room?.FullBytes.Value ?? 0);
@@ -107,7 +107,9 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
         return chosen is not null && !IPAddress.IsLoopback(bind) ? chosen : tls?.HostFor(address) ?? $"{address}";
     }
 
-    /// <summary>Returns an IPv4 address of this machine. Prefers an interface with a gateway, in order to skip container bridges.</summary>
+    /// <summary>
+    /// Returns an IPv4 address of this machine. To skip container bridges, prefers an interface that has an IP gateway (a router).
+    /// </summary>
     private static IPAddress FindOwnAddress() => NetworkInterface.GetAllNetworkInterfaces()
         .Where(static card => card.OperationalStatus != OperationalStatus.Down)
         .Select(static card => card.GetIPProperties())
@@ -153,7 +155,8 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
     }
 
     /// <summary>
-    /// Saves the sign-in link, or returns false. A failure such as a full disk must not stop the server, which can still serve reads.
+    /// Saves the sign-in link, and returns false if that fails. A server with a full disk can still serve reads, so such a failure must not
+    /// stop it.
     /// </summary>
     private async Task<bool> TrySaveLinkAsync(string file, string link)
     {

@@ -72,7 +72,7 @@ internal sealed class ServeCommand
         new(name) { Description = description, Arity = ArgumentArity.Zero };
 
     /// <summary>
-    /// Rejects misspelled options, which the parser treats as disks. The error omits the option's value, because it may be a secret.
+    /// Rejects misspelled options, which the parser treats as disks. An option's value may be a secret, so the error omits it.
     /// </summary>
     private static void RefuseOptions(ArgumentResult disks)
     {

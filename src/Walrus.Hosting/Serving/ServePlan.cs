@@ -22,7 +22,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
     // With fewer nodes than this, a compact blob cannot survive the failure of any node.
     private const int NodesForCompact = 4;
 
-    /// <summary>The options that apply to one start, and are therefore not remembered.</summary>
+    /// <summary>The options that apply only to the current run of the server, and are therefore not saved.</summary>
     public static readonly string[] ForOneStart = ["disks-were-replaced", "ledger-was-restored", "take-over", "clock-catch-up"];
 
     private static readonly string[] CertificateOptions = ["tls-cert", "tls-key"];
@@ -63,7 +63,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
     }
 
     /// <summary>
-    /// Makes the value of a file option absolute, because a later start may have another working directory. Other values are unchanged.
+    /// If the option's value is a file path, returns the absolute path, because the server may later start in another working directory.
+    /// Returns other values unchanged.
     /// </summary>
     public static string Anchor(string name, string value) =>
         OptionNamed(name).Values == ValueFormats.FilePath.Expected && !string.IsNullOrWhiteSpace(value) ? Path.GetFullPath(value) : value;
@@ -105,8 +106,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
     }
 
     /// <summary>
-    /// Checks that a new server's disks are mounted. Later starts skip this check, because they know where each disk was mounted and can
-    /// run with a disk missing.
+    /// Checks that a new server's disks are mounted. An existing server skips this check, because it knows where each disk was mounted and
+    /// can run with a disk missing.
     /// </summary>
     private static void RequireMounted(string[] disks)
     {
@@ -155,7 +156,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         if (disks.CountBy(static disk => disk).FirstOrDefault(static disk => disk.Value > 1).Key is { } repeated)
             throw new OptionException($"{repeated} is named twice.");
 
-        // Skip this check if a disk has a recovery copy. The data folder was then lost, and startup explains how to rebuild it.
+        // A recovery copy of the ledger on any disk shows that the server is not new, but has lost its data folder. Skip the check then, so
+        // that startup can explain how to rebuild the folder.
         if (before is null && !disks.Any(static disk => Directory.Exists(new RecoveryFolder(disk).Copy)))
             RequireMounted(disks);
         if (disks.Length < before?.Disks.Length && !request.RemovesDisks)
@@ -204,7 +206,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         AddMissing([new("nodes", $"{Math.Min(settings.Disks.Length, OptionTable.MaxNodes)}")]);
         AddMissing([new("s3-encoding", OptionTable.Nodes.From(configuration) >= NodesForCompact ? "compact" : "full")]);
 
-        // Use a placeholder for --disks, because a disk's path may contain a comma, which separates values. The caller sets the real disks.
+        // The value of --disks is split at commas, but a path may contain one. So use a placeholder, and let the caller set the real disks.
         configuration.AddInMemoryCollection(ToKeys([new("data", folder.Root), new("disks", folder.Root)]));
 
         // Per-bucket metrics reveal bucket names. Enable them by default only on a private gateway, where metrics require sign-in.

@@ -11,6 +11,6 @@ internal sealed record ServeRequest(string[] Disks, IReadOnlyDictionary<string, 
     /// <summary>The names of the saved options to reset to their defaults.</summary>
     public string[] Forget { get; init; } = [];
 
-    /// <summary>Whether there may be fewer disks than at the last start.</summary>
+    /// <summary>Whether the command is allowed to list fewer disks than the server had at its last start.</summary>
     public bool RemovesDisks { get; init; }
 }

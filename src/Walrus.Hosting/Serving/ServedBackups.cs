@@ -35,8 +35,8 @@ internal static class ServedBackups
     }
 
     /// <summary>
-    /// Refuses to restore a lost data folder without <c>--disks</c>, because the disks may hold a recovery copy that is newer than the
-    /// backup.
+    /// Refuses to restore a lost data folder unless <c>--disks</c> is given, because the recovery copy of the ledger on those disks may be
+    /// newer than the backup.
     /// </summary>
     public static void RequireDisks(ServerOptions options, KeyFiles keys)
     {
@@ -68,7 +68,7 @@ internal static class ServedBackups
     }
 
     /// <summary>
-    /// Whether this is a trial restore, which omits the archive's settings so that <c>walrus serve</c> will not start the restored server.
+    /// Whether this is a trial restore. A trial does not restore the settings, so <c>walrus serve</c> will not start the restored server.
     /// </summary>
     public static bool IsDrill(ServerOptions options, KeyFiles keys) =>
         keys.ContainsKey(ServedFolder.SettingsName) && FindStartCommand(options) is null;
@@ -97,7 +97,7 @@ internal static class ServedBackups
             }
             catch (Exception unreadable) when (RecoveryFolder.IsDiskFault(unreadable))
             {
-                // Ignore the failure here. The restore reads this share again and reports the error.
+                // Ignore the failure here. The restore reads this disk's key shares again and reports the error.
             }
         }
 

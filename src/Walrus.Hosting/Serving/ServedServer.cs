@@ -20,7 +20,7 @@ internal sealed record ServedServer(ServedFolder Folder, ServeSettings Settings)
         : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     /// <summary>
-    /// Creates the data folder so that only its owner can access it. On Linux, also prevents root from starting another user's server.
+    /// Creates the data folder, with access for its owner only. On Linux, also prevents root from starting another user's server.
     /// </summary>
     /// <exception cref="OptionException">Root would leave files that the server's own user cannot open.</exception>
     public void PrepareFolder()

@@ -6,7 +6,7 @@ using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Serving;
 
-/// <summary>The systemd unit that runs one request of <c>walrus serve</c> as a service.</summary>
+/// <summary>The systemd unit that runs a given <c>walrus serve</c> command as a service.</summary>
 internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, string user)
 {
     public const string DefaultUser = "walrus", SocketVariable = "NOTIFY_SOCKET";
@@ -25,11 +25,11 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
         ? [Environment.ProcessPath!, Environment.GetCommandLineArgs()[0]]
         : [Environment.ProcessPath!];
 
-    /// <summary>Lists the options that the environment sets. The unit does not inherit them.</summary>
+    /// <summary>Lists the environment variables that currently set server options. The unit does not inherit these variables.</summary>
     public static string[] ListVariables(IConfiguration configuration) =>
         [.. ServerOption.All.Where(option => configuration[option.Key] is not null).Select(VariableOf)];
 
-    /// <summary>Tells systemd that the server takes requests, as <c>sd_notify</c> does. Until then, <c>systemctl start</c> waits.</summary>
+    /// <summary>Tells systemd that the server is ready, as <c>sd_notify</c> does. Until then, <c>systemctl start</c> waits.</summary>
     /// <param name="socket">The value of <see cref="SocketVariable"/>. A leading <c>@</c> denotes an abstract Unix socket.</param>
     public static void ReportReady(string? socket)
     {
@@ -46,7 +46,7 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
         }
     }
 
-    /// <exception cref="OptionException">A unit cannot express the request.</exception>
+    /// <exception cref="OptionException">An argument cannot be written in a systemd unit.</exception>
     public string Format(string[] program)
     {
         if (user.Length == 0 || user[0] == '-' || !user.All(static letter => char.IsAsciiLetterOrDigit(letter) || "._-".Contains(letter)))
@@ -108,7 +108,7 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
 
     private static string VariableOf(ServerOption option) => option.Key.Replace(":", "__", StringComparison.Ordinal);
 
-    /// <summary>Quotes a word as <c>systemd.syntax</c> requires, and escapes the percent signs of specifiers.</summary>
+    /// <summary>Quotes a word as <c>systemd.syntax</c> requires, and escapes percent signs so that systemd does not expand them.</summary>
     private static string Quote(string word)
     {
         if (word.Any(char.IsControl))
@@ -127,8 +127,8 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
         })) + ".mount";
 
     /// <summary>
-    /// Returns the mount point that contains a disk's folder. If that is <c>/</c>, as it is for an unmounted disk, returns the folder
-    /// itself.
+    /// Returns the mount point that contains a disk's folder. If the mount point is <c>/</c>, for example because the disk is not mounted,
+    /// returns the folder itself.
     /// </summary>
     private string FindMountPoint(string disk) => options.Hardware.FindMount(disk).Point is not "/" and var point ? point : disk;
 

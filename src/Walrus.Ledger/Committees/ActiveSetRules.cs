@@ -42,8 +42,8 @@ internal static class ActiveSetRules
     }
 
     /// <summary>
-    /// Whether a node may not be chosen for the next committee, because it is absent or suspended. A node that fails two storage challenges
-    /// in a row is suspended, which keeps it out of one committee.
+    /// Whether a node is barred from the next committee, because it is absent or suspended. A node that fails two storage challenges in a
+    /// row is suspended for one committee selection.
     /// </summary>
     public static bool IsBarred(LedgerState state, ObjectId node) =>
         state.Challenge.Value.Suspended.Contains(node) || state.Attendance.Value.Absent.Contains(node);

@@ -6,10 +6,10 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>The reason why the shards of an excluded member do not move.</summary>
+/// <summary>The reason why an absent or suspended member keeps its shards.</summary>
 internal enum KeepReason
 {
-    /// <summary>The receiving nodes do not have room for the shards.</summary>
+    /// <summary>The receiving nodes do not have enough disk space for the shards.</summary>
     NoRoom,
 
     /// <summary>A receiving node would hold at least a third of all shards.</summary>
@@ -22,8 +22,8 @@ internal enum KeepReason
 internal sealed record KeptNode(ObjectId Node, int Shards, KeepReason Reason, ObjectId Receiver);
 
 /// <summary>
-/// Lets an absent or failing member keep its shards for as long as a move would do harm (control plane 4.11). The member earns no rewards
-/// during that time.
+/// Lets an absent or suspended member keep its shards for as long as moving them would do harm (control plane 4.11). The member earns no
+/// rewards during that time.
 /// </summary>
 internal static class KeepingRules
 {
@@ -31,8 +31,8 @@ internal static class KeepingRules
         state.IsActive(Feature.KeptShards) && state.IsActive(Feature.OpenNetwork) && !state.OrdersByCommittee;
 
     /// <summary>
-    /// Returns the excluded members that would keep their shards if a committee were selected now. Members are evaluated one at a time, so
-    /// that the same free space is not counted for two moves.
+    /// Returns the absent or suspended members that would keep their shards if a committee were selected now. Members are evaluated one at
+    /// a time, so that the same free space is not counted for two moves.
     /// </summary>
     public static IReadOnlyList<KeptNode> FindKept(LedgerState state, ActiveSet candidates)
     {
@@ -58,7 +58,7 @@ internal static class KeepingRules
         return kept;
     }
 
-    /// <summary>Whether the next committee has been selected without one of the present members.</summary>
+    /// <summary>Whether the next committee has been selected, and omits at least one current member.</summary>
     public static bool IsMemberLeaving(LedgerState state) => state.Epochs.Value is { Next: { } next } epochs
         && Apply(state)
         && epochs.Current.Members.Any(member => next.Find(member.Node) is null);
@@ -70,9 +70,9 @@ internal static class KeepingRules
         Apply(state) && (state.Attendance.Value.Absent.Contains(node) || (isFailing && state.Challenge.Value.Failing.Contains(node)));
 
     /// <summary>
-    /// Lists the excluded members, ordered by id, with the number of shards that each may keep. A member may keep as many shards as its
-    /// stake earns, plus one. Without the extra shard, a member could lose one in a near tie, just because rewards have increased the other
-    /// members' stakes.
+    /// Lists the absent or suspended members, ordered by id, with the number of shards that each may keep. The limit is the number that the
+    /// member's stake would get, plus one. Only the other members earn rewards, so their stakes grow. Without the extra shard, that growth
+    /// alone could cost the member a shard in a near tie.
     /// </summary>
     private static ShardTarget[] ListExcluded(LedgerState state, Committee seated, ActiveSet candidates)
     {
@@ -107,15 +107,15 @@ internal static class KeepingRules
                 crowded.Add(receiver);
         }
 
-        // Add up the shards of the receivers that lack room. Block the move only if the sum is at least a quarter of the excluded member's
-        // shard count. Without this threshold, anyone could block all moves by staking a little on a very small node.
+        // Find the receiving nodes that lack space, and add up the shards that they would hold. Block the move only if the sum is at least
+        // a quarter of the excluded member's shard count. Otherwise, anyone could block all moves by staking a little on a very small node.
         bool isHarmful = 4 * crowded.Sum(static receiver => receiver.Count) >= member.Count;
         return isHarmful ? new KeptNode(member.Node, member.Count, KeepReason.NoRoom, crowded[0].Node) : null;
     }
 
     /// <summary>
-    /// Returns the sold space plus a margin for uploads during the move. The margin is at most half of the unsold space, so that a new node
-    /// of the same size can replace a dead one in a nearly full network.
+    /// Returns the sold space plus a margin for uploads that arrive while the shards move. The margin is at most half of the unsold space,
+    /// so that a new node of the same size can replace a dead one in a nearly full network.
     /// </summary>
     private static ulong CapacityNeeded(LedgerState state)
     {

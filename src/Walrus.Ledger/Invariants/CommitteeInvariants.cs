@@ -31,7 +31,8 @@ internal static class CommitteeInvariants
         int cap = state.IsActive(Feature.OpenNetwork) ? shards : Apportionment.Cap(candidates.Entries.Length, shards);
         IEnumerable<string> above = next.Members.Where(member => member.Weight > cap)
             .Select(member => $"C2: member {member.Node} has {member.Weight} shards, of {cap} at most");
-        // Check the apportionment only for candidates. KeepingRules lets an absent or suspended member hold shards without being one.
+        // KeepingRules lets an absent or suspended member hold shards although it is not a candidate. Therefore, check only the candidates'
+        // shard counts against their stakes.
         Committee apportioned = new(
             next.Epoch, next.Members.Where(member => candidates.Contains(member.Node) || !KeepingRules.Apply(state)));
         return [.. above, .. Divisors(candidates, apportioned, cap)];

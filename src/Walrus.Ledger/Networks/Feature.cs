@@ -55,9 +55,9 @@ public enum Feature : ushort
     ImmediateCapacity = 10,
 
     /// <summary>
-    /// Lets an absent or failing member keep its shards, without earning rewards, instead of losing them to the other members. This applies
-    /// if the others have no room for the shards, or if one of them would then hold at least a third of all shards. The feature requires
-    /// <see cref="OpenNetwork"/>, and has no effect if the committee orders the ledger.
+    /// Lets an absent or suspended member keep its shards, but earn no rewards. This applies if the other members lack space for the
+    /// shards, or if taking them would give one member at least a third of all shards. The feature requires <see cref="OpenNetwork"/>, and
+    /// has no effect if the committee orders the ledger.
     /// </summary>
     KeptShards = 11,
 }
@@ -81,9 +81,9 @@ public static class Features
     public static bool IsKnown(Feature feature) => All.Contains(feature);
 
     /// <summary>
-    /// Returns the features that a new network starts with. If the committee orders the ledger, compact blobs are left to a separate vote,
-    /// because one absent member prevents storing them. <c>KeptShards</c> is included only for production networks whose ledger is not
-    /// ordered by the committee.
+    /// Returns the features that a new network starts with. One absent member is enough to prevent storing compact blobs. Therefore, if the
+    /// committee orders the ledger, it must enable them by a separate vote. <c>KeptShards</c> is included only for production networks that
+    /// have a single orderer.
     /// </summary>
     internal static IEnumerable<Feature> NewRulesFor(bool ordersByCommittee, bool isProduction) => NewRules.Where(feature => feature switch
     {

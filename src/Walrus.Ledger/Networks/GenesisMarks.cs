@@ -33,8 +33,8 @@ internal static class GenesisMarks
     }
 
     /// <summary>
-    /// Returns a copy of the genesis with the features of a new network. They depend on whether it is a production network, and on whether
-    /// its committee orders the ledger.
+    /// Returns a copy of the genesis that enables the features of a new network. The features depend on whether the network is for
+    /// production, and on whether its committee orders the ledger.
     /// </summary>
     public static Genesis WithNewRules(this Genesis genesis, bool isProduction = false)
     {

@@ -93,7 +93,7 @@ public sealed record NodeAnswers(ImmutableArray<ShardAnswers> Shards, ImmutableA
     internal ImmutableArray<SliverKey> Absent { get; init; } = [];
 
     /// <summary>
-    /// The columns that were found to be damaged. This includes columns that were read only because they lie between challenged ones.
+    /// The slivers that were found to be damaged. This includes slivers that were read only because they lie between challenged ones.
     /// </summary>
     internal ImmutableArray<SliverKey> Damaged { get; init; } = [];
 

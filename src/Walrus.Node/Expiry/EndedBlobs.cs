@@ -8,8 +8,8 @@ namespace Walrus.Node.Expiry;
 
 /// <summary>
 /// The only place where a node deletes a blob. A deletion waits until no storage challenge can need the blob and the
-/// <see cref="IErasureGate"/> allows it. If other operators order the ledger, <see cref="LedgerRetention"/> must allow it too. Waiting
-/// deletions are queued only in memory. After a restart, the node finds their blobs again through the index.
+/// <see cref="IErasureGate"/> allows it. If other operators order the ledger, <see cref="LedgerRetention"/> must allow it too. The queue of
+/// delayed deletions is only in memory. After a restart, the node finds those blobs again in its store's index.
 /// </summary>
 internal static class EndedBlobs
 {

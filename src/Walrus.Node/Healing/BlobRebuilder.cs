@@ -91,8 +91,8 @@ public sealed partial class BlobRebuilder(
         {
             Unreadable.Add(node, unavailable, IsCompact(blob));
 
-            // Retry the store entries that this node hid after a read error. If the error was transient, those entries may make the blob
-            // readable again.
+            // After a read error, the store hides the affected entries. The error may have been transient, so try those entries again. They
+            // may make the blob readable.
             foreach (ILocalStore store in node.Store.ListParts().OfType<ILocalStore>())
                 await store.RetryUnreadableAsync(blob);
             throw;

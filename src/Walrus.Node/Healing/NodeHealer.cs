@@ -95,13 +95,13 @@ public sealed partial class NodeHealer(
     /// </summary>
     internal bool TryQueue(BlobId blob) => Add(blob, TimeSpan.Zero);
 
-    /// <summary>Records in the shard table whether a shard lacks a blob, and queues the blob for healing if it does.</summary>
+    /// <summary>Records in the shard table whether a shard lacks a blob. A missing blob is also queued for healing.</summary>
     internal void Recheck(ShardIndex shard, BlobId blob)
     {
         ShardRow row = node.Shards.Open(shard);
         lock (row.CheckLock)
         {
-            // Mark the blob as missing before queuing it, because the healer reads that mark when it finishes the blob.
+            // After healing a blob, the healer updates the rows that list it as missing. So add the blob to the row before queuing it.
             bool lacks = Lacks(shard, blob);
             if (lacks)
                 row.AddMissing(blob);
@@ -110,7 +110,7 @@ public sealed partial class NodeHealer(
         }
     }
 
-    /// <summary>Processes the blobs that were certified since the last call. Only the node's follower calls this.</summary>
+    /// <summary>Processes the blobs that were certified since the last call. Only <c>NodeFollower</c> calls this.</summary>
     internal async Task FollowAsync()
     {
         if (node.Stopped)
@@ -120,7 +120,7 @@ public sealed partial class NodeHealer(
         await Repair.EndAbsenceAsync();
         foreach (CertifiedBlob blob in replica.ListCertified(Repair.Cursor.Followed, ulong.MaxValue))
         {
-            // The slivers may still be on their way, because certification needs only a quorum. Queue the blob to be checked again later.
+            // Certification needs only a quorum, so this node's slivers may still be on their way. Queue the blob for a later check.
             if (!node.Store.HoldsAll(replica, blob.BlobId, Repair.Cursor.Shards))
                 AddByAge(blob.BlobId);
             Repair.MovePast(blob);
@@ -294,7 +294,7 @@ public sealed partial class NodeHealer(
         }
         finally
         {
-            // Update a shard's row only if the row and the store disagree about this blob.
+            // Update a shard's row in the shard table only if the row and the store disagree on whether this blob is missing.
             ShardIndex[] listed = node.Shards.Lacking(blob);
             ShardIndex[] lacking = IsCertified(blob) ? node.Store.ListIncompleteShards(replica, blob, committees.ShardsOf(node.Name)) : [];
             foreach (ShardIndex shard in listed.Except(lacking).Concat(lacking.Except(listed)))

@@ -13,9 +13,9 @@ using Walrus.Node.Lifecycle;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Maintains a node's <see cref="RepairCursor"/>. It runs background passes over the ranges that may be incomplete after a disk loss,
-/// downtime or a new shard assignment. It is thread-safe, but only the node's follower may call <c>Enter</c>, <c>StartOver</c> and
-/// <c>MovePast</c>.
+/// Maintains a node's <see cref="RepairCursor"/>. After a disk loss, downtime or a new shard assignment, the node may lack some blobs, so
+/// this class checks those blobs in background passes. It is thread-safe, but only <c>NodeFollower</c> may call <c>Enter</c>,
+/// <c>StartOver</c> and <c>MovePast</c>.
 /// </summary>
 internal sealed partial class NodeRepair(
     LocalNode node, BlobRebuilder rebuilder, LedgerReplica replica, IGrainFactory grains, TimeProvider time, ILogger logger)
@@ -64,8 +64,8 @@ internal sealed partial class NodeRepair(
     public bool IsComplete => _isKnown && _cursor.OwedUntil == 0;
 
     /// <summary>
-    /// Whether a node that has most of its data cannot store its newly assigned shards, because its disk refuses writes. A node has most of
-    /// its data if fewer than half of its shards are new and it holds at least half of the certified blobs.
+    /// Whether the node has most of its data, but cannot store its newly assigned shards because its disk refuses writes. "Most" means that
+    /// fewer than half of the node's shards are new, and that the node holds at least half of the certified blobs.
     /// </summary>
     public bool CannotTakeGainedShards => _cursor is { Incoming.IsEmpty: false } cursor
         && 2 * cursor.Incoming.Count(cursor.Shards.Contains) < cursor.Shards.Count
@@ -124,7 +124,7 @@ internal sealed partial class NodeRepair(
             Update(Assign);
             if (missedEpochs)
                 CoverAbsence(owes: true);
-            // Wake a waiting repair when the assignment changes, because it may be waiting only for shards that the node no longer owns.
+            // The repair may be waiting only for shards that the node has just lost, so wake it when the node's shards change.
             if (!owned.SetEquals(before.Shards))
                 Volatile.Read(ref _newWork).TrySetResult();
         }
@@ -151,7 +151,7 @@ internal sealed partial class NodeRepair(
         EnsureRunning();
     }
 
-    /// <summary>If the node was stopped, defers the blobs that were certified in the meantime to a background pass.</summary>
+    /// <summary>If the node has been stopped for a while, schedules a background check of the blobs certified in that time.</summary>
     public Task EndAbsenceAsync() =>
         Interlocked.Exchange(ref _wasAbsent, false) ? Task.Run(() => CoverAbsence(owes: false)) : Task.CompletedTask;
 

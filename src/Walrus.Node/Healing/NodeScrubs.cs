@@ -70,8 +70,8 @@ internal sealed partial class NodeScrubs(
         part.Scrub.Failure is { } cause ? $"The scrub of node {part.Node.Name} failed: {cause}" : null;
 
     /// <summary>
-    /// Queues for healing every blob in which a read has found damage, even if that read was canceled or does not trigger healing itself.
-    /// Also starts the scrubs of other nodes on the same disk, because those nodes probably have damage too.
+    /// Tells the healer about every damaged blob that a read has found, including reads that were canceled or do not trigger healing. Other
+    /// nodes on the same disk probably have damage too, so this also starts their scrubs.
     /// </summary>
     private void QueueDamaged(ScrubbedPart damaged)
     {

@@ -44,7 +44,7 @@ internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, Ledge
         NodeRepair repair = healers.For(node).Repair;
         (RepairCursor cursor, TimeSpan? timeLeft) = (repair.Cursor, repair.TimeLeft);
 
-        // Report no repair for a node without a working disk. The disk failure is reported instead.
+        // If a node has no working disk, report the disk failure instead of a repair.
         if (!cursor.CanProgress || node.Store is MultiDiskStore { Disks.InService: [] })
             return null;
         long percent = 100 * cursor.Done / (cursor.Done + cursor.Left);

@@ -11,8 +11,8 @@ using Walrus.Storage.Spooling;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Decodes a full blob that does not fit in memory. Verified slivers are collected in a temporary file, and then decoded stripe by stripe
-/// into a second temporary file that holds the blob.
+/// Decodes a blob that has the full encoding and does not fit in memory. Verified slivers are collected in a temporary file, and then
+/// decoded stripe by stripe into a second temporary file that holds the blob.
 /// </summary>
 /// <param name="stripeBytes">The size of a stripe. Two stripes are in memory at a time.</param>
 internal sealed class SpooledDecode(VerifiedBlobMetadata metadata, SliverFetcher fetcher, string folder, long stripeBytes)
@@ -62,7 +62,8 @@ internal sealed class SpooledDecode(VerifiedBlobMetadata metadata, SliverFetcher
     public ValueTask DisposeAsync() => _sources?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     /// <summary>
-    /// Downloads slivers into the spool until it has enough or cannot get enough. Returns their indices in the order written.
+    /// Downloads slivers into the temporary file. Stops when there are enough to decode the blob, or when too few are available. Returns
+    /// the slivers' indices in the order written.
     /// </summary>
     private async Task<List<SliverIndex>> FetchAsync(BlobSpool spool, CancellationToken cancellationToken)
     {

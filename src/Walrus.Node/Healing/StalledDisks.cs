@@ -18,7 +18,7 @@ internal sealed class StalledDisks(TimeProvider time)
     private readonly ConcurrentDictionary<DiskStore, int> _leftSteps = new();
 
     /// <summary>
-    /// Returns true if one of the node's disks is stalled or still has stalled steps, so the node must not start a new step.
+    /// Returns true if the node must not start a repair step, because one of its disks is stalled or still has stalled steps.
     /// </summary>
     public bool Affect(LocalNode node) => DisksOf(node).Any(disk => IsSlow(disk) || _leftSteps.GetValueOrDefault(disk) > 0);
 

@@ -63,8 +63,7 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
         }
         catch (Exception failure) when (!fitsInMemory && failure is InvalidSliverException or MemoryBudgetException)
         {
-            // Fall back to decoding from verified slivers, because a node may have sent wrong data or too many slivers are missing for
-            // streaming.
+            // Either a node sent wrong data, or too many slivers are missing to stream the blob. Decode from verified slivers instead.
             SliverFetcher fetcher = reader.CreateFetcher(metadata, committee, self, pool);
             await using SpooledDecode blob = new(metadata, fetcher, spoolFolder, stripeBytes: MaxBlobInMemory / 2);
             await blob.RunAsync(pool, cancellationToken);

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Node.Http;
 
-/// <summary>A storage node that can list its slivers of a blob from its index, without reading them.</summary>
+/// <summary>A storage node that can tell which of a blob's slivers it stores. It uses its index, and reads no slivers.</summary>
 internal interface IListingNode
 {
     /// <summary>
@@ -13,7 +13,7 @@ internal interface IListingNode
     SliverInventory ListSlivers(BlobId blob);
 }
 
-/// <summary>Serves the status of all slivers of a blob at once.</summary>
+/// <summary>Reports in a single response which of a blob's slivers the node stores.</summary>
 internal sealed class InventoryHandler(IListingNode node)
 {
     public async Task GetAsync(HttpContext context) => await context.OctetsAsync(node.ListSlivers(context.Blob()).Bytes);

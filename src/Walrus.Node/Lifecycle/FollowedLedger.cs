@@ -50,9 +50,9 @@ internal sealed partial class FollowedLedger(
         || (block.Network == replica.Read(static machine => machine.Head.Header.Network) && await archive.IsSkippedAsync(block.Height));
 
     /// <summary>
-    /// Saves the replica's latest block as the node's bookmark. The bookmark is saved immediately if an epoch has begun, a disk was
-    /// replaced or <paramref name="now"/> is set. After a block that may affect slivers, it is saved at most once per <c>Interval</c>.
-    /// Other blocks do not move the bookmark, which avoids writing to idle disks.
+    /// Saves the header of the replica's latest block as the node's bookmark. It saves immediately if an epoch has begun, a disk was
+    /// replaced or <paramref name="now"/> is set. After a block that may affect slivers, it saves at most once per <c>Interval</c>. After
+    /// other blocks it saves nothing, so that idle disks stay idle.
     /// </summary>
     public async Task KeepAsync(bool now = false)
     {

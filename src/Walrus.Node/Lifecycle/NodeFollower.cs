@@ -35,7 +35,7 @@ internal sealed partial class NodeFollower(
     // The height at which the node entered the epoch. It is set while old shards are waiting to be released.
     private ulong? _releaseAt;
     private ulong _signedHeight;
-    // The timestamp of the last release attempt that had to wait for a shard's new owner, or zero if no release is waiting.
+    // When the node last postponed deleting a former shard because the new owner did not have it yet. Zero if nothing is postponed.
     private long _releaseDelayedAt;
 
     /// <summary>The node's status, as named in HTTP API 7.7.</summary>
@@ -100,9 +100,9 @@ internal sealed partial class NodeFollower(
     }
 
     /// <summary>
-    /// Returns true if the node may attest that it is ready for the epoch, even though its disk has no room for its new shards. Waiting for
-    /// room would block the epoch change, which is the only way to reassign those shards. Returns false if the committee decides the
-    /// ledger's blocks, because other operators then rely on the attestation.
+    /// Returns true if the node may attest that it is ready for the epoch, even though its new shards do not fit on its disk. Only an epoch
+    /// change can reassign those shards, and withholding the attestation would block that change. Returns false if the committee decides
+    /// the ledger's blocks, because other operators then rely on the attestation.
     /// </summary>
     private bool MayAttestWithoutGainedShards() => _repair.CannotTakeGainedShards && !HasOtherStore() && !replica.OrdersByCommittee;
 
@@ -177,8 +177,8 @@ internal sealed partial class NodeFollower(
     }
 
     /// <summary>
-    /// Releases the shards that the node owns in neither the current nor the previous committee. A node with a full disk also releases the
-    /// shards that it lost in this epoch, once their handover is confirmed.
+    /// Deletes the shards that the node owns in neither the current nor the previous epoch. A node with a full disk also deletes the shards
+    /// that it lost in this epoch, once their new owners have confirmed receiving them.
     /// </summary>
     private async Task ReleaseOldShardsAsync()
     {

@@ -25,7 +25,7 @@ namespace Walrus.Grains.Nodes;
 [Alias("walrus.own-node")]
 internal interface IOwnNode : IGrainWithStringKey
 {
-    /// <summary>Works like <see cref="INodeGrain.ConfirmAsync"/>, but leaves the signature to the caller.</summary>
+    /// <summary>Works like <see cref="INodeGrain.ConfirmAsync"/>, but returns the confirmation unsigned, for the caller to sign.</summary>
     [Alias("confirm-unsigned"), ReadOnly]
     Task<ConfirmationReply> ConfirmUnsignedAsync(BlobId blob, ObjectId? deletableObject);
 }
@@ -139,7 +139,7 @@ internal sealed class NodeGrain : Grain, INodeGrain, IOwnNode
     }
 
     /// <summary>
-    /// Reports the status of an owned shard. A newly assigned shard is reported as in transfer even before the node starts fetching it.
+    /// Reports the status of an owned shard. A newly assigned shard is reported as "in transfer" even before the node starts fetching it.
     /// </summary>
     private ShardReport ReportOfOwned(ShardIndex shard) =>
         _node.Shards.Repair.Covered?.Contains(shard) == false ? new ShardReport(shard, ShardStatus.InTransfer, 0) : _node.ReportOf(shard);

@@ -108,8 +108,8 @@ internal sealed partial class NodeProblems(
         if (node.Account != local.Account.Address)
             return "has different keys from the registered node of this name. Start it with that node's keys, or under another name.";
 
-        // A current member is reported only if it is marked absent. A suspended member is not reported, because its suspension lasts until
-        // the next committee is chosen, even if the operator has already repaired the node.
+        // A suspension lasts until the next committee is chosen, even if the operator has already repaired the node. Therefore, report a
+        // current member only if it is absent, and not if it is merely suspended.
         if (machine.CurrentCommittee.Find(node.Id) is not null && !machine.IsAbsent(node.Id))
             return null;
         CommitteeStanding standing = CommitteeStanding.Of(machine, node);

@@ -18,8 +18,8 @@ using Walrus.Storage.Disks;
 namespace Walrus.Node.Lifecycle;
 
 /// <summary>
-/// Corrects the ledger's record of a node in this process: the release that it runs (control plane 8.5), and whether it is absent
-/// (control plane 4.9). The job sends nothing while the record is correct.
+/// Keeps the ledger's record of a local node up to date. The record says which software release the node runs (control plane 8.5), and
+/// whether the node is absent (control plane 4.9). The job sends nothing while the record is correct.
 /// </summary>
 internal sealed partial class NodeStatements(
     LocalNode local, LedgerReplica replica, LedgerWakeUps wakeUps, ILedgerOrderer orderer, ClusterRelease cluster, bool statesRelease,
@@ -59,7 +59,10 @@ internal sealed partial class NodeStatements(
 
     private bool IsLocal(StorageNode node) => node.Name == local.Name && node.Account == local.Account.Address;
 
-    /// <summary>Returns the effects, or null if the transaction was not applied. The next step checks the ledger again.</summary>
+    /// <summary>
+    /// Sends a transaction that corrects the node's record. Returns its effects, or null if no transaction was applied. The job's next step
+    /// checks the ledger again.
+    /// </summary>
     private async Task<TransactionEffects?> SendAsync(ObjectId id, CancellationToken stopping)
     {
         if (replica.Read(machine => Draft(machine, id)) is not { } transaction)
@@ -107,8 +110,8 @@ internal sealed partial class NodeStatements(
 
     /// <summary>
     /// Returns true if a node that uses <c>--disks</c> was expelled for failed challenges and can rejoin. Such a node must rejoin after its
-    /// disk is replaced. It needs this separate check, because the ledger marks it as absent only if <see cref="Feature.OpenNetwork"/> is
-    /// active. Nodes without <c>--disks</c> stay expelled, because tests rely on that.
+    /// disk is replaced. Without <see cref="Feature.OpenNetwork"/>, the ledger does not record the node as absent, so the check for absent
+    /// nodes misses it. Nodes without <c>--disks</c> stay expelled, because tests rely on that.
     /// </summary>
     private bool WasExpelledFromDisks(LedgerMachine machine, ObjectId id) => local.Store is MultiDiskStore && machine.CouldRejoin(id);
 

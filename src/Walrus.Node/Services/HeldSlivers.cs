@@ -54,7 +54,8 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
             if (isRead[i] || !(node.Store.FindSliverLength(keys[i]) >= offset + targets[i].Length))
                 continue;
 
-            // Check for cancellation only after this read. A failing disk is slow, so callers often cancel before the damage is detected.
+            // A failing disk is slow, so callers often cancel before a read detects the damage. Therefore, let this read finish, and check
+            // for cancellation afterwards.
             using IMemoryOwner<byte>? whole = await ReadAsync(keys[i], CancellationToken.None);
             whole?.Memory.Slice(offset, targets[i].Length).CopyTo(targets[i]);
             isRead[i] = whole is not null;

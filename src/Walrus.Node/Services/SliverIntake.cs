@@ -170,8 +170,9 @@ internal sealed partial class SliverIntake
     }
 
     /// <summary>
-    /// Returns how many of a blob's first primary slivers are written through the page cache. Normally, all source slivers are cached.
-    /// Returns zero for a long bundle of a compact blob, because caching that bundle costs more than reading it from the disk later.
+    /// Returns how many primary slivers, counted from the first, are written through the page cache. Normally, these are the slivers that
+    /// contain the blob's original bytes. Returns zero if the blob is compact and the bundle is large, because caching such a bundle costs
+    /// more than reading it from the disk later.
     /// </summary>
     private int CountCachedSlivers(BlobId blob, SliverBundle bundle)
     {

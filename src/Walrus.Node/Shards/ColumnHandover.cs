@@ -20,12 +20,12 @@ internal sealed class ColumnHandover
     /// </summary>
     public bool IsUrgent { get; private set; }
 
-    /// <summary>A description of what the handover is waiting for, or null if it is not waiting.</summary>
+    /// <summary>Describes what delays the transfer of former shards to their new owners. Null if nothing delays it.</summary>
     public string? Obstacle { get; set; }
 
     /// <summary>
-    /// Updates the list of former shards for a new epoch. A shard whose handover is confirmed stays in the list until it is assigned to
-    /// this node again. The entry is kept because the store may free the shard's space long after deleting the shard.
+    /// Updates the list of the node's former shards for a new epoch. The store may free a shard's space long after deleting the shard.
+    /// Therefore, a shard stays in the list after its new owner has confirmed receiving it, until it is assigned to this node again.
     /// </summary>
     /// <param name="urgent">The lost shards that are handed over in this epoch instead of the next.</param>
     public void Track(ShardPlan plan, ulong nextEventPosition, params IEnumerable<ShardIndex> urgent)

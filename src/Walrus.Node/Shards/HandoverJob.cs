@@ -27,7 +27,7 @@ internal sealed class HandoverJob(
 
     private static readonly TimeSpan ClockPatience = TimeSpan.FromSeconds(30), ClockPause = TimeSpan.FromMilliseconds(200);
 
-    // The epoch in which the development clock last waited for an urgent handover.
+    // The epoch in which the development clock last waited for a node with a full disk to free space.
     private Epoch _awaitedIn;
 
     public JobOptions Options { get; } = new("node_handover") { RunsAfterClockStep = true };

@@ -8,8 +8,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Nodes.Shards;
 
 /// <summary>
-/// Checks whether the new owners of a node's former shards have received them. An owner's attestation that it is ready for the epoch does
-/// not prove this, because a node with a full disk attests without its new shards (control plane 5.4).
+/// Checks whether a node's former shards have reached their new owners. An owner with a full disk attests that it is ready for the epoch
+/// even without its new shards (control plane 5.4), so that attestation is not enough.
 /// </summary>
 internal sealed partial class NewOwners(
     LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, ILogger<NewOwners> logger)
@@ -19,8 +19,8 @@ internal sealed partial class NewOwners(
     /// <summary>Returns the shards that their owners report as ready.</summary>
     public async Task<ShardIndex[]> ListArrivedAsync(IEnumerable<ShardIndex> shards)
     {
-        // Skip the check if the committee orders the ledger, because a node then attests only when it has all its shards. The check would
-        // also let one operator stop the others from deleting their former shards.
+        // If the committee orders the ledger, a node attests only when it has all its shards, so skip the check. There, an operator could
+        // also abuse the check: by never reporting its shards as ready, it would stop their former owners from deleting them.
         if (replica.OrdersByCommittee)
             return [.. shards];
         CommitteeSnapshot committee = committees.Current;

@@ -102,9 +102,9 @@ internal sealed class SliverGrain(
     }
 
     /// <summary>
-    /// Returns whether the node may delete this shard. A reassigned shard is kept until a later owner has attested, however long that takes
-    /// (control plane 5.3). If the network has compact blobs, or the shard was reassigned in this epoch, the new owner must also have
-    /// confirmed the handover.
+    /// Returns whether the node may delete this shard. A reassigned shard is kept until a later owner attests that it is ready for the
+    /// epoch, however long that takes (control plane 5.3). The new owner must also confirm receiving the shard in two cases: the network
+    /// has compact blobs, or the shard was reassigned in this epoch.
     /// </summary>
     private bool MayDelete(Epoch restored)
     {

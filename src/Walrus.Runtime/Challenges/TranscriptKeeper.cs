@@ -113,8 +113,8 @@ public sealed partial class TranscriptKeeper(
     }
 
     /// <summary>
-    /// Saves a transcript. A write failure is recorded for the job to report instead of being thrown, so that other transcripts are still
-    /// collected and served.
+    /// Saves a transcript. A write failure does not throw, so other transcripts are still collected and served. Instead, the failure is
+    /// recorded, and the job reports it.
     /// </summary>
     private void Save(ChallengeTranscript transcript)
     {

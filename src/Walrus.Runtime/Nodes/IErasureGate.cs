@@ -3,7 +3,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// Keeps a node from erasing slivers that a recovery copy of the ledger still needs. The methods are thread-safe and access no disk.
+/// Prevents a node from erasing slivers that it would need if the ledger were restored from a recovery copy. The methods are thread-safe
+/// and access no disk.
 /// </summary>
 internal interface IErasureGate
 {

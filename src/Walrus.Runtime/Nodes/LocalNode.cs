@@ -76,7 +76,10 @@ public sealed class LocalNode
 
     internal RunningDeletions Deletions { get; } = new();
 
-    /// <summary>Delays deletions until the ledger's recovery copies include them. Null if the process keeps no recovery copies.</summary>
+    /// <summary>
+    /// Delays erasing slivers until the ledger's recovery copies also show that the slivers are no longer needed. Null if the process keeps
+    /// no recovery copies.
+    /// </summary>
     internal IErasureGate? ErasureGate { get; set; }
 
     /// <summary>The reason why the node is not following the ledger, or null if it is.</summary>

@@ -8,9 +8,9 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// The in-memory state of one node's shards, with one row per shard. The node's healer updates a row's missing blobs and repair counters.
-/// The shard's grain updates the rest. A shard without a row has no work in progress, so a node can start without activating any shard
-/// grains.
+/// The in-memory state of one node's shards, with one row per shard. The node's healer updates a row's repair counters and its list of
+/// missing blobs. The shard's grain updates the rest. A shard without a row has no work in progress, so a node can start without activating
+/// any shard grains.
 /// </summary>
 internal sealed class ShardTable(LocalNode node)
 {
@@ -50,7 +50,7 @@ internal sealed class ShardTable(LocalNode node)
 /// <param name="BlobsLeft">The estimated number of blobs that still have to be checked or healed.</param>
 internal sealed record ShardRepair(ImmutableSortedSet<ShardIndex> Incoming, ImmutableSortedSet<ShardIndex> Lacking, long BlobsLeft)
 {
-    /// <summary>The node's shards in the epoch that it entered last, or null if it has entered none.</summary>
+    /// <summary>The node's shards in the latest epoch that it has entered, or null if it has not entered an epoch yet.</summary>
     public ImmutableSortedSet<ShardIndex>? Covered { get; init; }
 }
 
@@ -75,7 +75,8 @@ internal sealed class ShardRow
     private volatile ShardPhase _phase;
 
     /// <summary>
-    /// The lock that makes checking the store for a blob and updating this row one atomic step. Reading the row does not require it.
+    /// Hold this lock while checking the store for a blob and updating this row, so that both happen atomically. Reading the row needs no
+    /// lock.
     /// </summary>
     public Lock CheckLock { get; } = new();
 

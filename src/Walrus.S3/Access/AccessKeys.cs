@@ -72,8 +72,8 @@ internal sealed class AccessKeys(S3Setup setup)
             Expires = order.Expires,
         };
 
-    // Extended keys are sealed with a different purpose string, so that releases before 1.4 cannot decrypt them. Those releases would
-    // ignore the restrictions of an extended key.
+    // Releases before 1.4 would ignore the restrictions of an extended key. Such keys are therefore encrypted with a different purpose
+    // string, so that those releases cannot decrypt them.
     private static string PurposeOf(string id, bool isExtended) => isExtended ? $"extended access key {id}" : $"access key {id}";
 
     private (S3KeyBody Key, string Secret) OpenExtended(StoredKey stored)

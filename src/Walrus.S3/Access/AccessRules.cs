@@ -4,8 +4,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Access;
 
 /// <summary>
-/// Makes access decisions without any I/O. The access key's limits and policy are checked first, and then the denials of the bucket's
-/// policy. After that, the caller must own the bucket or be allowed by its policy or by an ACL. All other requests are denied.
+/// Makes access decisions without any I/O. The access key's limits and policy are checked first, and then the Deny statements of the
+/// bucket's policy. After that, the caller must own the bucket or be allowed by its policy or by an ACL. All other requests are denied.
 /// </summary>
 internal static class AccessRules
 {
@@ -47,8 +47,9 @@ internal static class AccessRules
             or { Action: S3Action.PutObjectAcl, Purpose: Purpose.GrantsNothing })
             return null;
 
-        // These requests need no Allow statement, but a Deny still applies. Here, ListAllMyBuckets stands for a server-wide listener, whose
-        // access is checked later for each bucket. As in MinIO, a key that may upload an object may also tag it in the same request.
+        // These requests need no Allow statement, but a Deny still applies. Here, ListAllMyBuckets means a request to listen for events
+        // from all buckets, and access to each bucket is checked later. As in MinIO, a key that may upload an object may also tag it in the
+        // same request.
         bool needsNoAllow = request is { Purpose: Purpose.GrantsNothing } or { Action: S3Action.ListAllMyBuckets }
             or { Purpose: Purpose.SetsUpObject, Action: S3Action.PutObjectTagging };
         Effect? effect = policy.Evaluate(request);
@@ -59,7 +60,7 @@ internal static class AccessRules
     /// Selects the buckets that ListBuckets returns. As in MinIO, if the key's policy does not allow ListAllMyBuckets, the key still sees
     /// the buckets for which it has ListBucket or GetBucketLocation.
     /// </summary>
-    /// <exception cref="S3Exception">The key's policy allows neither the list nor any of the buckets.</exception>
+    /// <exception cref="S3Exception">The key's policy does not allow ListAllMyBuckets, and no bucket is visible.</exception>
     public static Bucket[] SelectVisible(AccessRequest request, IEnumerable<Bucket> buckets)
     {
         Bucket[] own = [.. buckets.Where(request.Caller.Reaches)];
@@ -143,8 +144,8 @@ internal static class AccessRules
     }
 
     /// <summary>
-    /// Returns whether a key that is limited to certain buckets is trying to remove an object lock. Such a request needs permission from
-    /// the bucket's policy, because a lock must also protect objects from the application that writes them.
+    /// Returns true if the request would remove an object lock, and its key is limited to certain buckets. Applications use such keys, and
+    /// a lock must protect objects even from the application that writes them. The bucket's policy must therefore allow the request.
     /// </summary>
     private static bool LiftsLock(AccessRequest request) => request.Caller.Key?.Bucket is not null && request
         is { Action: S3Action.BypassGovernanceRetention }

@@ -36,14 +36,16 @@ internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees readi
     /// <summary>The number of decodes since startup.</summary>
     public long Decodes => Interlocked.Read(ref _decodes);
 
-    /// <summary>The memory limit for one decode. A blob whose columns exceed the limit is decoded one window of rows at a time.</summary>
+    /// <summary>
+    /// The memory limit for decoding one blob. If the blob's slivers exceed it, the blob is decoded a few rows at a time.
+    /// </summary>
     public long MaxBytes { get; set; } = RepairBudget.MaxBytes;
 
     /// <summary>Returns the memory needed for the columns that are read, and for those that are rebuilt.</summary>
     public long MemoryOf(VerifiedBlobMetadata metadata, int rebuilt) =>
         FitsInMemory(metadata) ? (long)metadata.Geometry.ColumnLength * (metadata.Geometry.SourceColumns + rebuilt) : MaxBytes;
 
-    /// <summary>Prepares a decode that yields the columns of the given shards.</summary>
+    /// <summary>Creates a decoder that rebuilds the columns of the given shards. A column is a sliver of a compact blob.</summary>
     public IColumnDecode Prepare(VerifiedBlobMetadata metadata, IEnumerable<ShardIndex> wanted) => FitsInMemory(metadata)
         ? new WholeColumnDecode(reader, metadata, wanted)
         : new WindowedColumnDecode(reader, metadata, wanted, parts.SpoolFolder, MaxBytes / WindowsPerBudget);

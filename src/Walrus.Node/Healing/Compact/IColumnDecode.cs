@@ -6,7 +6,10 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Healing;
 
-/// <summary>Decodes and re-encodes one compact blob. It keeps the rebuilt columns of the requested shards until it is disposed.</summary>
+/// <summary>
+/// Decodes and re-encodes one compact blob, to rebuild the columns (slivers) of the requested shards. The rebuilt columns are available
+/// until this object is disposed.
+/// </summary>
 internal interface IColumnDecode : IAsyncDisposable
 {
     /// <summary>

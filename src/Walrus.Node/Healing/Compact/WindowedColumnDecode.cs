@@ -12,8 +12,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Decodes a compact blob that does not fit in memory, one window of rows at a time. The rebuilt columns are collected in a temporary file,
-/// because they can be stored only after they are complete and the blob is known to be consistent.
+/// Decodes a compact blob that does not fit in memory, one window (a range of rows) at a time. The rebuilt columns can be stored only after
+/// they are complete and the blob is known to be consistent. Until then, they are collected in a temporary file.
 /// </summary>
 internal sealed class WindowedColumnDecode : IColumnDecode, ISliverSink
 {
@@ -41,7 +41,7 @@ internal sealed class WindowedColumnDecode : IColumnDecode, ISliverSink
 
     private int WindowLength => _rowsPerWindow * _geometry.RowLength;
 
-    // This shortcut is not supported, because a windowed read always verifies every row.
+    // Reading by windows always verifies every row, so this class has no shortcut that skips verification.
     public Task<bool> TryDecodeWantedAsync(CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work) =>
         Task.FromResult(false);
 

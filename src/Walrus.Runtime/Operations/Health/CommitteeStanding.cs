@@ -16,17 +16,17 @@ internal enum Exclusion
 }
 
 /// <summary>
-/// Describes whether a node keeps, loses or has no shards, with the reason and the remedy. It is used by both the status and the dashboard.
+/// Describes whether a node keeps its shards, loses them or has none, with the reason and the remedy. The status and the dashboard use it.
 /// </summary>
 /// <param name="Epoch">The current epoch.</param>
 internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
 {
     public bool IsMember { get; init; }
 
-    /// <summary>Whether the node is in the next committee, or is expected to be if that committee has not been selected yet.</summary>
+    /// <summary>Whether the node is in the next committee. Until that committee is selected, this is a prediction.</summary>
     public bool IsInNext { get; init; }
 
-    /// <summary>Whether the node keeps its shards although it is excluded, because moving them would do harm.</summary>
+    /// <summary>Whether the node is excluded from selection, but keeps its shards because moving them would do harm.</summary>
     public bool IsKept { get; init; }
 
     /// <summary>Whether the node was excluded because of its own faults.</summary>
@@ -70,7 +70,7 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
         _ => throw new ArgumentOutOfRangeException(nameof(exclusion)),
     };
 
-    /// <summary>Returns a description that follows the node's name, or null if the node stays in the committee or joins it.</summary>
+    /// <summary>Returns the text to print after the node's name, or null if the node stays in the committee or joins it.</summary>
     public string? Describe() => this switch
     {
         { IsKept: true } => "keeps its shards, but is not paid until it works and holds their data.",
@@ -106,7 +106,7 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
         : IsExpelled(machine, node.Id) ? Exclusion.Expelled
         : Exclusion.LowStake;
 
-    // Use a placeholder if the URL contains special characters. Anyone can register a URL, and users paste this command into a shell.
+    // Anyone can register a URL, and users paste this command into a shell. So replace a URL with special characters by a placeholder.
     private string FormatReturnCommand()
     {
         bool isPlain = Url.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is ':' or '/' or '.' or '-' or '_');

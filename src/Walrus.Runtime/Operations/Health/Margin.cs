@@ -5,11 +5,11 @@ namespace Walrus.Grains.Health;
 
 /// <summary>
 /// Computes how many more disks and nodes can fail, in the worst case. The status, <c>/health</c>, the dashboard and the alerts all use
-/// this class. A disk's failure is assumed to lose all shards of the nodes on that disk.
+/// this class. It assumes that when a disk fails, every node on that disk loses all its shards.
 /// </summary>
 /// <param name="Members">The nodes that have shards.</param>
 /// <param name="Shards">The number of shards in the network.</param>
-/// <param name="HasCompactBlobs">Whether compact blobs are stored, which need more shards than full blobs.</param>
+/// <param name="HasCompactBlobs">Whether compact blobs are stored. Reading them needs more shards than the full encoding does.</param>
 /// <param name="Layout">The disks of the nodes.</param>
 internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompactBlobs, DiskLayout Layout)
 {
@@ -19,7 +19,9 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     /// <summary>The number of shards that are reachable and hold their data.</summary>
     public int Held => Members.Sum(static member => member.Held);
 
-    /// <summary>The number of shards available for storing a blob, which requires both voting and accepting uploads.</summary>
+    /// <summary>
+    /// The number of shards available for storing a blob. Storing needs both nodes that vote and nodes that accept uploads.
+    /// </summary>
     public int Writable => Math.Min(CountShards(static member => member.Votes), CountShards(static member => member.AcceptsUploads));
 
     /// <summary>The number of shards needed to read every stored blob.</summary>
@@ -48,7 +50,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     public ToleranceBody OfDisks() => Tolerate(GroupByDisk(Layout.Devices));
 
     /// <summary>
-    /// Returns a warning if losing a single node, disk or host would lose compact blobs but not full blobs. Otherwise returns null.
+    /// Returns a warning if losing one node, disk or host would destroy compact blobs, while blobs with the full encoding would survive.
+    /// Otherwise returns null.
     /// </summary>
     public static string? FindCompactRisk((string Name, int Shards)[] nodes, NodeDeviceBody[] devices)
     {
@@ -70,8 +73,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     }
 
     /// <summary>
-    /// Returns true if the failure of one more group of nodes could make blobs unreadable. Pending repairs are ignored, because under load
-    /// many nodes briefly lack a blob, which must not raise an alarm.
+    /// Returns true if the failure of one more group of nodes could make blobs unreadable. Under load, it is normal for many nodes to lack
+    /// a blob briefly. Pending repairs are therefore ignored, to avoid false alarms.
     /// </summary>
     private bool IsUsedUp(List<HashSet<string>> groups) =>
         Count(groups, ToRead, member => Layout.Rebuilding.Contains(member.Name) ? 0 : member.Held) <= 0
@@ -87,8 +90,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
         if (Unreadable == UnreadableKind.None)
             return new ToleranceBody(writes, reads, fullReads);
 
-        // Nodes report only a sample of the unreadable blobs, so a full blob may be unreadable even if only compact blobs were reported. To
-        // count as intact, full blobs must therefore also be able to survive another failure.
+        // Nodes report only a sample of the unreadable blobs. Even if all reported blobs are compact, some with the full encoding may be
+        // unreadable too. Therefore, count that encoding as intact only if it could also survive another failure.
         bool areFullIntact = fullReads is null || (Unreadable == UnreadableKind.Compact && fullReads > 0);
         return new ToleranceBody(writes, Reads: -1, areFullIntact ? fullReads : -1);
 
@@ -99,7 +102,7 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
                 needed, member => member is { ServesReads: true, HasRepairs: false } && !Layout.Rebuilding.Contains(member.Name));
 
             // A node with pending repairs may lack any blob, so it does not add to the number of tolerated failures. However, it still
-            // serves reads. If enough shards are available only when such nodes are included, return zero instead of a negative number.
+            // serves reads. Therefore, if reads succeed only with the help of such nodes, return zero instead of a negative number.
             return Math.Max(complete, Math.Min(0, CountOf(needed, static member => member.ServesReads)));
         }
 

@@ -26,7 +26,7 @@ internal sealed record MemberState(string Name, int Shards, bool Responds = true
 
     public bool ServesReads => Responds && !IsOutdated && !Problems.Any(NodeHandicaps.StopsReads);
 
-    /// <summary>Describes a node from its report, which is null if the node does not respond.</summary>
+    /// <summary>Creates the state from a node's health report. Pass null as the report if the node does not respond.</summary>
     public static MemberState Of(string name, int shards, NodeHealth? health) => health is null
         ? new MemberState(name, shards, Responds: false)
         : new MemberState(name, shards)

@@ -30,7 +30,7 @@ internal sealed record FreeSpace(long Bytes, string[] Nodes)
 internal sealed record LossReport(Func<BlobId[]> ListBlobs);
 
 /// <summary>
-/// Reports how this process could be recovered after losing its data folder. The callback does not block on a sliver disk.
+/// Reports how this process could be recovered after losing its data folder. The callback never waits for the disks that store slivers.
 /// </summary>
 internal sealed record RecoveryReport(Func<RecoveryBody?> Describe);
 

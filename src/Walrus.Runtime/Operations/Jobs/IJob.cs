@@ -74,8 +74,8 @@ internal sealed record JobOptions(string Name)
     public int MaxBackoffPeriods { get; init; } = 4;
 
     /// <summary>
-    /// Whether a wake-up ends the delay after a failure. Do not set this if a failed step can itself produce a block. That block would wake
-    /// the job, so the job would retry without any delay.
+    /// Whether a wake-up cuts short the retry delay of a failed step. Do not set this if a failed step can itself produce a block. That
+    /// block would wake the job, so the job would retry without any delay.
     /// </summary>
     public bool RetriesOnWakeUp { get; init; }
 }

@@ -27,7 +27,7 @@ internal sealed partial class JobRunner(IJob job, JobRegistry? registry, HealthR
     public string? Failure => _status.Failure;
 
     /// <summary>
-    /// Runs a job without adding it to a registry. This is used by public jobs that an application starts as background services.
+    /// Runs a job without adding it to a registry. Public job classes use this when an application starts them as background services.
     /// </summary>
     public static async Task RunAloneAsync(IJob job, LedgerReplica replica, TimeProvider time, ILogger logger, CancellationToken stopping)
     {
@@ -82,8 +82,7 @@ internal sealed partial class JobRunner(IJob job, JobRegistry? registry, HealthR
     private static async Task WaitAsync(Task? wakeUp, TimeSpan delay, TimeProvider clock, CancellationToken stopping)
     {
         using CancellationTokenSource awake = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        // Round the delay up, because timers round down to milliseconds and would fire early. Clamp it, because they reject very long
-        // delays.
+        // Timers round down to milliseconds and would fire early, so round the delay up. They also reject very long delays, so clamp it.
         double milliseconds = Math.Clamp(Math.Ceiling(delay.TotalMilliseconds), 0, int.MaxValue);
         Task due = Task.Delay(TimeSpan.FromMilliseconds(milliseconds), clock, awake.Token);
         await Task.WhenAny(due, wakeUp ?? due);

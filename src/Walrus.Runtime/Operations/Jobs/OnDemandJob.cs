@@ -21,7 +21,7 @@ internal sealed class OnDemandJob(string name, string subject, Func<Task> work, 
     public bool IsIdle => _state == State.Idle;
 
     /// <summary>
-    /// The runner that tracks this job's status for a <see cref="JobRegistry"/>. It is never started, because the job has no schedule.
+    /// The runner that tracks this job's status for a <see cref="JobRegistry"/>. The job has no schedule, so the runner is never started.
     /// </summary>
     public JobRunner Runner => LazyInitializer.EnsureInitialized(ref _runner, () => new(this, registry: null, health: null, time, logger));
 

@@ -1,15 +1,17 @@
 namespace Walrus.Grains.Time;
 
-/// <summary>The short real-time timeouts after which storing or reading a blob fails or uses a fallback.</summary>
+/// <summary>
+/// Short timeouts for storing and reading blobs, measured in real time. When one expires, the operation fails or uses a fallback.
+/// </summary>
 /// <param name="Stretch">The factor by which all timeouts are multiplied. It is 1 in production.</param>
 internal sealed record Deadlines(int Stretch)
 {
     public static Deadlines Production { get; } = new(Stretch: 1);
 
-    /// <summary>How long a node may make no progress before a compact upload fails.</summary>
+    /// <summary>How long the upload of a compact blob waits for a stalled node before the upload fails.</summary>
     public TimeSpan UploadStall => TimeSpan.FromSeconds(2) * Stretch;
 
-    /// <summary>How long a compact upload waits for the result of probing a node that failed earlier.</summary>
+    /// <summary>How long the upload of a compact blob waits to learn whether a node that failed earlier is back.</summary>
     public TimeSpan OutageProbe => TimeSpan.FromMilliseconds(250) * Stretch;
 
     /// <summary>
