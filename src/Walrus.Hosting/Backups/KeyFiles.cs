@@ -23,7 +23,7 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
         foreach (string file in Directory.GetFiles(folder, "*.key").Concat(Directory.GetFiles(folder, $"*{OperatorNote.Extension}")))
             keys[Path.GetFileName(file)] = File.ReadAllBytes(file);
 
-        // Skip a damaged settings file, so that it does not replace the intact copies on the disks.
+        // Skip a damaged settings file. Otherwise it would replace the intact version that is saved on the disks with the keys.
         string settings = Path.Combine(folder, ServedFolder.SettingsName);
         if (File.Exists(settings) && File.ReadAllBytes(settings) is var json && ServeSettings.TryParse(json) is not null)
             keys[ServedFolder.SettingsName] = json;
@@ -36,8 +36,8 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
     public static bool IsFileName(string name) => Path.GetFileName(name) == name && name is not ("" or "." or "..");
 
     /// <summary>
-    /// Merges in an older set of files. If a file has changed, both versions are kept. The newer version keeps the original file name,
-    /// unless that version is damaged.
+    /// Adds the files of an older set. If a file differs between the sets, both versions are kept. The newer version keeps the original
+    /// file name, unless that version is damaged.
     /// </summary>
     public void AddOlder(KeyFiles older)
     {

@@ -71,7 +71,7 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     /// <summary>The suffix for everything that this restore moves aside.</summary>
     protected string Aside { get; } = request.Time.GetUtcNow().ToString("'replaced_'yyyyMMdd_HHmmssfff", CultureInfo.InvariantCulture);
 
-    /// <summary>The existing S3 catalog, if it is readable.</summary>
+    /// <summary>A summary of S3's existing catalog of buckets and objects, if that catalog is readable.</summary>
     protected CatalogSummary? Existing { get; private set; }
 
     /// <summary>The existing data that a restore would replace.</summary>
@@ -108,7 +108,8 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     }
 
     /// <summary>
-    /// Runs the final checks on the source, and prints any warnings. Returns the recovery copies that this restore will discard.
+    /// Runs the final checks on the archive or recovery copy that is being restored, and prints any warnings. Returns the recovery copies
+    /// that this restore will discard.
     /// </summary>
     protected abstract Task<List<StoredCopy>> CheckSourceAsync(BackupParts parts, CancellationToken cancellationToken);
 
@@ -124,7 +125,7 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     /// </summary>
     protected virtual Task<long> UndoMovesAsync(CatalogBackup catalog, CancellationToken cancellationToken) => Task.FromResult(0L);
 
-    /// <summary>Records that the ledger was restored at the given time, in the files that the server reads at its next start.</summary>
+    /// <summary>Writes the time of the ledger's restore to the files that the server reads at its next start.</summary>
     protected abstract void RecordRestore(DateTimeOffset time);
 
     protected string? Keep(string? aside)
@@ -323,7 +324,7 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         _takeover.Remember();
         _takeover.RememberNames();
 
-        // Record the discarded copies first, so that an interrupted restore can be repeated with the same command.
+        // First record which recovery copies are discarded, so that an interrupted restore can be repeated with the same command.
         if (newer.Count > 0)
             new DiscardedCopies(Options.DataFolder!).Add(newer.ConvertAll(static copy => DiscardedCopies.EntryFor(copy.Mark)));
         if (Options.DataFolder is not null)

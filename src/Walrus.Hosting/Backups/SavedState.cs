@@ -28,7 +28,7 @@ internal sealed record SavedHandover(Epoch Epoch, byte[] Bytes)
 }
 
 /// <summary>
-/// A snapshot and the committee hand-overs that precede it. They let a restored server replay only the end of its journal.
+/// A snapshot and the committee hand-overs that precede it. With these, a restored server needs to replay only the end of its journal.
 /// </summary>
 /// <param name="Frames">The snapshot, which may be read several times. Null if there is no snapshot.</param>
 internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IReadOnlyList<SavedHandover> Handovers)
@@ -36,9 +36,9 @@ internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IRe
     private SnapshotHeader? Header => Frames is null ? null : BcsFormat.FromBytes<SnapshotHeader>(Frames.First().Span);
 
     /// <summary>
-    /// Moves the event log aside if the old journal lacks the snapshot's last block. Such a log may describe blocks that are not in the
-    /// restored ledger. The server would not correct the log, because it keeps the events from before its snapshot. Returns the log's new
-    /// folder, or null if the log was not moved.
+    /// Moves the event log aside if the journal that is being replaced lacks the snapshot's last block. In that case, the log may describe
+    /// blocks that are not in the restored ledger. The server keeps all events from before its snapshot, so it would never correct them.
+    /// Returns the log's new folder, or null if the log was not moved.
     /// </summary>
     public async Task<string?> SetOtherEventsAsideAsync(string data, string suffix, LedgerStore old, CancellationToken cancellationToken)
     {

@@ -65,9 +65,9 @@ internal sealed class CapacityVoter(
     }
 
     /// <summary>
-    /// Lists the nodes that can vote, with the capacity that each node wants. Nodes that lower their vote come first, because an increase
-    /// takes effect immediately. If other nodes' votes were still too high, an increase would oversell the disks until the next committee
-    /// takes over.
+    /// Lists the nodes that can vote, with the capacity that each node wants. A raised vote takes effect immediately. If other nodes' votes
+    /// were still too high at that moment, the network could sell more space than the disks have, until the next committee takes over.
+    /// Nodes that lower their vote are therefore listed first.
     /// </summary>
     private (LocalNode Node, ulong Wanted)[] ListVoters()
     {

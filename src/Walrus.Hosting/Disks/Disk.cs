@@ -18,13 +18,13 @@ internal sealed record DiskSpace(long Total, long Free)
 {
     private const long MaxReserve = 256L << 20;
 
-    /// <summary>The space that is kept for uploads in progress and for deletion records.</summary>
+    /// <summary>The space that is reserved for uploads in progress and for deletion records.</summary>
     public long Reserve => Math.Min(MaxReserve, Total / 20);
 
     /// <summary>The space available for new blobs.</summary>
     public long Room => LacksInodes ? 0 : Free - Reserve;
 
-    /// <summary>Whether the file system has room, but cannot create another file.</summary>
+    /// <summary>Whether the file system has free space, but cannot create another file.</summary>
     public bool LacksInodes { get; init; }
 
     public bool IsNearlyFull => Room < Total / 100;
@@ -34,15 +34,15 @@ internal sealed record DiskSpace(long Total, long Free)
         DriveInfo drive = new(folder);
         DiskSpace space = new(drive.TotalSize, drive.AvailableFreeSpace);
 
-        // Check the inodes only if there is room. Some file systems create inodes from free space, so they report no free inodes whenever
-        // the disk is full.
+        // Some file systems create inodes from free space, so they report no free inodes whenever the disk is full. Therefore check the
+        // inodes only if there is space for new blobs.
         return space with { LacksInodes = space.Room > 0 && Inodes.AreExhausted(folder) };
     }
 }
 
 /// <summary>
-/// A folder that is listed in <c>--disks</c>, or that was removed from the list and is being emptied. A replacement is a new instance with
-/// the same name.
+/// A folder that is listed in <c>--disks</c>, or that was removed from the list and is being emptied. When a disk is replaced, the new disk
+/// gets a new instance with the same name.
 /// </summary>
 internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardware)
 {
@@ -76,18 +76,18 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     /// <summary>The reason why one of the disk's stores failed to open.</summary>
     public string? OpenError { get; set; }
 
-    /// <summary>The stores on this disk. The list is complete before other threads see this disk.</summary>
+    /// <summary>The nodes' sliver stores on this disk. The list is complete before other threads see this disk.</summary>
     public List<DiskTenant> Tenants { get; } = [];
 
     public string? Failure => OpenError ?? FindFirst(static tenant => tenant.Part.Failure);
 
-    /// <summary>Whether the disk is missing or has failed, and no store on it is in use.</summary>
+    /// <summary>Whether both are true: the disk is missing or has failed, and none of its sliver stores is in use.</summary>
     public bool IsOutOfService => (Absence ?? Failure) is not null && !Tenants.Exists(static tenant => tenant.IsInService);
 
     /// <summary>Why the new disk at this path was refused as a replacement, and what the operator can do about it.</summary>
     public string? Refusal { get; set; }
 
-    /// <summary>What the operator should do about a disk that does not work, or null. The text may contain the folder.</summary>
+    /// <summary>What the operator should do about a disk that does not work, or null. The text may contain the disk's path.</summary>
     public string? Advice => State switch
     {
         DiskBody.Hung => "If it does not recover, stop the server, unplug the disk, and start again.",
@@ -181,8 +181,8 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     }
 
     /// <summary>
-    /// Returns instructions for replacing this disk. A service or container may have its own mount of the folder, which keeps showing the
-    /// old disk. In that case, the instructions include a restart.
+    /// Returns instructions for replacing this disk. A service or container may have its own mount of the folder, and that mount keeps
+    /// showing the old disk. In that case, the instructions include a restart.
     /// </summary>
     private string DescribeReplacement(string firstStep)
     {

@@ -64,8 +64,9 @@ internal sealed class DiskAssignment(IReadOnlyList<KnownDisk> disks, IReadOnlyDi
     }
 
     /// <summary>
-    /// Moves nodes to the least loaded disk, one at a time, until every disk is used and no disk has more shards than the goal. Nodes never
-    /// swap disks: a moving node depends on both of its disks, so a swap would put more shards at risk.
+    /// Moves nodes to the least loaded disk, one at a time, until every disk is used and no disk has more shards than the goal. During a
+    /// move, a node depends on both its old and its new disk. Swapping two nodes would therefore put more shards at risk, and is never
+    /// done.
     /// </summary>
     private void Rebalance(Dictionary<string, KnownDisk> homes, int goal)
     {

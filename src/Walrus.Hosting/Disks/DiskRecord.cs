@@ -53,15 +53,16 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
 
     private string? _saved;
 
-    /// <summary>The nodes that have lost or missed slivers, and are not yet known to have recovered all of them.</summary>
+    /// <summary>The nodes that have lost slivers or never received them, and are not yet known to have recovered all of them.</summary>
     public string[] Healing { get; set; } = [];
 
     /// <summary>The nodes that have lost a whole store, and are not yet known to have rebuilt it.</summary>
     public string[] Rebuilding { get; set; } = [];
 
     /// <summary>
-    /// For each node, the number of shards that depend on its disks. A moving shard counts for both its former and its new owner. The
-    /// counts are saved because the disks are checked before the ledger can be read. Records from release 1.3 have no counts.
+    /// For each node, the number of shards that depend on its disks. A moving shard counts for both its former and its new owner. At
+    /// startup, the disks are checked before the ledger can be read, so the counts must be saved here. Records from release 1.3 have no
+    /// counts.
     /// </summary>
     public Dictionary<string, int> Shards { get; init; } = [];
 

@@ -7,7 +7,7 @@ namespace Walrus.Hosting.Disks;
 /// Compares the current disks with the recorded disks before anything is written. Rejects a change that would make blobs unreadable. Such a
 /// change is usually caused by a wrong mount.
 /// </summary>
-/// <param name="estimates">The nodes of this process, with the number of shards to assume if the record has none.</param>
+/// <param name="estimates">The nodes of this process, each with a shard count to use if no count was recorded.</param>
 /// <param name="total">The number of shards in the network.</param>
 internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> found, IReadOnlyDictionary<string, int> estimates, int total)
 {
@@ -15,7 +15,7 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
 
     private int Needed => StoredEncodings.ShardsToRead(total, record.HasCompactBlobs);
 
-    /// <summary>Lists the nodes that have lost a store since the record was saved.</summary>
+    /// <summary>Lists the nodes that have lost a sliver store since the record of the disks was saved.</summary>
     public string[] ListNewLosses() =>
         [.. record.Disks.SelectMany(disk => ListNodesWithoutStore(disk).Except(disk.OutOfService)).Distinct()];
 
@@ -39,8 +39,9 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     }
 
     /// <summary>
-    /// Lists the recorded disks whose blank replacements must not be used yet. A replacement is postponed if the other disks have enough
-    /// shards, but too few are known to be complete. The server must start first, because only a running node can verify its shards.
+    /// Lists the recorded disks whose blank replacements must not be used yet. This applies when the other disks have enough shards, but
+    /// too few of those shards are known to be complete. Only a running node can verify its shards, so the replacement is postponed until
+    /// after the server has started.
     /// </summary>
     public KnownDisk[] ListEarlyReplacements()
     {
@@ -50,7 +51,9 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
         return total - lost < Needed ? [] : Array.FindAll(record.Disks, IsReplacedByBlankDisk);
     }
 
-    /// <summary>Returns why the disks that are out of service must not be replaced while the server runs, or null if they may be.</summary>
+    /// <summary>
+    /// Checks whether the out-of-service disks may be replaced while the server runs. Returns null if so, and the reason if not.
+    /// </summary>
     public string? FindObstacleToSwap() => FindShortage(newLosses: []) is { } shortage
         ? $"{shortage} Mount the original disks, and restart. If they are lost for good, restart once with {Flag}."
         : null;
@@ -73,10 +76,10 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     /// <summary>Returns a message if too few shards are left to read the blobs. Otherwise returns null.</summary>
     private string? FindShortage(string[] newLosses)
     {
-        // The shards of rebuilding nodes never count as remaining. If a working disk is being removed, the shards of healing nodes do not
-        // count either.
-        // Release 1.3 recorded a failed disk's nodes only as healing, and saved no shard counts. If the record has no shard counts, assume
-        // that a healing node's disk had already failed.
+        // A rebuilding node has lost a whole store, so its shards never count as remaining. A healing node lacks some slivers, and its
+        // shards are excluded only if a working disk is being removed.
+        // Release 1.3 recorded a failed disk's nodes only as healing, and saved no shard counts. If the record has no shard counts,
+        // therefore assume that a healing node's disk had already failed.
         bool takesWorkingDisk = newLosses.Any(node => record.Shards.Count > 0 || !record.Healing.Contains(node));
         string[] unhealed = [.. record.Rebuilding.Union(takesWorkingDisk ? record.Healing : [])];
         int left = Math.Max(0, total - unhealed.Union(newLosses).Sum(CountShards));

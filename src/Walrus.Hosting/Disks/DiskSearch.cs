@@ -74,8 +74,8 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
     }
 
     /// <summary>
-    /// Returns false if the folder is missing or its disk is failing. Also reads the label, because a failing disk's folders may still be
-    /// listed from the cache.
+    /// Returns false if the folder is missing or its disk is failing. Even on a failing disk, listing a folder may succeed from the cache.
+    /// This method therefore also reads the <c>disk.id</c> file.
     /// </summary>
     /// <exception cref="UnauthorizedAccessException">The folder exists, but this process may not read it.</exception>
     private static bool IsReadable(string folder)
@@ -174,8 +174,8 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
 
     /// <summary>
     /// Returns a message if a blank folder looks like an unused mount point. Otherwise returns null. A folder is suspect if it is
-    /// unexpectedly on the system disk, or if nothing is mounted at its former mount point. A development server may use a new folder on
-    /// the system disk.
+    /// unexpectedly on the system disk, or if nothing is mounted at its former mount point. As an exception, a development server is
+    /// allowed to use a new folder on the system disk.
     /// </summary>
     private string? ExplainMissingMount(string folder, Mount mount)
     {

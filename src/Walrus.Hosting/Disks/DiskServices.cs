@@ -46,8 +46,8 @@ internal static class DiskServices
 
     private static DiskReport ReportOn(ProcessDisks disks, RebuildMonitor rebuilds, IDiskHardware hardware)
     {
-        // Look up the mount of each initial store, because its folder may be a link to another disk. Stores that are created later always
-        // use the mount of their own disk.
+        // The folder of a store that exists at startup may be a link to another disk, so look up that folder's mount. Stores that are
+        // created later always use the mount of their own disk.
         ConditionalWeakTable<DiskStore, Mount> mounts = [];
         foreach (DiskTenant tenant in disks.All.SelectMany(static disk => disk.Tenants))
             mounts.Add(tenant.Part, hardware.FindMount(tenant.Part.Folder));

@@ -32,7 +32,7 @@ internal sealed partial class DiskSwaps(ProcessDisks disks, ILogger<DiskSwaps> l
 
         foreach (Disk disk in disks.All.Where(disk => !_running.ContainsKey(disk)))
         {
-            // Keep a store open for one more period after it goes out of service, so that the calls in progress can finish.
+            // After a store goes out of service, keep it open until this job's next step, so that the calls in progress can finish.
             DiskStore[] unused = [.. from tenant in disk.Tenants where !tenant.IsInService select tenant.Part];
             if (!_unused.IsSupersetOf(unused))
                 _unused.UnionWith(unused);

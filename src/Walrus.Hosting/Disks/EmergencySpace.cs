@@ -9,7 +9,7 @@ namespace Walrus.Hosting.Disks;
 
 /// <summary>
 /// Reserves space on the disks of the ledger and of S3's database, and releases the space when another program has filled those disks. A
-/// deletion must first be written to the ledger and the database. Without this reserve, users could not delete objects to make room.
+/// deletion must first be written to the ledger and the database. Without this reserve, users could not delete objects to free space.
 /// </summary>
 /// <remarks>
 /// The space is held in two temporary files per disk. The first is released when the disk stays full, so that the ledger can continue. The

@@ -13,8 +13,9 @@ using Walrus.Storage;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Records each node's shard count, healing state and log lengths. The checks for a disk replacement use these values, so that they do not
-/// count incomplete or outdated disks as redundancy. Also tells the rebuilder when the operator last accepted a loss of disks.
+/// Records each node's shard count, whether the node lacks slivers, and the lengths of its sliver logs. When a disk is replaced, these
+/// values show which other disks are incomplete or outdated, and so provide no redundancy. Also tells <c>BlobRebuilder</c> when the server
+/// last started with <c>--disks-were-replaced</c>.
 /// </summary>
 internal sealed partial class HealingRecorder(
     ProcessDisks disks, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, LedgerReplica replica,
@@ -57,8 +58,9 @@ internal sealed partial class HealingRecorder(
     }
 
     /// <summary>
-    /// Returns whether a node is missing slivers. Ignores the shards that the node is still receiving. A backlog alone does not prove that
-    /// slivers are missing. Every node has a backlog under load, and also while it checks blobs that turn out to be complete.
+    /// Returns whether a node is missing slivers. Ignores the shards that the node is still receiving. Every node has a repair backlog
+    /// under load, and also while it checks blobs that turn out to be complete. A backlog alone therefore does not count as missing
+    /// slivers.
     /// </summary>
     private static bool LacksSlivers(LocalNode node, NodeHealer healer)
     {
@@ -73,7 +75,7 @@ internal sealed partial class HealingRecorder(
         HashSet<ShardIndex> moving = [.. nodes.All.SelectMany(node => healers.For(node).Repair.Cursor.Incoming)];
         foreach (LocalNode node in nodes.All)
         {
-            // Skip the node until it has compared its current store with its previous store. Until then, its repair cursor is outdated.
+            // A node's repair progress is outdated until the node has checked whether its store was replaced. Skip the node until then.
             if (node.Shards.RepairedStore is not { } store || store != node.Store.StoreId)
                 continue;
             NodeHealer healer = healers.For(node);
@@ -93,7 +95,7 @@ internal sealed partial class HealingRecorder(
     private static partial void LogNotSaved(ILogger logger, string reason);
 }
 
-/// <summary>The state of a node that determines whether its disks can be replaced.</summary>
+/// <summary>The facts that determine whether a node's disks can be replaced.</summary>
 /// <param name="Store">The id of the node's store when this state was read.</param>
 /// <param name="Owned">The number of shards that the node owns.</param>
 /// <param name="Outgoing">The number of its former shards that other nodes of this process are still receiving.</param>

@@ -20,7 +20,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     private IReadOnlyDictionary<string, int> _estimatedShards = new Dictionary<string, int>();
     private int _totalShards;
 
-    // Once the process is running, this list is only replaced as a whole.
+    // Once the process is running, this list is never modified. Each change assigns a new list.
     private volatile List<Disk> _disks = [];
     private IDisposable? _folderLock;
 
@@ -85,8 +85,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     public bool HasRun(string node) => _record.Rosters.ContainsKey(node) || _disks.Exists(disk => DiskFolders.HasStore(disk.Folder, node));
 
     /// <summary>
-    /// Opens a node's stores on its assigned disks, and on the disks that it is moving data off. A node without a usable disk gets an empty
-    /// store, so that it can run until a disk is mounted.
+    /// Opens a node's stores on its assigned disks, and on any former disks that still have its data. A node without a usable disk gets an
+    /// empty store, so that it can run until a disk is mounted.
     /// </summary>
     public async Task<MultiDiskStore> OpenStoreAsync(string node, CancellationToken cancellationToken)
     {
@@ -127,7 +127,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
-    /// <summary>Returns whether a node is recorded as missing slivers.</summary>
+    /// <summary>Returns whether the record of the disks says that a node lacks slivers.</summary>
     public bool IsHealing(string node)
     {
         lock (_lock)
@@ -135,8 +135,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     }
 
     /// <summary>
-    /// Replaces a disk that is out of service with a blank disk, after the same checks as at startup. The caller must close the old disk's
-    /// stores first, so that they cannot write into the new disk's folders.
+    /// Replaces an out-of-service disk with a blank disk, after the same checks as at startup. The caller must close the old disk's stores
+    /// first, so that they cannot write into the new disk's folders.
     /// </summary>
     /// <returns>False if there is no new disk at the path.</returns>
     /// <exception cref="OptionException">The new disk is refused.</exception>
@@ -171,8 +171,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
             _record.Shards[node] = condition.Owned + condition.Outgoing;
             _record.Healing = condition.LacksSlivers ? [.. _record.Healing.Union([node])] : [.. _record.Healing.Except([node])];
 
-            // A rebuild ends only when the node has all its slivers and no outgoing shards. If the node lost its store during a transfer,
-            // the outgoing shards are incomplete until their new owners have rebuilt them.
+            // If the node lost its store while transferring shards to other nodes, those shards stay incomplete until their new owners have
+            // rebuilt them. A rebuild therefore ends only when the node has all its slivers and no such transfer is left.
             if (condition is { LacksSlivers: false, Outgoing: 0 })
                 _record.Rebuilding = [.. _record.Rebuilding.Except([node])];
         }
@@ -272,7 +272,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     private static string LabelOf(Disk disk) => $"{disk.Known.Id}\n";
 
     /// <summary>
-    /// Keeps a blank disk out of service at startup. <see cref="DiskSwaps"/> starts using the disk once enough shards are complete.
+    /// Keeps a blank disk out of service at startup. <see cref="DiskSwaps"/> starts using the disk once enough shards on the other disks
+    /// are known to be complete.
     /// </summary>
     private void PostponeReplacement(KnownDisk known)
     {

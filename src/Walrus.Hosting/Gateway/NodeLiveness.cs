@@ -10,8 +10,9 @@ using Walrus.Ledger.Errors;
 namespace Walrus.Hosting.Gateway;
 
 /// <summary>
-/// Exports metrics that show which of the committee's storage nodes respond to this gateway, and the resulting <see cref="Margin"/>. Each
-/// metrics scrape starts a survey of the nodes, and the next scrape reports the result. Nodes are probed only after a scrape.
+/// Exports metrics that show which of the committee's storage nodes respond to this gateway, and how many more may fail (the
+/// <see cref="Margin"/>). Each metrics scrape starts a survey of the nodes, and the next scrape reports the result. Nodes are probed only
+/// after a scrape.
 /// </summary>
 internal sealed class NodeLiveness(NetworkSurvey survey, NetworkClock clock, IMeterFactory meters) : IWakingJob, IHostedService
 {
@@ -74,7 +75,9 @@ internal sealed class NodeLiveness(NetworkSurvey survey, NetworkClock clock, IMe
                select new Measurement<int>(member.Responds ? 1 : 0, new KeyValuePair<string, object?>("node", member.Name));
     }
 
-    /// <summary>Returns no value while this process catches up with the ledger, because it may be probing a former committee.</summary>
+    /// <summary>
+    /// While this process catches up with the ledger, it may be probing a former committee. No value is returned during that time.
+    /// </summary>
     private Measurement<double>[] Measure(Func<Margin, double> value) =>
         _latest is { Status.Ledger.CatchingUpTo: null } latest ? [new Measurement<double>(value(latest.Margin))] : [];
 }

@@ -10,7 +10,7 @@ internal static class OpenGateway
     /// <summary>Returns the warning to show at startup and in the status, or null if the gateway is not open to everyone.</summary>
     public static string? Describe(ServerOptions options)
     {
-        // Tokens restrict access only if a key is configured, because the gateway cannot verify their issuer without a key.
+        // Without a key, the gateway cannot verify who issued a token. Tokens therefore restrict access only if a key is configured.
         if (options.Dev || !options.Roles.HasFlag(ServerRoles.Gateway) || options.Tokens?.Key is not null)
             return null;
 

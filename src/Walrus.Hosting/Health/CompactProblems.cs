@@ -7,7 +7,9 @@ using Walrus.Grains.Outlook;
 
 namespace Walrus.Hosting.Health;
 
-/// <summary>Evaluates what failed nodes and disks mean for compact blobs, which tolerate fewer failures than full blobs.</summary>
+/// <summary>
+/// Evaluates how node and disk failures affect compact blobs, which tolerate fewer failures than blobs with the full encoding.
+/// </summary>
 internal sealed class CompactProblems(
     HealthRegistry registry, LedgerReplica replica, CommitteeDirectory committees, LocalNodes own, ProcessReporter self,
     NetworkSurvey survey, FallbackForecast forecast)
@@ -39,7 +41,7 @@ internal sealed class CompactProblems(
     }
 
     /// <summary>
-    /// Measures how many more failures compact blobs can survive. Queries other processes for their disks only if redundancy is reduced.
+    /// Measures how many more failures compact blobs can survive. Asks other processes about their disks only if redundancy is reduced.
     /// </summary>
     private async Task<Margin> MeasureAsync(MemberState[] members)
     {

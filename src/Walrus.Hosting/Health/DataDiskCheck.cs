@@ -7,8 +7,9 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Health;
 
 /// <summary>
-/// Reports when the disk of the data folder, the journal or the spool runs out of space, inodes or quota. Writes a small test file to each
-/// disk, because the free space does not reflect quotas. The components that use these disks report all other failures.
+/// Reports when a disk runs out of space, inodes or quota. Covers the disks of the data folder, the journal and the spool (temporary
+/// files). The reported free space ignores quotas, so this job writes a small test file to each disk. All other failures are reported by
+/// the components that use these disks.
 /// </summary>
 /// <param name="disks">The components on each file system.</param>
 internal sealed class DataDiskCheck(DiskUser[][] disks, HealthRegistry registry) : IJob

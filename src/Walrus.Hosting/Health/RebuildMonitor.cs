@@ -11,16 +11,16 @@ using Walrus.Node.Healing;
 namespace Walrus.Hosting.Health;
 
 /// <summary>
-/// Tracks each node of this process from a loss of data until the node has all of its slivers again. Some stages of a rebuild look like
-/// ordinary work, such as a shard transfer or a check of all blobs. This class therefore remembers the loss until no work is left.
+/// When a node of this process loses data, tracks the rebuild until the node has all of its slivers again. Some stages of a rebuild look
+/// like ordinary work, such as a shard transfer or a check of all blobs. This class therefore remembers the loss until no work is left.
 /// </summary>
 internal sealed class RebuildMonitor(
     ProcessParts parts, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, CommitteeDirectory committees)
 {
     private readonly Lock _lock = new();
 
-    // The nodes that are recovering from a loss. The initial set comes from the disk record, because after startup a node needs a moment to
-    // examine its store and detect a loss.
+    // The nodes that are recovering from a loss. After startup, a node needs a moment to examine its store and detect a loss. The initial
+    // set therefore comes from the saved DiskRecord.
     private readonly HashSet<string> _afterLoss =
         [.. from node in nodes.All where parts.Disks?.IsHealing(node.Name) == true select node.Name];
 
@@ -51,7 +51,7 @@ internal sealed class RebuildMonitor(
             return null;
         lock (_lock)
         {
-            // Read the store's id before the cursor, because the node updates them in the opposite order.
+            // The node updates its repair cursor before the store's id. Read the id first, so that the cursor is never older than the id.
             Guid? examined = node.Shards.RepairedStore;
             RepairCursor cursor = healers.For(node).Repair.Cursor;
             bool isCurrent = examined == node.Store.StoreId, waits = WaitsForShards(node);
@@ -79,7 +79,8 @@ internal sealed class RebuildMonitor(
         !ListShards(node).IsEmpty && node.Store.GetStatistics().Blobs == 0 && replica.Read(static machine => machine.CertifiedCount > 0);
 
     /// <summary>
-    /// Returns whether a node that uses <c>--disks</c> has lost all of its shards without being retired. Such a node's disks are empty.
+    /// Returns whether a node that uses <c>--disks</c> no longer owns any shards, although it has not retired. Such a node's disks are
+    /// empty.
     /// </summary>
     private bool WaitsForShards(LocalNode node) => parts.Disks is not null && replica.Position > 0 && ListShards(node).IsEmpty
         && replica.Read(machine => machine.Nodes().FirstOrDefault(known => known.Name == node.Name))

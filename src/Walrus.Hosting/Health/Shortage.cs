@@ -3,7 +3,10 @@ using Walrus.Hosting.Disks;
 
 namespace Walrus.Hosting.Health;
 
-/// <summary>Describes a resource that a disk has run out of. The operating system reports the same error for inodes as for space.</summary>
+/// <summary>
+/// Describes a resource that a disk has run out of. The operating system's error does not distinguish a lack of inodes from a lack of
+/// space.
+/// </summary>
 /// <param name="Predicate">The text that follows the disk's name in a message, such as "is full".</param>
 /// <param name="Remedy">The advice for the operator, without a final period.</param>
 internal sealed record Shortage(string Predicate, string Remedy)
@@ -15,7 +18,7 @@ internal sealed record Shortage(string Predicate, string Remedy)
     // The operating system's message for EDQUOT (disk quota exceeded), which is errno 122 on Linux and 69 on macOS.
     private static readonly string QuotaMessage = Marshal.GetPInvokeErrorMessage(OperatingSystem.IsLinux() ? 122 : 69);
 
-    /// <param name="error">The message of the last write, if it failed.</param>
+    /// <param name="error">The error message of the last write, if it failed.</param>
     public static Shortage Of(DiskSpace space, string? error) => space.LacksInodes ? Inodes : IsQuota(error) ? Quota : Space;
 
     public static bool IsQuota(string? error) => error?.Contains(QuotaMessage, StringComparison.Ordinal) == true;

@@ -25,7 +25,8 @@ internal sealed class NodeAddresses(
 
     private readonly TaskCompletionSource _recorded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // The nodes that StartAsync leaves for StepAsync to handle. The job runner starts first, so StartAsync can wait for StepAsync.
+    // The nodes that StartAsync leaves for StepAsync to handle. The job runner, which calls StepAsync, starts before this service.
+    // StartAsync can therefore wait for StepAsync without a deadlock.
     private readonly TaskCompletionSource<HostedNode[]> _later = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private HostedNode[]? _pending;
     private bool _mustCatchUp = true;

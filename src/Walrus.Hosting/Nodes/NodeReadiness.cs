@@ -15,8 +15,8 @@ internal sealed class NodeReadiness(StorageNodeService node, HealthRegistry heal
 
     private static readonly string[] Blockers = ["disk_failed", "disk_hung", "disk_missing", "node_foreign_data", "node_stalled"];
 
-    // Report readiness only after this delay, because gateways avoid a failed node for a while. The chart's minReadySeconds is not enough,
-    // because Kubernetes ignores it before version 1.34.
+    // Gateways keep avoiding a failed node for a while after it recovers, so report readiness only after this delay. The Helm chart's
+    // minReadySeconds is not enough, because Kubernetes ignores it before version 1.34.
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(20);
 
     private readonly Lock _lock = new();
@@ -36,8 +36,8 @@ internal sealed class NodeReadiness(StorageNodeService node, HealthRegistry heal
     }
 
     /// <summary>
-    /// Returns how long the node has been healthy. After a failed probe, the time starts at the next successful probe, because the node may
-    /// not have recovered any earlier.
+    /// Returns how long the node has been healthy. After a failed probe, the exact moment of recovery is unknown, so the time is counted
+    /// from the next successful probe.
     /// </summary>
     private TimeSpan MeasureTimeWell(bool isWell)
     {

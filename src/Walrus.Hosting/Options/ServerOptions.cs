@@ -128,8 +128,8 @@ public sealed record ServerOptions
     internal IPAddress DashboardAddress => DashboardBind ?? Bind;
 
     /// <summary>
-    /// Whether the gateway listens only on loopback while S3 or the dashboard has its own address. Such a gateway uses no TLS. The
-    /// dashboard then omits its links to the gateway, and requires sign-in for the metrics.
+    /// Whether both are true: the gateway listens only on loopback, and S3 or the dashboard has its own address. Such a gateway uses no
+    /// TLS. The dashboard then omits its links to the gateway, and requires sign-in for the metrics.
     /// </summary>
     internal bool HasPrivateGateway =>
         Roles.HasFlag(ServerRoles.Gateway) && IPAddress.IsLoopback(Bind) && (S3Bind ?? DashboardBind) is not null;
@@ -241,7 +241,10 @@ public sealed record ServerOptions
     /// <summary>Whether to accept the current disks at startup, even if that leaves some blobs unreadable.</summary>
     internal bool DisksWereReplaced { get; init; }
 
-    /// <summary>Whether to store shares of the keys on the disks. If null, shares are maintained only if some already exist.</summary>
+    /// <summary>
+    /// Whether to store the keys on the disks, split into one secret share per disk. If null, shares are maintained only if some already
+    /// exist.
+    /// </summary>
     internal bool? KeysOnDisks { get; init; }
 
     /// <summary>Provides access to <see cref="Disks"/>. Tests replace it to simulate disk failures.</summary>

@@ -10,7 +10,9 @@ internal static class UnknownOptions
     // These settings belong to AppHost, and are inherited by the servers that it starts.
     private static readonly string[] OfAppHost = ["Topology", "Image"];
 
-    /// <summary>Accepts only the keys of <see cref="ServerOption.All"/>, ignoring case. Declared S3 keys are checked later.</summary>
+    /// <summary>
+    /// Accepts only the configuration keys in <see cref="ServerOption.All"/>, ignoring case. The <c>S3Keys</c> section is checked later.
+    /// </summary>
     /// <exception cref="OptionException">A key is unknown. The message names the closest match, and omits the value.</exception>
     public static void Refuse(IConfiguration configuration)
     {

@@ -16,7 +16,7 @@ internal static class WebhookOptions
             IsSecret = true,
         };
 
-    /// <exception cref="OptionException">A value is invalid, or another option names an unknown webhook.</exception>
+    /// <exception cref="OptionException">A value is invalid, or another option refers to an unknown webhook.</exception>
     public static Webhook[] Read(IConfiguration configuration)
     {
         IReadOnlyDictionary<string, Uri> urls = OptionTable.S3Webhooks.From(configuration) ?? new Dictionary<string, Uri>();

@@ -54,7 +54,7 @@ internal sealed class LedgerComparison(ServerOptions options)
         return outcome.Ahead.Count > 0;
     }
 
-    /// <summary>Compares the ledger with the slivers and signatures, without changing anything.</summary>
+    /// <summary>Checks that this process's stored slivers and signatures belong to the configured ledger. Changes nothing.</summary>
     public Task CheckAsync(CancellationToken cancellationToken) => CompareAsync(copies: null, recovers: false, cancellationToken);
 
     private async Task<Outcome> CompareAsync(CopyComparison? copies, bool recovers, CancellationToken cancellationToken)

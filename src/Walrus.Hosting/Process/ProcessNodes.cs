@@ -119,8 +119,8 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     }
 
     /// <summary>
-    /// Assigns the disks according to each node's stake in the genesis. That stake never changes, so no data has to move to a newly
-    /// assigned disk when shards change owners.
+    /// Assigns the disks according to each node's stake in the genesis. That stake never changes. When shards change owners, each node
+    /// therefore keeps its disks, and does not have to move its data.
     /// </summary>
     private void AssignDisks(IReadOnlyList<PlannedNode> planned)
     {

@@ -18,8 +18,7 @@ internal sealed class SnapshotFolders(string data)
     private IEnumerable<string> StateFolders => new[] { _root, Path.Combine(_root, "epochs") }.Where(Directory.Exists);
 
     /// <summary>
-    /// Returns whether a journal contains a snapshot's last block. One comparison is enough, because a block's hash covers all earlier
-    /// blocks.
+    /// Returns whether a journal contains a snapshot's last block. A block's hash covers all earlier blocks, so those need not be compared.
     /// </summary>
     public static async Task<bool> MatchesAsync(SnapshotHeader header, ILedgerJournal journal, CancellationToken cancellationToken) =>
         await journal.FindAsync((long)header.JournalPosition - 1, cancellationToken) is { } record

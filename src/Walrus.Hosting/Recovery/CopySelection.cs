@@ -5,11 +5,11 @@ using Walrus.Hosting.Recovery.Copies;
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>The verified parts that a restore takes from the disks.</summary>
-/// <param name="Names">The copy with the newest S3 catalog that is consistent with the ledger, or null if there is none.</param>
+/// <param name="Names">The recovery copy to take S3's catalog from, or null. The newest catalog that matches the ledger is used.</param>
 /// <param name="PassedOver">The damaged copies that are ahead of the chosen ledger.</param>
 internal sealed record SelectedCopies(StoredCopy Ledger, StoredCopy? Names, SavedState State, List<StoredCopy> PassedOver);
 
-/// <summary>Verifies the copies of one network, and chooses the longest valid one. It changes nothing.</summary>
+/// <summary>Verifies one network's recovery copies, and chooses the valid copy with the longest journal. Changes nothing.</summary>
 /// <param name="copies">The copies, the longest first.</param>
 internal sealed class CopySelection(List<StoredCopy> copies, ProgressLog progress, CancellationToken cancellationToken)
 {
@@ -23,8 +23,8 @@ internal sealed class CopySelection(List<StoredCopy> copies, ProgressLog progres
                 withIntactNames.Add(copy);
         }
 
-        // Try the copies with an intact S3 catalog first. A copy with a damaged catalog is still usable, because its ledger refers to
-        // snapshots of the catalog.
+        // Try the copies with an intact S3 catalog first. A copy with a damaged catalog is still usable, because the catalog can be
+        // restored from the S3 snapshots that the copy's ledger refers to.
         foreach (StoredCopy copy in withIntactNames.Union(copies))
         {
             List<StoredCopy> outside = [];

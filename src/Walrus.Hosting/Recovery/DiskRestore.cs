@@ -21,7 +21,7 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
 
     private CopyMark Mark => copies.Ledger.Mark;
 
-    /// <summary>Finds and verifies the copies and the keys, without changing anything.</summary>
+    /// <summary>Finds and verifies the recovery copies and the keys, without changing anything.</summary>
     /// <param name="archive">A backup that supplies the keys, or null.</param>
     public static async Task<Restore> PrepareAsync(RestoreRequest request, BackupArchive? archive, CancellationToken cancellationToken)
     {
@@ -68,8 +68,8 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
     }
 
     /// <summary>
-    /// Saves the copied changes to S3's catalog for the server to import at its next start. They cannot be imported now, because they build
-    /// on a snapshot of the catalog that is stored in slivers.
+    /// Saves the recovery copy's changes to S3's catalog. The changes build on a snapshot that is stored in slivers, which cannot be read
+    /// during a restore. The server therefore imports the changes at its next start.
     /// </summary>
     protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {
@@ -146,8 +146,8 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         if (archive?.Manifest.Ledger is not null && archive.ReadLedger().Where((_, position) => position >= Mark.Position).Any(Changes))
             throw Refuse($"The backup is newer than the copies. To restore it, use --take-over instead of --from-disks. {advice}");
 
-        // Refuse a copy that is two or more epochs behind the nodes. A current copy can miss the start of an epoch, but never a whole
-        // epoch.
+        // An up-to-date recovery copy can miss the start of an epoch, but never a whole epoch. Therefore refuse a copy that is two or more
+        // epochs behind the nodes.
         if (await FindLastFollowedAsync(cancellationToken) is { } last && last.Epoch > Mark.Head.Epoch.Plus(1))
             throw Refuse($"The nodes reached epoch {last.Epoch}, long after the copy. Look for other disks or a later backup. {advice}");
     }

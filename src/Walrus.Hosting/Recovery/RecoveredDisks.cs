@@ -4,15 +4,15 @@ using Walrus.Hosting.Disks;
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>
-/// Takes the disk record from a recovery copy, and updates the paths of its disks. At the next start, the server uses the record to
-/// determine which disks are lost and which capacity votes were automatic.
+/// Updates the disk paths in a recovery copy's <c>DiskRecord</c>. At the next start, the server uses that record to determine which disks
+/// are lost, and which capacity votes were cast automatically rather than by the operator.
 /// </summary>
 internal static class RecoveredDisks
 {
     /// <summary>
     /// Returns the record with each disk's current folder. Disks are recognized by their <c>disk.id</c> files. A folder that matches no
-    /// disk, such as a blank or missing folder, takes the place of a lost disk. The record's old paths are not reused, because in a trial
-    /// restore they point to the real server's disks.
+    /// disk, such as a blank or missing folder, takes the place of a lost disk. If the operator is only testing a restore, the record's old
+    /// paths point to the real server's disks. Those paths are therefore never reused.
     /// </summary>
     public static DiskRecord Relocate(DiskRecord record, IReadOnlyList<string> folders, string data, ProgressLog progress)
     {
@@ -30,7 +30,7 @@ internal static class RecoveredDisks
         foreach ((KnownDisk disk, string folder) in lost.FindAll(static disk => disk.Nodes is not []).Zip(spare))
             Place(disk, folder);
 
-        // Keep an unlisted disk in the record as missing, so that the next start still checks whether enough disks are left.
+        // If --disks omits a disk, record that disk as missing, so that the next start still checks whether enough disks are left.
         foreach (KnownDisk unlisted in lost.FindAll(static disk => !disk.IsReleased))
         {
             progress.Warn($"disk-{unlisted.Number} was at {unlisted.Folder}, and is not listed. If it still works, add it to --disks.");
@@ -47,7 +47,8 @@ internal static class RecoveredDisks
     }
 
     /// <summary>
-    /// Reads a disk's label. Returns null for a blank, missing or unreadable disk. The next start distinguishes and reports these cases.
+    /// Reads a disk's <c>disk.id</c> file. Returns null for a blank, missing or unreadable disk. The server distinguishes and reports these
+    /// cases at its next start.
     /// </summary>
     private static Guid? FindLabel(string folder)
     {

@@ -7,7 +7,7 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Recovery;
 
-/// <summary>Finds the keys for a restore from the disks.</summary>
+/// <summary>Finds the keys that <c>walrus restore --from-disks</c> needs.</summary>
 internal static class RecoveredKeys
 {
     /// <summary>
@@ -34,8 +34,8 @@ internal static class RecoveredKeys
     }
 
     /// <summary>
-    /// Chooses a version of each key file that has several versions, and prefers the version that the ledger used last. A key with a
-    /// flipped bit is still valid, so only the ledger can distinguish a damaged key from a new key.
+    /// Chooses among the versions of each key file. A key with a flipped bit is still valid, so only the ledger can distinguish a damaged
+    /// key from a new key. The version that the ledger used last is therefore preferred.
     /// </summary>
     public static async Task ChooseAsync(KeyFiles keys, StoredCopy ledger, ProgressLog progress, CancellationToken cancellationToken)
     {

@@ -44,8 +44,8 @@ internal sealed class RecoveryDisk(string folder, Disk? disk, IDiskHardware hard
     }
 
     /// <summary>
-    /// Throws if the disk has no room for the given number of bytes. Each disk has a reserve of free space that new blobs may not use. Half
-    /// of that reserve is always left for deletions.
+    /// Throws if the disk has too little free space for the given number of bytes. Each disk has a reserve of free space that new blobs may
+    /// not use. Half of that reserve is always left for deletions.
     /// </summary>
     /// <param name="mayUseReserve">
     /// Whether the other half of the reserve may be used. Pass true when updating the journal or S3 catalog of an existing copy.

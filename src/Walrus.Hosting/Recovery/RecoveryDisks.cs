@@ -5,8 +5,8 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>
-/// Decides which disks may hold recovery data. On a single server, the copies protect the data folder, so that folder's device is excluded.
-/// In a cluster, the copies protect the database, so any disk of the host is eligible.
+/// Decides which disks may hold recovery data. On a single server, the recovery copies must survive the loss of the data folder, so that
+/// folder's device is excluded. In a cluster, they must survive the loss of the database, so any disk of the host is eligible.
 /// </summary>
 internal sealed class RecoveryDisks
 {
@@ -33,7 +33,7 @@ internal sealed class RecoveryDisks
     /// <summary>The number of eligible devices, including those that have failed.</summary>
     public int Devices => List().Where(static disk => disk.IsEligible).DistinctBy(static disk => disk.Device).Count();
 
-    /// <summary>Whether the operator may rely on the copies instead of a backup.</summary>
+    /// <summary>Whether the operator may rely on the recovery copies instead of a backup.</summary>
     public bool AreEnough => _options.IsCluster || Devices >= DevicesForPromise;
 
     /// <summary>

@@ -15,7 +15,7 @@ internal sealed record RecoveryFolder(string Disk)
 
     public string Copy => Path.Combine(Root, "copy");
 
-    /// <summary>The folder in which a damaged copy is kept until its replacement is complete.</summary>
+    /// <summary>The folder in which a damaged recovery copy is kept until its replacement is complete.</summary>
     public string Damaged => Path.Combine(Root, "damaged");
 
     public string Keys => Path.Combine(Root, "keys");

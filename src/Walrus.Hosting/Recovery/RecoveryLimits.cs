@@ -3,17 +3,17 @@ using Walrus.Hosting.Nodes;
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>The timing of the recovery copies. Only tests change these values.</summary>
-/// <param name="Scrub">How copies and shares are checked for damage, or null if scrubbing is off.</param>
+/// <param name="Scrub">How recovery copies and key shares are checked for damage, or null if scrubbing is off.</param>
 internal sealed record RecoveryLimits(ScrubPlan? Scrub)
 {
     public static readonly TimeSpan PromisedLag = TimeSpan.FromSeconds(5);
 
-    /// <summary>The maximum time by which a copy may lag the ledger and still count as recent.</summary>
+    /// <summary>The maximum time by which a recovery copy may lag the ledger and still count as recent.</summary>
     public TimeSpan MaxLag { get; init; } = PromisedLag;
 
     /// <summary>
-    /// How long a recovery copy may lag before a new copy is started on another disk. This is also the longest time that copying waits for
-    /// an unreadable S3 catalog, and the delay before a failed scrub or snapshot is retried.
+    /// How long a recovery copy may lag before a new copy is started on another disk. The value has two other uses: the longest wait for
+    /// S3's catalog to become readable, and the delay before a failed scrub or snapshot is retried.
     /// </summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
 
@@ -23,7 +23,9 @@ internal sealed record RecoveryLimits(ScrubPlan? Scrub)
     /// <summary>The pause before a disk is tried again after a failure.</summary>
     public TimeSpan Retry { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The number of transactions after which a copy gets a newer snapshot. An empty block counts as one.</summary>
+    /// <summary>
+    /// The number of transactions after which a recovery copy gets a newer snapshot. An empty block counts as one transaction.
+    /// </summary>
     public int SnapshotDistance { get; init; } = 50_000;
 
     public bool IsScrubDue(TimeSpan sinceLastPass) => Scrub is { Pause.Ticks: >= 0 } plan && sinceLastPass.Duration() >= plan.Pause;

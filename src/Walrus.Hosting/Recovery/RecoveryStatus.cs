@@ -14,7 +14,8 @@ internal sealed class RecoveryStatus(
     ServerOptions options, LedgerReplica replica, NetworkClock clock, RecoveryDisks? disks = null, RecoveryCopies? copies = null,
     KeyShares? shares = null) : IOutlookSource
 {
-    // This is only a notice. A server that is backed up in some other way must not become Degraded after an upgrade.
+    // The operator may back up the keys in a way that the server cannot see. Such a server must not become Degraded after an upgrade, so
+    // this entry is only a notice.
     private static readonly OutlookEntry UnsavedKeys =
         new(OutlookKind.Backup, "keys", "The backup of the keys", "No recorded backup has the current keys, and they are not on the disks.")
         {
@@ -34,7 +35,8 @@ internal sealed class RecoveryStatus(
     private bool AreKeysSafe => Shares >= RecoveryBody.SharesNeeded || options.Seed is not null;
 
     /// <summary>
-    /// Returns the recovery status. Returns null if the committee orders the ledger, because the other operators then have copies of it.
+    /// Returns the recovery status. Returns null if the committee agrees on blocks by consensus, because the other operators then have the
+    /// ledger too.
     /// </summary>
     public RecoveryBody? Describe()
     {

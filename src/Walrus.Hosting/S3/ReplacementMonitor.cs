@@ -10,8 +10,8 @@ using Walrus.S3.Maintenance.Moving;
 namespace Walrus.Hosting.S3;
 
 /// <summary>
-/// Stops S3 from packing, merging and converting blobs while the <see cref="ReplacementNote"/> exists. Removes the note once no node of
-/// this process is missing a blob.
+/// Stops S3 from packing, merging and converting blobs while the <see cref="ReplacementNote"/> file exists. Removes that file once every
+/// node of this process has recovered all of its blobs.
 /// </summary>
 internal sealed class ReplacementMonitor : IJob
 {
@@ -50,8 +50,8 @@ internal sealed class ReplacementMonitor : IJob
     }
 
     /// <summary>
-    /// Returns whether a node has finished its repair. Returns false for an empty repair plan, because the repair may not have begun. The
-    /// plan is empty until the node has compared its store with the store from the previous startup.
+    /// Returns whether a node has finished its repair. The repair plan is empty until the node has checked whether its store was replaced
+    /// since the previous startup. An empty plan may therefore mean that the repair has not begun, and counts as unfinished.
     /// </summary>
     private bool HasHealed(LocalNode node) => _healers.For(node).Repair is { Plan.Owned.IsEmpty: false, IsComplete: true, Cursor.Left: 0 };
 }

@@ -11,7 +11,7 @@ internal sealed record SelfSignedCertificate(string[] Names, DateTimeOffset Ends
 {
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
-    // The lifetime is long, because every application must be configured to trust a new certificate.
+    // Each new certificate must be configured as trusted in every application, so the lifetime is long.
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(3650), RenewalPeriod = TimeSpan.FromDays(14);
     private static readonly string[] LocalNames = ["localhost", "127.0.0.1", "::1"];
 
@@ -25,7 +25,9 @@ internal sealed record SelfSignedCertificate(string[] Names, DateTimeOffset Ends
             : throw new OptionException($"--self-signed {text}: expected host names or IP addresses, such as s3.example.com,192.0.2.7.");
     }
 
-    /// <summary>Returns the existing certificate if it has these names and is not about to expire. Otherwise makes a new one.</summary>
+    /// <summary>
+    /// Returns the existing certificate if it has these host names and is not about to expire. Otherwise makes a new one.
+    /// </summary>
     public static SelfSignedCertificate For(string[] names, SelfSignedCertificate? existing, DateTimeOffset now) =>
         existing is not null && existing.Names.ToHashSet(StringComparer.OrdinalIgnoreCase).SetEquals(names)
         && existing.Ends - now > RenewalPeriod
@@ -42,7 +44,7 @@ internal sealed record SelfSignedCertificate(string[] Names, DateTimeOffset Ends
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
-        // Use a random subject. Clients look up trusted certificates by subject, so two servers must not have the same subject.
+        // Clients look up trusted certificates by subject, so each server needs a different subject. Therefore use a random one.
         string subject = $"CN=Walrus {RandomNumberGenerator.GetHexString(16, lowercase: true)}";
         CertificateRequest request = new(subject, key, HashAlgorithmName.SHA256);
         X509SubjectKeyIdentifierExtension keyId = new(request.PublicKey, critical: false);

@@ -21,8 +21,8 @@ internal sealed class CopiedState(RecoveryDisk disk, IStorageDevice device, Copy
     private long _considered;
 
     /// <summary>
-    /// Copies the hand-overs and the newest snapshot. Ignores anything newer than the copy's last block, because a ledger that is recovered
-    /// from this copy will have different blocks after that point.
+    /// Copies the hand-overs and the newest snapshot. A ledger that is restored from this recovery copy will differ from the original after
+    /// the copy's last block. Anything newer than that block is therefore skipped.
     /// </summary>
     public async Task UpdateAsync(CopyMark mark, CancellationToken cancellationToken)
     {
@@ -79,7 +79,7 @@ internal sealed class CopiedState(RecoveryDisk disk, IStorageDevice device, Copy
         device.Delete(SnapshotFile.TemporaryName);
         disk.RequireRoom(original.Length, mayUseReserve: false);
 
-        // Reading the frames verifies them, so a damaged original never replaces a good copy.
+        // Reading the snapshot verifies it. Do that first, so that a damaged snapshot never replaces an intact one in the recovery copy.
         await snapshot.Folder.ReadAsync(snapshot.Position, cancellationToken).CountAsync(cancellationToken);
         try
         {

@@ -22,8 +22,8 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
         new(options, options.Ledger is null ? await StoredCopy.FindAllAsync(options, static _ => { }, cancellationToken) : []);
 
     /// <summary>
-    /// Throws if a recovery copy exists, so that no new network is created in place of the old one. Recovery is never automatic, because an
-    /// empty ledger folder may only mean that a disk is not mounted.
+    /// Throws if a recovery copy exists, so that no new network is created in place of the old one. The ledger's folder may be empty merely
+    /// because a disk is not mounted, so recovery is never automatic.
     /// </summary>
     public void RequireNone(string place)
     {
@@ -35,13 +35,15 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
             + $"`{Command}` {where}. Nothing was changed.");
     }
 
-    /// <summary>Throws if the ledger is older than a recovery copy, or if a recovery has replaced the ledger.</summary>
+    /// <summary>
+    /// Throws if this ledger is older than a recovery copy, or if another ledger has since been rebuilt from these disks.
+    /// </summary>
     /// <param name="restored">The time at which the ledger was restored, if it was.</param>
     /// <param name="isNewRestore">Whether this is the first start since that restore.</param>
     public async Task CheckAsync(ILedgerJournal journal, DateTimeOffset? restored, bool isNewRestore, CancellationToken cancellationToken)
     {
-        // The operator accepts an older ledger with --ledger-was-restored. In a cluster, the first start after a restore needs no flag,
-        // because the restore may have run on a host that could not see this host's copy.
+        // The operator passes --ledger-was-restored to accept an older ledger. In a cluster, a restore may have run on another host, which
+        // could not see or discard this host's recovery copy. The first start after a restore therefore needs no flag in a cluster.
         bool isDeliberate = options.LedgerWasRestored || (isNewRestore && options.IsCluster);
         foreach (DateTimeOffset takeover in ListTakeovers().Where(takeover => !(restored >= takeover)))
         {
@@ -89,7 +91,7 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
-            // Ignore this disk. The other disks have the same takeover file, and the server reports unreadable disks elsewhere.
+            // Ignore this disk. The other disks record the same restore time, and the server reports unreadable disks elsewhere.
             return null;
         }
     }

@@ -8,13 +8,13 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Opens, replaces and removes the recovery copy on one disk. Never destroys a copy that has blocks missing from the ledger.
+/// Opens, replaces and removes the recovery copy on one disk. Never destroys a copy if it has blocks that the ledger lacks.
 /// </summary>
 internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, ILogger logger)
 {
     private RecoveryFolder Folder => disk.Folder;
 
-    /// <summary>Opens the copy for writing. A discarded or damaged copy is replaced by an empty one.</summary>
+    /// <summary>Opens the recovery copy for writing. If it is damaged or the operator has discarded it, starts an empty one.</summary>
     /// <exception cref="InvalidDataException">The copy is ahead of the ledger, or diverges from it.</exception>
     public async Task<CopyWriter> OpenAsync(CancellationToken cancellationToken)
     {
@@ -39,7 +39,10 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
             ?? throw new InvalidDataException($"The journal in {Folder.Copy} does not match its mark. Move that folder aside.");
     }
 
-    /// <summary>Moves a damaged copy aside. It is kept until a new copy is complete, because the original may be damaged too.</summary>
+    /// <summary>
+    /// Moves a damaged recovery copy aside. The server's original data may be damaged too, so the old copy stays until a new one is
+    /// complete.
+    /// </summary>
     public void SetAsideDamaged(string damage)
     {
         LogDamaged(logger, disk.Name, damage);
@@ -64,8 +67,8 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     }
 
     /// <summary>
-    /// Returns the mark that records the copy's last block, or null if there is no mark. If the ledger lacks that block, checks whether the
-    /// operator has discarded the copy. If so, moves the copy aside and returns null. If not, throws.
+    /// Returns the <c>CopyMark</c>, which records the recovery copy's last block, or null if there is none. If the ledger lacks that block,
+    /// checks whether the operator has discarded the copy. If so, moves the copy aside and returns null. If not, throws.
     /// </summary>
     private async Task<CopyMark?> ReadOwnMarkAsync(CancellationToken cancellationToken)
     {
@@ -79,8 +82,8 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     }
 
     /// <summary>
-    /// Opens the copy for appending. Returns null if the copy has records that the ledger lacks. A crash can leave such records beyond the
-    /// position in the copy's mark.
+    /// Opens the recovery copy for appending. Returns null if the copy has records that the ledger lacks. A crash can leave such records
+    /// beyond the end position that is saved in the <c>CopyMark</c>.
     /// </summary>
     private async Task<CopyWriter?> TryContinueAsync(IStorageDevice device, CopyMark? mark, CancellationToken cancellationToken)
     {
@@ -110,7 +113,7 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
         if (!original.Bytes.Span.SequenceEqual(last.Bytes.Span))
             return false;
 
-        // Also compare the last block. The last record may be a clock change, which can match even if the blocks before it differ.
+        // The last record may be a clock change, which can match even if the blocks before it differ. So compare the last block too.
         return await JournalBlocks.FindLastAsync(copy, cancellationToken) is not { Header: var block }
             || (await JournalBlocks.FindAsync(source.Journal, block.Height, cancellationToken))?.Header == block;
     }

@@ -13,8 +13,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Describes the log of changes to S3's catalog in a recovery copy: where the log ends, and the journal position and time at which it was
-/// copied.
+/// Describes a recovery copy's log of changes to S3's catalog. Records where the log ends, when the log was copied, and the journal's
+/// position at that time.
 /// </summary>
 internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset Time)
 {
@@ -24,8 +24,8 @@ internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset
 }
 
 /// <summary>
-/// Records where a recovery copy ends. The mark is written last, so the journal and the S3 catalog that it describes are consistent. Bytes
-/// beyond the mark are not part of the copy.
+/// Records where a recovery copy ends. This record is written after the data, so it always describes a journal and an S3 catalog that match
+/// each other. Bytes beyond the recorded end are not part of the copy.
 /// </summary>
 /// <param name="Position">The number of journal records.</param>
 /// <param name="Block">The header of the last block, in BCS.</param>
@@ -42,7 +42,8 @@ internal sealed record CopyMark(long Position, byte[] Block, DateTimeOffset Time
     public BlockHeader Head => BcsFormat.FromBytes<BlockHeader>(Block);
 
     /// <summary>
-    /// Returns whether a mark file exists. The file system's cache serves this check, so it does not wake a sleeping disk.
+    /// Returns whether the folder has a saved <c>CopyMark</c>. The answer comes from the file system's cache, so a sleeping disk stays
+    /// asleep.
     /// </summary>
     public static bool Exists(RecoveryFolder folder) =>
         File.Exists(Path.Combine(folder.Copy, $"{FileName}-0")) || File.Exists(Path.Combine(folder.Copy, $"{FileName}-1"));
@@ -50,7 +51,7 @@ internal sealed record CopyMark(long Position, byte[] Block, DateTimeOffset Time
     public static ILedgerBookmark FileOn(IStorageDevice device) =>
         new LocalLedgerBookmark(device.Location) { FileName = FileName, IsSynced = true, OpenDevice = _ => device };
 
-    /// <summary>Returns null if the copy has no intact mark.</summary>
+    /// <summary>Reads where a recovery copy ends. Returns null if that record is missing or damaged.</summary>
     public static async Task<CopyMark?> ReadAsync(IStorageDevice device, CancellationToken cancellationToken)
     {
         if (await FileOn(device).ReadAsync(cancellationToken) is not { } json)
@@ -62,7 +63,7 @@ internal sealed record CopyMark(long Position, byte[] Block, DateTimeOffset Time
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, JsonSerializerOptions.Web);
 
-    /// <summary>Returns whether a journal contains all records of this copy.</summary>
+    /// <summary>Returns whether a journal contains all records of this recovery copy.</summary>
     public async Task<bool> IsPartOfAsync(ILedgerJournal journal, CancellationToken cancellationToken)
     {
         if (await journal.GetHeadAsync(cancellationToken) < Position)

@@ -6,7 +6,8 @@ using Walrus.Storage.Checkpoints;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Checks a recovery copy for damage, at the same interval and rate as the sliver scrub. Works in slices, and resumes after a restart.
+/// Checks a recovery copy for damage, at the same interval and rate as the sliver scrub. Checks one slice of the copy at a time, and
+/// resumes after a restart.
 /// </summary>
 internal sealed class CopyScrub(CopyWriter writer, CopySource source)
 {
@@ -16,7 +17,7 @@ internal sealed class CopyScrub(CopyWriter writer, CopySource source)
     private Cursor? _cursor;
     private bool _hasFailedToRead;
 
-    /// <summary>The next record to read, which is 0 between passes, and the time at which the cursor was saved.</summary>
+    /// <summary>The position of the next record to read, and the time at which it was saved. Between passes, the position is 0.</summary>
     private sealed record Cursor(long Position, DateTimeOffset Saved);
 
     /// <summary>Checks the next slice if one is due. Returns the damage that it found, or null.</summary>

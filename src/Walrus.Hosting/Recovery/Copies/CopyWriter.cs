@@ -9,9 +9,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Appends new journal records and S3 catalog changes to an open recovery copy. The <c>CopyMark</c> records where the copy ends. The mark
-/// is updated only after the new data is synced, so a crash leaves the previous state intact. After a failure, the copy must be opened
-/// again.
+/// Appends new journal records and S3 catalog changes to an open recovery copy. The <c>CopyMark</c> records where the copy ends, and is
+/// updated only after the new data is synced, so a crash leaves the previous state intact. After a failure, the copy must be opened again.
 /// </summary>
 internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, LocalLedgerJournal journal, CopyMark? mark, CopySource source)
     : IAsyncDisposable
@@ -25,7 +24,7 @@ internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, Local
 
     public CopyMark? Mark { get; private set; } = mark;
 
-    /// <summary>Updates the copy to the given point. Writes nothing if the only changes are empty blocks.</summary>
+    /// <summary>Updates the recovery copy to the given state of the server. Writes nothing if the only changes are empty blocks.</summary>
     /// <param name="progress">Called after each batch of records.</param>
     public async Task WriteAsync(RecoveryPoint point, Action progress, CancellationToken cancellationToken)
     {

@@ -3,9 +3,9 @@ using Walrus.Hosting.Backups;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Lists the recovery copies and takeovers that the operator has discarded by going back to an older ledger. A takeover is a file on a
-/// disk, which records that the disk was used to rebuild another data folder. The list is stored in the data folder, because a copy's disk
-/// may be read-only. The server moves a discarded copy aside once the copy's disk is writable.
+/// Lists the recovery copies and takeover files that the operator has discarded by going back to an older ledger. A takeover file records
+/// that its disk was used to rebuild another data folder. A copy's disk may be read-only, so the list is stored in the data folder. The
+/// server moves a discarded copy aside once the copy's disk is writable.
 /// </summary>
 internal sealed class DiscardedCopies(string data)
 {

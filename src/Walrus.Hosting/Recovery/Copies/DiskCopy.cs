@@ -5,8 +5,8 @@ using Walrus.Storage.Devices;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// The recovery copy on one disk. Each disk is written by its own task, and skips recovery points while that task is busy. A hung disk
-/// therefore blocks no other disk and builds up no queue. Only <c>RecoveryCopies</c> calls the methods, but any thread may read the
+/// The recovery copy on one disk. Each disk has its own task for writing. Updates that arrive while that task is busy are skipped. A hung
+/// disk therefore blocks no other disk and builds up no queue. Only <c>RecoveryCopies</c> calls the methods, but any thread may read the
 /// properties.
 /// </summary>
 internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger logger)
@@ -24,7 +24,7 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
 
     public bool HasFiles { get; private set; } = disk.Works && Directory.Exists(disk.Folder.Copy);
 
-    /// <summary>The last recovery point that was written to the copy, or null if that is unknown.</summary>
+    /// <summary>The last state of the server that was written to this recovery copy, or null if that is unknown.</summary>
     public RecoveryPoint? Reached => _reached;
 
     public bool HasFailed => _failure is not null;
@@ -34,7 +34,7 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
     /// <summary>Whether the copy's disk works and the copy lags the ledger by at most <c>MaxLag</c>.</summary>
     public bool IsRecent => disk.Works && _reached is { } point && _time.GetElapsedTime(point.Timestamp) <= source.Limits.MaxLag;
 
-    /// <summary>Whether the copy is recent, and also has S3's catalog.</summary>
+    /// <summary>Whether <c>IsRecent</c> is true and the copy also includes S3's catalog, if the server has one.</summary>
     public bool IsCurrent => IsRecent && _reached is { IsComplete: true };
 
     /// <summary>Whether the copy has lagged for so long that a new copy should be started on another disk.</summary>
@@ -86,7 +86,7 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
 
     private void Write(RecoveryPoint point, CancellationToken cancellationToken)
     {
-        // Take a separate reference to the log, because the next point may replace the log while this task is still reading it.
+        // The next recovery point may replace the log of catalog changes while this task still reads it, so take a separate reference.
         NameLog? log = point.Names?.Log.Share();
         Run(async () =>
         {

@@ -9,8 +9,9 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Keeps copies of the ledger and of S3's catalog (its "names") on the sliver disks. Once a second, it takes a recovery point and writes it
-/// to each disk that holds a copy. Uploads never wait for the copies, but the erasure of slivers does. Decision 0066 explains the design.
+/// Maintains the recovery copies: copies of the ledger and of S3's catalog (its "names") on the sliver disks. Once a second, this job
+/// captures the server's state as a recovery point, and writes that point to each copy. Uploads never wait for these writes, but slivers
+/// are erased only after their deletion has been copied. Decision 0066 explains the design.
 /// </summary>
 internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecycleService, IDisposable
 {
@@ -50,8 +51,8 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         ? $"current on {string.Join(", ", current.Select(static copy => copy.Disk.Name))}"
         : "no copy is current";
 
-    // Keep no copies once the committee orders the ledger. The other operators then have the ledger, and restoring a copy would conflict
-    // with theirs.
+    // Once the committee agrees on blocks by consensus, the other operators have the ledger too. A ledger that was restored from a recovery
+    // copy would conflict with theirs, so no copies are made.
     private int Wanted => _replica.OrdersByCommittee ? 0 : _disks.WantedCopies;
 
     private bool IsPromised => Wanted > 0 && _disks.AreEnough;
@@ -99,7 +100,8 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     }
 
     /// <summary>
-    /// Copies the final changes after all other services have stopped. Uses its own timeout, because the host's may already have expired.
+    /// Copies the final changes after all other services have stopped. The host's shutdown timeout may already have expired, so this method
+    /// uses its own timeout.
     /// </summary>
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
@@ -131,10 +133,10 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     }
 
     /// <summary>
-    /// Returns whether a change has been copied, so that slivers may be erased. If there are recent copies, all of them must have the
-    /// change. Otherwise, one copy with the change is enough.
-    /// A full server can recover only by erasing, so erasure must not wait forever. The result is therefore also true if all copies have
-    /// failed, or if no copy has been recent for the <c>Alarm</c> period.
+    /// Returns whether the slivers that a ledger change made obsolete may be erased. The change must first reach every recovery copy that
+    /// is recent (see <c>IsRecent</c>). If no copy is recent, one copy with the change is enough.
+    /// A server with full disks can free space only by erasing, so erasure must not wait forever. The result is therefore also true if all
+    /// copies have failed, or if no copy has been recent for the <c>Alarm</c> period.
     /// </summary>
     private bool Allows(Func<LedgerPlace, bool> hasChange)
     {
@@ -150,7 +152,7 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     }
 
     /// <summary>
-    /// Chooses the disks that hold a recovery copy. Copies on other disks are removed only while enough of the chosen copies are current.
+    /// Chooses which disks should hold a recovery copy. Once enough of those copies are up to date, removes the copies on other disks.
     /// </summary>
     private DiskCopy[] AssignCopies()
     {
@@ -186,8 +188,8 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     }
 
     /// <summary>
-    /// Takes the final recovery point. Unlike other points, it is written even if only empty blocks are new, so that the copies include the
-    /// last block that the nodes have recorded in their bookmarks.
+    /// Takes the final recovery point. The nodes record the last block that they have processed, and the recovery copies must include that
+    /// block. Unlike other points, this one is therefore written even if all new blocks are empty.
     /// </summary>
     private async Task<RecoveryPoint?> TakeLastPointAsync(CancellationToken limit)
     {

@@ -10,15 +10,15 @@ using Walrus.S3.Recovery;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>The state of a server at one moment, as a crash would have left it.</summary>
-/// <param name="NeededPosition">The journal length at which a copy counts as current. Only empty blocks follow this position.</param>
+/// <param name="NeededPosition">The journal length that a recovery copy needs to be up to date. All later blocks are empty.</param>
 /// <param name="Timestamp">The time at which the point was taken, on the monotonic clock.</param>
 /// <param name="Names">The log of changes to S3's catalog, or null to leave the catalog in each copy unchanged.</param>
-/// <param name="IsComplete">True unless the server has an S3 catalog that could not be read.</param>
+/// <param name="IsComplete">True if S3's catalog was read, or if there is no catalog to copy.</param>
 /// <param name="Disks">The server's record of its disks, as JSON.</param>
 internal sealed record RecoveryPoint(
     LedgerPlace Place, long NeededPosition, long Timestamp, (NameLog Log, NameLogEnd End)? Names, bool IsComplete, string? Disks);
 
-/// <summary>Takes the recovery points that are written to the disks. Only one call may run at a time.</summary>
+/// <summary>Captures the server's state for the recovery copies. Only one call may run at a time.</summary>
 internal sealed class RecoveryPoints(
     ServerOptions options, ProcessParts parts, RecoveryDisks disks, RecoveryLimits limits, LedgerReplica replica, IServiceProvider services)
 {
@@ -34,15 +34,15 @@ internal sealed class RecoveryPoints(
 
     private NameSteps Steps => services.GetRequiredService<NameSteps>();
 
-    // Whether there is an S3 catalog to copy. This is false if S3 has never been used, because taking a recovery point must not create S3's
+    // Whether there is an S3 catalog to copy. This is false if S3 has never been used, because reading the catalog would then create S3's
     // database. It is also false in a cluster, which saves its catalog only in S3's snapshots.
     private bool HasNames => parts.S3 is not null && !options.IsCluster
         && (services.GetRequiredService<ISqlEngine>().MayExist || services.GetRequiredService<BlobAccount>().WasUsed);
 
     /// <summary>
-    /// Takes a recovery point. Returns null during a brief failure of S3's database. Copying only the ledger would be unsafe, because the
-    /// ledger may have deleted blobs that the copied catalog still refers to. If the failure persists, returns points with only the ledger
-    /// anyway.
+    /// Captures the server's current state. If S3's database fails, only the ledger can be copied. That is unsafe, because the ledger may
+    /// have deleted blobs that the previously copied catalog still refers to. This method therefore returns null at first, and captures the
+    /// ledger alone only if the failure persists.
     /// </summary>
     public async Task<RecoveryPoint?> TakeAsync(CancellationToken cancellationToken)
     {
@@ -59,7 +59,8 @@ internal sealed class RecoveryPoints(
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             NamesFailure = $"S3's names cannot be copied. {failure.Message}";
-            // Do not wait for a database that has been unavailable since startup. S3 cannot have deleted any blobs without its database.
+            // If S3's database has been unavailable since startup, S3 cannot have deleted any blobs. The ledger can then safely be copied
+            // without waiting for the database.
             bool mayDelete = _hadNames || failure is not S3Exception;
             if (mayDelete && _time.GetElapsedTime(_failingSince ??= timestamp) < limits.Patience)
                 return null;
@@ -81,8 +82,8 @@ internal sealed class RecoveryPoints(
     }
 
     /// <summary>
-    /// Returns whether only empty blocks lie between two ledger positions. Also compares the epoch and the availability root, because blobs
-    /// can expire even in an empty block.
+    /// Returns whether nothing has changed between two ledger positions. All blocks between them must be empty. Blobs can expire even in an
+    /// empty block, so the epoch and the availability root (a hash over the certified blobs) must also be unchanged.
     /// </summary>
     private async Task<bool> IsIdleAsync(LedgerPlace from, LedgerPlace to, CancellationToken cancellationToken)
     {

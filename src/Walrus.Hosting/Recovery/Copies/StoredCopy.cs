@@ -10,8 +10,7 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Reads a recovery copy up to the end that its <c>CopyMark</c> records, and verifies what it reads. It writes nothing, so the disk may be
-/// read-only.
+/// Reads and verifies a recovery copy, up to the end position in its <c>CopyMark</c>. Writes nothing, so the disk may be read-only.
 /// </summary>
 internal sealed class StoredCopy(IStorageDevice device, CopyMark mark)
 {
@@ -23,7 +22,7 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark mark)
 
     public LocalLedgerSnapshots Snapshots { get; } = new(device);
 
-    /// <summary>Finds the copies on the configured disks, the longest first.</summary>
+    /// <summary>Finds the recovery copies on the configured disks. The copy with the longest journal comes first.</summary>
     /// <param name="warn">Receives a warning for each copy that cannot be read.</param>
     public static async Task<List<StoredCopy>> FindAllAsync(ServerOptions options, Action<string> warn, CancellationToken cancellationToken)
     {
@@ -47,7 +46,7 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark mark)
         return [.. copies.OrderByDescending(static copy => (copy.Mark.Position, copy.Mark.Time))];
     }
 
-    /// <summary>Reads a whole journal, and returns the copies that are ahead of it or diverge from it.</summary>
+    /// <summary>Reads a whole journal, and returns the recovery copies that are ahead of it or diverge from it.</summary>
     public static async Task<List<StoredCopy>> ListOutsideAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> records, List<StoredCopy> copies)
     {
         var unseen = copies.Select(static copy => copy.Mark.Head).Where(static head => head.Height > 0).ToHashSet();

@@ -8,7 +8,10 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Recovery.Keys;
 
-/// <summary>The key data on one disk: the encrypted key files, and one share of the recovery key that decrypts them.</summary>
+/// <summary>
+/// The key data on one disk: the encrypted key files, and one share of the recovery key. Any two shares yield that key, which decrypts the
+/// files. All shares of one recovery key form a generation.
+/// </summary>
 /// <param name="Number">The generation's sequence number. Newer generations have higher numbers.</param>
 /// <param name="Generation">A random id for the recovery key. It is also the name of the share's file.</param>
 internal sealed record KeyShare(int Format, string Network, long Number, string Generation, SecretShare Share, byte[] SealedFiles)

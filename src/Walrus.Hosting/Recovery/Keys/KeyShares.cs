@@ -11,9 +11,10 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Hosting.Recovery.Keys;
 
 /// <summary>
-/// Keeps one share of the keys on each device. Creates a new generation of shares whenever the working disks or the keys change, so that
-/// the share on a discarded disk cannot be combined with later shares. Also creates a generation at each start, because a disk may have
-/// been cloned. The old generation is erased only when every working disk has the new generation.
+/// Stores one share of the keys on each device. Any two shares from the same set, or generation, can recover the keys. Creates a new
+/// generation whenever the working disks or the keys change, so that the share on a discarded disk cannot be combined with later shares.
+/// Also creates a generation at each start, because a disk and its share may have been cloned. The old generation is erased only when every
+/// working disk has the new generation.
 /// </summary>
 internal sealed class KeyShares(
     ServerOptions options, RecoveryDisks disks, RecoveryLimits limits, LedgerFounding founding, NetworkClock clock) : IJob
@@ -56,9 +57,9 @@ internal sealed class KeyShares(
     }
 
     /// <summary>
-    /// Returns the value of <c>--keys-on-disks</c>. If the option is omitted, returns null, unless its last explicit value was false. A
-    /// value of false is remembered, because a disk may have been absent when the shares were erased. That disk's leftover share would
-    /// otherwise turn the feature on again.
+    /// Returns the value of <c>--keys-on-disks</c>. If the option is omitted, returns false if it was last set to false, and null
+    /// otherwise. A disk that was absent when the shares were erased still has its share. Remembering the value false prevents that share
+    /// from turning the feature on again.
     /// </summary>
     private bool? RecallChoice()
     {

@@ -4,7 +4,9 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Recovery.Keys;
 
-/// <summary>The shares on one disk. A call that fails or hangs sets <see cref="Failure"/> instead of throwing.</summary>
+/// <summary>
+/// Manages the key shares on one disk. If a disk operation fails or hangs, this class sets <see cref="Failure"/> instead of throwing.
+/// </summary>
 internal sealed class ShareHolder(RecoveryDisk disk, string network, RecoveryLimits limits, TimeSpan hangTimeout, TimeProvider time)
 {
     private const string ProbeFile = "probe";
@@ -27,7 +29,8 @@ internal sealed class ShareHolder(RecoveryDisk disk, string network, RecoveryLim
 
     /// <summary>
     /// Reads the shares if they have not been read yet, if a file is missing, or if a scrub is due. After a failure, also tests that the
-    /// disk is writable. Without that test, each retry of a read-only disk would start a new generation on all other disks.
+    /// disk is writable. Without that test, a read-only disk would seem to have recovered at each retry, and all other disks would get new
+    /// shares each time.
     /// </summary>
     public async Task RefreshAsync()
     {
@@ -44,7 +47,7 @@ internal sealed class ShareHolder(RecoveryDisk disk, string network, RecoveryLim
         _files = _files!.SetItem(share.Generation, share);
     });
 
-    /// <summary>Erases damaged files, and this network's shares of every generation except the given one.</summary>
+    /// <summary>Erases damaged files and this network's old shares. The shares of the given generation remain.</summary>
     public async Task EraseAllButAsync(string? generation)
     {
         string[] old = [.. from file in _files ?? [] where file.Key != generation && IsOurs(file.Value) select file.Key];
@@ -75,7 +78,7 @@ internal sealed class ShareHolder(RecoveryDisk disk, string network, RecoveryLim
 
     private async Task ReadIfDueAsync()
     {
-        // The file system's cache serves this check, so it does not wake a sleeping disk.
+        // The answer comes from the file system's cache, so a sleeping disk stays asleep.
         bool arePresent = _files?.Keys.All(name => File.Exists(Path.Combine(disk.Folder.Keys, name))) == true;
         if (!arePresent || limits.IsScrubDue(time.GetElapsedTime(_readAt)))
             await ReadAsync();
@@ -102,7 +105,8 @@ internal sealed class ShareHolder(RecoveryDisk disk, string network, RecoveryLim
     }
 
     /// <summary>
-    /// Opens the folder of the shares and makes it private, so that other users of this machine cannot collect two shares.
+    /// Opens the folder of the shares and makes it private. Otherwise other users of this machine could collect two shares, which is enough
+    /// to decrypt the keys.
     /// </summary>
     private IStorageDevice OpenPrivately()
     {
@@ -111,7 +115,7 @@ internal sealed class ShareHolder(RecoveryDisk disk, string network, RecoveryLim
         return device;
     }
 
-    /// <summary>Overwrites the file first, because a deletion would leave the share in the disk's free space.</summary>
+    /// <summary>Overwrites a share's file, then deletes it. Deletion alone would leave the share in the disk's free space.</summary>
     private async Task EraseAsync(string name)
     {
         IStorageDevice device = disk.Open(disk.Folder.Keys);
