@@ -4,7 +4,9 @@ using Walrus.Client.S3;
 
 namespace Walrus.S3.Access;
 
-/// <summary>Logs a warning at startup for each part of a declared key's policy that has no effect.</summary>
+/// <summary>
+/// At startup, checks the policies of the access keys in the configuration. Logs a warning for each part that has no effect.
+/// </summary>
 internal sealed partial class DeclaredKeyWarnings(S3Setup setup, ILogger<DeclaredKeyWarnings> logger) : IHostedService
 {
     public Task StartAsync(CancellationToken cancellationToken)

@@ -6,8 +6,8 @@ using static Walrus.S3.Access.PolicyDocument;
 namespace Walrus.S3.Access;
 
 /// <summary>
-/// The policy of an access key, which can only narrow what the key's user may do. Where MinIO reads a policy differently from Amazon, this
-/// class follows MinIO, so that applications can keep their policy files.
+/// An access key's policy. It can only restrict what the key's user may do. Where MinIO reads a policy differently from Amazon, this class
+/// follows MinIO, so that applications can keep their policy files.
 /// </summary>
 internal sealed class KeyPolicy
 {
@@ -37,7 +37,10 @@ internal sealed class KeyPolicy
     {
         public bool HasPrincipal { get; init; }
 
-        /// <summary>The actions that the statement applies to. It may name an action directly, or name MinIO's substitute for it.</summary>
+        /// <summary>
+        /// The actions that the statement applies to. An action is included if the statement lists either that action or one that MinIO
+        /// accepts in its place.
+        /// </summary>
         public HashSet<S3Action> Covered { get; } =
         [
             .. from action in Enum.GetValues<S3Action>()
@@ -74,8 +77,8 @@ internal sealed class KeyPolicy
     /// <summary>Returns the effect for a request, or null if no statement applies. A denial takes precedence.</summary>
     public Effect? Evaluate(AccessRequest request)
     {
-        // Policy variables use the access key's id as the user name, as in MinIO. With the real user name, a policy could not distinguish
-        // between keys, because most keys belong to the same user.
+        // Most keys belong to the same user, so a policy could not tell them apart by user name. Policy variables therefore use the access
+        // key's id as the user name, as in MinIO.
         string user = request.Caller.Key!.AccessKey, bucket = BucketPolicy.ArnPrefix + request.BucketName;
 
         // In MinIO, the resource "photos/*" also covers the bucket itself.
@@ -118,8 +121,8 @@ internal sealed class KeyPolicy
 
     private static Statement ReadStatement(Dictionary<string, JsonElement> fields)
     {
-        // MinIO ignores the Principal element. A principal that names users is rejected here, because its author meant to limit the
-        // statement, and ignoring the principal would grant too much.
+        // MinIO ignores the Principal element. However, an author who lists users there means to limit the statement, so ignoring the list
+        // would grant too much. Such a policy is therefore rejected.
         bool hasPrincipal = fields.TryGetValue("Principal", out JsonElement principal);
         if (fields.ContainsKey("NotPrincipal") || (hasPrincipal && BucketPolicy.ReadUsers(principal).Any(static user => user != "*")))
             throw Malformed("A key's policy applies only to that key, so it cannot name users. Remove the Principal.");

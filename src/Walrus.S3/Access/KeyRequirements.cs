@@ -4,7 +4,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Access;
 
-/// <summary>Validates the properties of a new or declared access key.</summary>
+/// <summary>Validates the properties of an access key that is being created or is declared in the configuration.</summary>
 internal static class KeyRequirements
 {
     private const int MaxNameLength = 128, MinIdLength = 3, MinSecretLength = 8, MaxSecretLength = 1024, MaxBuckets = 1000;
@@ -26,7 +26,7 @@ internal static class KeyRequirements
         if (order.SecretKey is { } secret && (secret.Length is < MinSecretLength or > MaxSecretLength || secret.Any(char.IsControl)))
             throw S3Exception.InvalidArgument($"A secret key must be one line of {MinSecretLength} to {MaxSecretLength} characters.");
 
-        // An empty list is rejected, so that it cannot create a key for all buckets by accident.
+        // Reject an empty list, so that nobody accidentally creates a key that can access all buckets.
         if (order.Buckets is { Length: 0 or > MaxBuckets })
             throw S3Exception.InvalidArgument($"A key's list of buckets must have 1 to {MaxBuckets} names.");
         foreach (string? bucket in order.Buckets ?? [])

@@ -8,7 +8,7 @@ internal static class AccessKeyTable
     public const string Columns = "k.name, k.owner, k.bucket, k.read_only, k.created, k.secret";
 
     /// <summary>
-    /// The prefix that is added to the id in the column <c>name</c> if the key uses a property introduced in release 1.4. A valid id never
+    /// If a key uses a property introduced in release 1.4, its id is stored with this prefix in the column <c>name</c>. A valid id never
     /// contains this character, so older releases cannot look up such a key. They still keep its row in their snapshots and backups.
     /// </summary>
     public const char ExtendedPrefix = '/';
@@ -28,7 +28,7 @@ internal static class AccessKeyTable
     public static async Task<bool> HasUserAsync(this SqlSession db, string user) =>
         await db.NumberAsync("SELECT id FROM access_key WHERE owner = $1 LIMIT 1", user) != 0;
 
-    /// <summary>Inserts a key. Returns false if another key has its id.</summary>
+    /// <summary>Inserts a key. Returns false if another key has the same id.</summary>
     public static async Task<bool> TryInsertKeyAsync(this SqlSession db, StoredKey key)
     {
         if (await db.NumberAsync($"SELECT id FROM access_key WHERE name {MatchesId}", key.Id) != 0)

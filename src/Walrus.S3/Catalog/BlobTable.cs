@@ -123,7 +123,8 @@ internal static class BlobTable
         db.QueryAsync($"SELECT object_id FROM blob WHERE bucket = {NoBucket} AND live > 0 AND state = {Kept}", ReadObjectId);
 
     /// <summary>
-    /// Sets <c>released</c> on blobs that hold no live files, so that they can be deleted without the usual grace period.
+    /// Sets the column <c>released</c> for those blobs that contain no files in use. They can then be deleted without the usual grace
+    /// period.
     /// </summary>
     public static async Task ReleaseStraysAsync(this SqlSession db, IEnumerable<Placement> strays)
     {
@@ -135,8 +136,8 @@ internal static class BlobTable
     }
 
     /// <summary>
-    /// Releases the blobs of a failed write. Errors are suppressed, so that they do not hide the error of the write. If the database is
-    /// down, the periodic sweep finds the blobs later.
+    /// Allows the blobs of a failed write to be deleted immediately. Errors are suppressed, so that they do not hide the error of the
+    /// write. If the database is down, the periodic search for unused blobs finds the blobs later.
     /// </summary>
     public static async Task AbandonAsync(this CatalogDatabase catalog, IEnumerable<Placement> blobs) =>
         await catalog.WriteAsync(db => db.ReleaseStraysAsync(blobs), CancellationToken.None)

@@ -27,7 +27,10 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
     public static async Task<bool> HasCompactBucketAsync(SqlSession db) =>
         await db.NumberAsync($"SELECT b.id FROM bucket_setting s JOIN bucket b ON b.id = s.bucket WHERE {IsCompact} LIMIT 1") != 0;
 
-    /// <summary>Throws if a copy can no longer share its source's bytes, because a bucket's settings changed during the copy.</summary>
+    /// <summary>
+    /// Throws if a bucket's settings changed while an object was being copied, and the new object can therefore no longer share the source
+    /// object's bytes.
+    /// </summary>
     public static async Task RequireSameAsync(SqlSession db, long source, long target)
     {
         if (source == target)
@@ -38,8 +41,8 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
         if (compact.Count == 1)
             throw S3Exception.SlowDown("The encoding of a bucket changed during the copy.");
 
-        // Locking an object moves its compact bytes to a full blob. Backups expect such a move only if the bucket that owns the bytes has
-        // Object Lock. The copy therefore cannot share compact bytes if the target bucket has Object Lock and the source bucket does not.
+        // Locking an object moves its bytes from the compact to the full encoding. Backups expect such a move only if the bucket that owns
+        // the bytes has Object Lock. If only the target bucket has Object Lock, the two objects therefore cannot share a compact blob.
         if (compact.Contains((target, true)) && compact.Contains((source, false)))
             throw S3Exception.SlowDown("Object Lock was enabled during the copy.");
     }

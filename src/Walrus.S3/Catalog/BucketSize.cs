@@ -3,8 +3,8 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>A bucket's objects and bytes, including old versions.</summary>
-/// <param name="Used">The bytes that count against the quota, which also include open uploads.</param>
+/// <summary>The number and total size of a bucket's objects, including old versions.</summary>
+/// <param name="Used">The bytes that count against the quota. They include unfinished uploads.</param>
 internal sealed record BucketSize(string Name, long Objects, long Bytes, long? Quota, long Used)
 {
     /// <summary>The fraction of the quota that is used, or 0 if the bucket has no quota.</summary>

@@ -16,8 +16,9 @@ namespace Walrus.S3.Catalog;
 /// state, migration     database; applied migration
 /// </code>
 /// <para>
-/// The other tables are described by the classes that create them. Triggers maintain the counters in the <c>_usage</c> tables, so they also
-/// count the writes of older releases. The counters are not part of snapshots or backups; <c>usage_stamp</c> reveals that they are stale.
+/// The other tables are described by the classes that create them. Triggers maintain the counters in the <c>_usage</c> tables, so even the
+/// writes of older releases are counted. Snapshots and backups omit the counters, so a restore leaves them stale. The table
+/// <c>usage_stamp</c> is used to detect this.
 /// </para>
 /// </remarks>
 internal static class CatalogSchema
@@ -136,8 +137,8 @@ internal static class CatalogSchema
     }
 
     /// <summary>
-    /// Adds counters, indexes and holds without changing the schema version. Releases 1.2 and 1.4 added them in this way, so the
-    /// version does not tell whether a database has them.
+    /// Adds counters, indexes and the tables for backup holds without changing the schema version. Releases 1.2 and 1.4 added them in this
+    /// way, so the version does not tell whether a database has them.
     /// </summary>
     private static async Task AddUnversionedAsync(SqlSession db, ISqlEngine engine)
     {

@@ -4,9 +4,9 @@ using Walrus.Http;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// After a snapshot is recorded, its rows are deleted from the table <c>change</c>. This gate keeps <c>NameLog</c> from reading the catalog
-/// between those two steps. SQLite restarts the ids at 1 once the table is empty. If the log remembered an id from before the deletion, it
-/// would skip later changes.
+/// Taking a snapshot ends with two steps: recording it, and deleting the saved changes from the table <c>change</c>. Once that table is
+/// empty, SQLite restarts its ids at 1. If <c>NameLog</c> read the catalog between the two steps, it would remember a high id and skip
+/// later changes with lower ids. This gate prevents such a read.
 /// </summary>
 internal sealed class ChangeGate
 {

@@ -5,8 +5,10 @@ namespace Walrus.S3.Catalog;
 
 /// <summary>Describes what still depends on a blob object that the catalog lists as unused.</summary>
 /// <param name="HasFiles">Whether the blob contains an extent of a version, of an uploaded part or of a lock record.</param>
-/// <param name="IsNeededByBlobId">Whether files, a hold or the last snapshot need another blob object with the same blob id.</param>
-/// <param name="Keeper">Another blob object with the same blob id that the catalog keeps, or null.</param>
+/// <param name="IsNeededByBlobId">
+/// Whether another blob object has the same blob id and is needed by a file, a backup or the last snapshot.
+/// </param>
+/// <param name="Keeper">Another blob object that has the same blob id and is still in use, or null.</param>
 internal sealed record BlobUses(long Id, ObjectId Object, bool HasFiles, bool IsHeld, bool IsNeededByBlobId, ObjectId? Keeper);
 
 /// <summary>
@@ -34,7 +36,7 @@ internal static class DeletableBlobs
 
     private const string Twins = $"FROM blob t WHERE t.blob_id = l.blob_id AND t.id <> l.id AND {MayNeedBytes}";
 
-    // Matches a lost blob object whose files have been stored again, while the last snapshot still refers to their old location.
+    // Matches a lost blob object if its files have been stored again, but the last snapshot still refers to their old location.
     private const string IsJustRescued = $"t.state = {Gone} AND t.purge_at IS NOT NULL AND t.id IN (SELECT row_id FROM change)";
 
     /// <summary>Whether any blob has lost its last reference, even if the last snapshot still needs it.</summary>
@@ -52,7 +54,7 @@ internal static class DeletableBlobs
     public static Task<List<long>> FindReleasedBlobsAsync(this SqlSession db, TimeSpan grace, int limit) =>
         db.FindOutsideSnapshotAsync("(released = 1 OR touched <= $2)", limit, db.Now - grace);
 
-    /// <summary>Finds blobs whose files have all been deleted by users. The last snapshot may still name those files.</summary>
+    /// <summary>Finds blobs whose files have all been deleted by users. The last snapshot may still refer to those files.</summary>
     public static Task<List<long>> FindBlobsOfDeletedFilesAsync(this SqlSession db, int limit) => db.QueryAsync(
         $"SELECT id FROM blob WHERE {BlobTable.IsDead} AND released = 1 AND moved = 0 LIMIT $1", static row => row.GetInt64(0), limit);
 
@@ -69,7 +71,7 @@ internal static class DeletableBlobs
             row.GetBoolean("is_needed"), row.IsDBNull("keeper") ? null : row.GetObjectId("keeper")),
         blobs.ToArray());
 
-    /// <summary>Marks blobs as being deleted, so that no upload can claim them.</summary>
+    /// <summary>Marks blobs as being deleted, so that no upload can start to use them.</summary>
     public static void MarkDeleting(this SqlSession db, long[] blobs) =>
         db.Execute($"UPDATE blob SET state = {Deleting} WHERE id {db.InList}", blobs);
 
@@ -87,8 +89,8 @@ internal static class DeletableBlobs
             """,
             blobs, db.Now);
 
-        // Detach empty blobs from their bucket, because snapshots skip rows without a bucket. If the rows kept their bucket, each later
-        // check would count as a change and cause a snapshot.
+        // Each later check updates these rows, which would count as a change and cause a snapshot. Snapshots skip rows that have no bucket,
+        // so detach the empty blobs from their bucket.
         db.Execute($"UPDATE blob SET bucket = {BlobTable.NoBucket} WHERE id {db.InList} AND live = 0", blobs);
     }
 

@@ -151,7 +151,7 @@ internal sealed class EventBatch(DateTimeOffset now, S3Settings settings)
             RequestId = origin.RequestId,
         };
 
-        // Omit the metadata of an object that is encrypted with a customer-provided key, because reading it requires that key.
+        // If an object is encrypted with a customer-provided key, reading its metadata requires that key. Therefore omit the metadata.
         return version.Attributes.CustomerKeyCheck is null ? described : described.WithoutMetadata();
     }
 }

@@ -55,7 +55,7 @@ internal static class EventFeedTable
     public static void AppendToFeed(this SqlSession db, StoredEvent change) =>
         db.Execute("INSERT INTO event_feed VALUES ($1, $2, $3)", change.Sequence, change.Bucket, change.Encode());
 
-    /// <summary>Reads the next events, and in the same query the highest sequence number that has been assigned.</summary>
+    /// <summary>Reads the next events. The same query also returns the highest sequence number assigned so far.</summary>
     public static async Task<(List<StoredEvent> Events, long Head)> ReadFeedAsync(this SqlSession db, long after, int limit)
     {
         List<(StoredEvent? Stored, long Head)> rows = await db.QueryAsync(

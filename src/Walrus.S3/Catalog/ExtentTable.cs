@@ -46,7 +46,9 @@ internal static class ExtentTable
         return segments;
     }
 
-    /// <summary>Points extents to new copies of their bytes. The old blobs are kept until a snapshot records the new locations.</summary>
+    /// <summary>
+    /// Updates extents to refer to new copies of their bytes. The old blobs are kept until a snapshot records the new locations.
+    /// </summary>
     public static async Task MoveExtentsAsync(this SqlSession db, long bucket, (Extent Extent, Placement Placement)[] copies)
     {
         await db.MarkMovedAsync([.. copies.Select(static copy => copy.Extent.Id)]);

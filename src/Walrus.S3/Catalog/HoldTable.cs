@@ -70,21 +70,24 @@ internal static class HoldTable
     public static Task<long> FindLastHoldAsync(this SqlSession db) => db.NumberAsync($"SELECT {LastHold}");
 
     /// <summary>
-    /// Returns an SQL condition that is true if a backup's active hold protects a blob from deletion. The argument is the blob table's
-    /// alias.
+    /// Returns an SQL condition that is true if a blob is currently protected from deletion by a backup hold. The argument is the blob
+    /// table's alias.
     /// </summary>
     public static string IsHeld(string blob) => $"""
         EXISTS (SELECT 1 FROM held_blob q JOIN backup_hold h ON h.ended = 0 AND h.number >= q.first_hold
             WHERE q.object_id = {blob}.object_id AND h.number <= coalesce(q.last_hold, h.number))
         """;
 
-    /// <summary>Returns the first active hold that was added to a restored catalog, or 0 if there is none.</summary>
+    /// <summary>
+    /// Returns the number of the first active backup hold that was added after the catalog's restore, or 0 if there is none.
+    /// </summary>
     public static Task<long> FindHoldUnknownToBackupAsync(this SqlSession db) =>
         db.NumberAsync("SELECT min(number) FROM backup_hold WHERE ended = 0 AND id > (SELECT snapshot_last_id FROM state)");
 
     /// <summary>
-    /// Adds a blob to the holds if the restored catalog does not list the blob, no longer uses it, or may move its files. Skips blobs that
-    /// the catalog lists under a public bucket, because backups contain copies of public files. Call <see cref="ApplyHolds"/> afterwards.
+    /// Extends the backup holds to blobs that could otherwise be deleted after a restore. This applies if the catalog does not list a blob,
+    /// no longer uses it, or may move its files. Backups contain copies of public files, so blobs listed under a public bucket are skipped.
+    /// Call <see cref="ApplyHolds"/> afterwards.
     /// </summary>
     public static async Task HoldUnlessKeptAsync(this SqlSession db, IEnumerable<Placement> blobs, long firstHold)
     {

@@ -58,7 +58,7 @@ internal static class MovableBlobs
             db.Execute($"UPDATE blob SET moved = 1 WHERE moved = 0 AND id IN (SELECT blob FROM extent WHERE id {db.InList})", extents);
     }
 
-    /// <summary>Excludes blobs with unencrypted files from merging. Release 1.3 marked such packs as mergeable.</summary>
+    /// <summary>Marks blobs as not mergeable if they contain unencrypted files. Release 1.3 marked such blobs as mergeable.</summary>
     public static void KeepPublicBlobs(this SqlSession db, long[] blobs) => db.Execute(
         $"""
         UPDATE blob SET mergeable = 0

@@ -3,8 +3,8 @@ using Walrus.Core.Files;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// The file that holds the log of object names after a restore from the disks. The server loads the file at its next start. The file is
-/// empty if no disk had a log.
+/// A restore from the disks recovers the log of catalog changes, and writes it to this file. The server loads the file at its next start.
+/// The file is empty if no disk had a log.
 /// </summary>
 /// <param name="folder">S3's folder.</param>
 internal sealed class RecoveredNames(string folder)
@@ -27,9 +27,7 @@ internal sealed class RecoveredNames(string folder)
         SnapshotState.RecordKnownIds(db);
     }
 
-    /// <summary>
-    /// Returns whether the recovered names must be loaded into this catalog. They are loaded only into an unused catalog.
-    /// </summary>
+    /// <summary>Returns whether the file must be loaded into this catalog. It is loaded only if the catalog has never been used.</summary>
     public bool AreDueFor(SnapshotState state) => state is { Number: 0, IsRestored: false, HasChanges: false } && Exists;
 
     public async Task WriteAsync(Func<Stream, Task> write)

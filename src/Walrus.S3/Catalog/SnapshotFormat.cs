@@ -31,8 +31,8 @@ internal static class SnapshotFormat
         WriteAsync(db, new GZipStream(destination, CompressionLevel.Fastest, leaveOpen: true), tables, onlyChanges ? 0 : null, progress);
 
     /// <summary>
-    /// Saves the rows that changed after <c>afterChange</c>, or all rows if <c>afterChange</c> is null. Only a full save is compressed.
-    /// Changed rows consist mostly of encrypted files, which do not compress.
+    /// Saves the rows that changed after <c>afterChange</c>, or all rows if <c>afterChange</c> is null. Changed rows consist mostly of
+    /// encrypted files, which do not compress. The output is therefore compressed only when all rows are saved.
     /// </summary>
     public static Task SaveStepAsync(SqlSession db, Stream destination, long? afterChange, CancellationToken cancellationToken)
     {
@@ -145,8 +145,8 @@ internal static class SnapshotFormat
             writer.Write(table);
             string changed = afterChange is null ? "" : $" AND id IN (SELECT row_id FROM {changes})";
 
-            // The table alias contains the schema version, so that the statement is prepared again after a migration. A prepared SELECT *
-            // fails once its table has gained a column.
+            // A prepared SELECT * fails once its table has gained a column. The table alias therefore contains the schema version: after a
+            // migration, the statement has a different text and is prepared again.
             await WriteRowsAsync(db, $"SELECT * FROM {table} v{version} WHERE {filter} <> 0{changed}", values, writer, rows);
         }
 

@@ -57,7 +57,9 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
     public static void CancelAttempt(SqlSession db, long number, string token) =>
         db.Execute("UPDATE state SET snapshot_token = NULL WHERE snapshot_number = $1 AND snapshot_token = $2", number, token);
 
-    /// <summary>Records the last row id of a restored catalog, so that rows added later can be told from the restored rows.</summary>
+    /// <summary>
+    /// Records the last row id of a restored catalog. This id separates the restored rows from rows that are added later.
+    /// </summary>
     public static void RecordKnownIds(SqlSession db) =>
         db.Execute("UPDATE state SET snapshot_last_id = last_id WHERE snapshot_token = $1", RestoredToken);
 

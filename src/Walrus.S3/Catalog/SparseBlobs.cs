@@ -15,14 +15,14 @@ internal static class SparseBlobs
 
     private const string LivePercent = "live * 100 / size";
 
-    // Blobs with less than 1% of deleted bytes are excluded, because freeing one byte would require writing more than 99 bytes.
+    // Excludes a blob if less than 1% of its bytes are deleted, because freeing one byte would require writing more than 99 bytes.
     private const string IsWasteful = "size * 99 - live * 100 >= 0 AND live > 0 AND state = 0 AND locked_epoch IS NULL";
 
     private static readonly string IsHeld = HoldTable.IsHeld("blob");
 
-    // Matches a held blob that has changed since the oldest active hold began. A backup may need the deleted files of such a blob. Other
-    // held blobs are worth rewriting, because no backup needs their deleted files and each new hold would keep those blobs longer. A hold's
-    // number is its start time in seconds.
+    // Matches a blob that is protected by a backup hold and has changed since the oldest active hold began. A backup may need the deleted
+    // files of such a blob. If a protected blob has not changed, no backup needs its deleted files. That blob is worth rewriting, because
+    // each new hold would otherwise keep it longer. A hold's number is its start time in seconds.
     private static readonly string HasHeldDeletions =
         $"({IsHeld} AND (SELECT min(number) FROM backup_hold WHERE ended = 0) * 1000 <= touched)";
 
@@ -37,7 +37,7 @@ internal static class SparseBlobs
             """,
         bucket, db.Now - settling, limit);
 
-    /// <summary>Lists the blobs with the largest share of deleted files, except those that a backup holds.</summary>
+    /// <summary>Lists the blobs with the largest share of deleted files. Skips blobs that are protected by a backup hold.</summary>
     public static Task<List<SparseBlob>> ListEmptiestBlobsAsync(
         this SqlSession db, DateTimeOffset untouchedSince, bool skipsCompact, long[] except, int limit) => db.ListAsync(
         compact => $"""

@@ -39,7 +39,8 @@ internal static class UnpackedExtents
         ExtentTable.Reader.Read, blob);
 
     /// <summary>
-    /// Points files back to their former blob, unless that blob is being deleted. Always removes the blob's rows from <c>unpacked</c>.
+    /// Updates files to refer to their former blob again, unless that blob is being deleted. Always removes the blob's rows from
+    /// <c>unpacked</c>.
     /// </summary>
     public static async Task ReturnToBlobAsync(this SqlSession db, ObjectId blob, long[] extents)
     {

@@ -3,7 +3,7 @@ using Walrus.Ledger.Releases;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>Blocks a feature until every process that uses the catalog runs a release that supports the feature.</summary>
+/// <summary>Blocks a feature until all processes that use the catalog have been upgraded to support the feature.</summary>
 internal sealed class UpgradeGate(ISqlEngine engine, ISiloStatusOracle silos, ClusterRelease release)
 {
     private static readonly Release OfSchema = new(1, 3), OfExtendedKeys = new(1, 4);

@@ -24,7 +24,8 @@ internal static class WebhookTable
         CREATE TABLE webhook_error (target text PRIMARY KEY, cause text NOT NULL, failed bigint NOT NULL, is_current bigint NOT NULL)
         """;
 
-    // A restore is recorded as a row in webhook_error whose target has this prefix. Release 1.3 ignores the row as an unknown target.
+    // A restore is recorded as a row in webhook_error, with this prefix in the target column. Release 1.3 knows no such target, so it
+    // ignores the row.
     private const string RestoreMark = "restored:";
 
     /// <summary>Queues an event unless its backlog is full. Call <see cref="CountQueued"/> after the last event of the commit.</summary>

@@ -16,7 +16,9 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
-/// <summary>Stores and reads the blobs of S3. Store blobs only through a <see cref="BlobWriter"/>, which checks for room first.</summary>
+/// <summary>
+/// Stores and reads the blobs of S3. Store blobs only through a <see cref="BlobWriter"/>, which first checks that they fit.
+/// </summary>
 internal sealed class BlobNetwork(
     S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, BlobSizes sizes, CatalogDatabase catalog, CompactStores compact,
     BlobServices blobs)
@@ -40,7 +42,9 @@ internal sealed class BlobNetwork(
 
     public bool IsCompact(BlobId blob) => account.IsCompact(blob);
 
-    /// <summary>Prepares a new blob. A single file becomes a plain blob, and several files become a pack or a quilt.</summary>
+    /// <summary>
+    /// Prepares a new blob. A single file becomes a plain blob. Several files become a quilt, or are concatenated into a pack.
+    /// </summary>
     public NewBlob Combine(IReadOnlyList<IBlobSource> files, StorePlan plan)
     {
         if (files is [var only])
@@ -63,8 +67,9 @@ internal sealed class BlobNetwork(
         uint lifetime = terms.LifetimeFor(blob.Plan.LockedEpoch);
         Epoch end = account.Epoch.Plus(lifetime);
 
-        // Spare space is storage that deleted blobs have left behind. It is reserved for the maximum lifetime, but a permanent blob may
-        // need fewer epochs. A permanent blob therefore uses spare space only on a retry, which happens when the network is full.
+        // Spare space consists of the reservations that deleted blobs have left behind. A blob stored there gets the maximum lifetime,
+        // which may be longer than a permanent blob needs. A permanent blob therefore uses spare space only on a retry. Retries happen when
+        // the network is full.
         bool usesSpare = blob.Plan.LockedEpoch is null || isRetry;
         StoreRequest request = new()
         {
@@ -159,7 +164,7 @@ internal sealed class BlobNetwork(
     {
         long bytes = blob.QuiltFiles?.Sum(static file => file.Contents.Length) ?? blob.Source.Length;
 
-        // Blobs of unencrypted files are never merged, because users may have links to them.
+        // Users may have links to blobs that contain unencrypted files. Merging would break the links, so such blobs are never merged.
         bool mayMerge = blob.Plan.IsEncrypted && blob.Source is not FilePack { Offsets.Length: >= MaxMergedFiles };
         Placement whole = Describe(stored, bytes, blob.Plan, mayMerge);
         return blob.Source switch

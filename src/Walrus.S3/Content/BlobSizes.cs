@@ -39,7 +39,7 @@ internal sealed class BlobSizes
     /// <summary>The capacity that a small snapshot takes. A blob whose files have moved is deleted only after a snapshot.</summary>
     public long SnapshotRoom => EncodedLength(SmallSnapshotBytes, BucketEncoding.Full) * 17 / 16;
 
-    /// <summary>The capacity that the largest new blob takes.</summary>
+    /// <summary>The maximum encoded size of a new blob.</summary>
     public long LargestBlob => EncodedLength(_fullExtentBytes, BucketEncoding.Full);
 
     /// <summary>Returns the maximum number of plaintext bytes in one new blob.</summary>
@@ -58,7 +58,7 @@ internal sealed class BlobSizes
 
     public long EncodedLength(long length, BucketEncoding encoding) => Parameters.EncodedLength(length, TypeOf(encoding));
 
-    /// <summary>Returns the capacity that content of this length uses when it is split into blobs of the given size.</summary>
+    /// <summary>Returns the total encoded size of content that is split into blobs of the given size.</summary>
     public long EncodedTotal(long length, long blobBytes, BucketEncoding encoding)
     {
         long whole = Math.Max(length - 1, 0) / blobBytes;

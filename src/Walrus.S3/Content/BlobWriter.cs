@@ -9,12 +9,13 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// Checks that a new blob fits, makes room if necessary, and stores the blob. Uploads, moves and snapshots each have their own writer,
-/// because making room can itself store blobs: an upload may cause a move, a move may cause a snapshot, and a snapshot only deletes.
+/// Checks that a new blob fits, frees space if necessary, and stores the blob. Freeing space can itself store blobs: an upload may have to
+/// move files between blobs, and a move may have to take a snapshot. A snapshot frees space only by deleting. Uploads, moves and snapshots
+/// therefore each have their own writer.
 /// </summary>
 internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, CompactStores compact)
 {
-    // Several attempts may be needed, because other processes can take the space that was freed for this one.
+    // Several attempts may be needed, because other processes can take the space that was freed for this write.
     private const int MaxAttempts = 8;
 
     protected StoreBudget Budget => budget;
@@ -29,7 +30,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
         return StoreAsync(quilt with { Attributes = BlobAttributes.Empty.With(RecordHistory.Attribute, "1") }, cancellationToken);
     }
 
-    /// <summary>Stores a blob in the planned encoding, or falls back to a full blob. Returns when the blob is certified.</summary>
+    /// <summary>Stores a blob in the planned encoding, or falls back to the full encoding. Returns when the blob is certified.</summary>
     public async Task<Placement[]> StoreAsync(NewBlob blob, CancellationToken cancellationToken)
     {
         bool isPossible = blob.Plan.Encoding == BucketEncoding.Full || await compact.FindObstacleAsync(cancellationToken) is null;
@@ -38,7 +39,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
         if (blob.Plan.CanWait)
             throw S3Exception.ServiceUnavailable($"A compact blob could not be stored: {compact.FallbackCause}");
 
-        // If an attempt to store a compact blob has failed, the full blob reuses the storage that the attempt reserved.
+        // If a failed attempt with the compact encoding has reserved storage, the attempt with the full encoding reuses that storage.
         StorePlan fallback = blob.Plan with { Encoding = BucketEncoding.Full, Grows = blob.Plan.Purpose == StorePurpose.Purge };
         return (await TryStoreAsync(blob with { Plan = fallback }, cancellationToken))!;
     }
@@ -63,7 +64,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
     /// <summary>Frees some space now, instead of after the grace period. Returns false if there is nothing left to free.</summary>
     public abstract Task<bool> ReclaimAsync(CancellationToken cancellationToken);
 
-    /// <summary>Makes room before the first attempt to store a blob.</summary>
+    /// <summary>Frees space before the first attempt to store a blob.</summary>
     protected virtual Task PrepareAsync(Demand demand, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Returns advice for the user on why deleted objects still take space, or null if there is no advice.</summary>
@@ -77,7 +78,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
             await budget.MeasureAsync();
             Shortage? shortage = budget.FindShortage(demand);
 
-            // Give up if the disks are full and the write cannot wait. Deleting would not help, because nodes erase blobs with a delay.
+            // Nodes erase deleted blobs only after a delay. If the disks are full, deleting therefore helps only a write that can wait.
             if (shortage is null || !mayFreeMore || (shortage.IsOnDisks && !demand.Plan.CanWait))
                 return shortage;
         }

@@ -14,7 +14,7 @@ internal sealed class ContentCheck(CatalogDatabase catalog, ContentReader reader
 {
     private const int MaxResults = 100_000;
 
-    // Maps each extent to the cause of its failure, or to null if it was read. This avoids rereading extents that objects share.
+    // Maps each extent to its read error, or to null if the read succeeded. An extent shared by several objects is thus read only once.
     private readonly Dictionary<long, string?> _results = [];
     private long _readBytes;
 

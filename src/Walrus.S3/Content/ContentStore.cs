@@ -57,7 +57,9 @@ internal sealed class ContentStore(
         return new Upload(this, target, blobBytes: Math.Max((length + blobs - 1) / blobs, 1), admission, slot, cancellationToken);
     }
 
-    /// <summary>Checks that there is room for an object that stores no new bytes. Its catalog row still needs room in snapshots.</summary>
+    /// <summary>
+    /// Checks the free space for an object that stores no new bytes. The object's catalog row still takes space in snapshots.
+    /// </summary>
     public Task AdmitNameAsync(CancellationToken cancellationToken) =>
         writer.RequireRoomAsync(new Demand(Bytes: 0, DiskBytes: 0, new StorePlan(StorePurpose.Upload)), cancellationToken);
 
@@ -104,7 +106,7 @@ internal sealed class ContentStore(
             : (await writer.StoreAsync([buffer.Bytes], target.Plan, cancellationToken))[0]);
     }
 
-    /// <summary>Releases the blobs of a failed upload, so that other writes can reuse their space immediately.</summary>
+    /// <summary>Allows the blobs of a failed upload to be deleted immediately, so that other writes can reuse their space.</summary>
     private async Task AbandonAsync(IEnumerable<Task<NewExtent>> stores)
     {
         Placement[] blobs = [.. from store in stores where store.IsCompletedSuccessfully select store.Result.Placement];

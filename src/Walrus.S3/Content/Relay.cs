@@ -43,7 +43,8 @@ internal sealed class Relay
                 using Permit? permit = startsEarly ? TryTakePermit() : null;
 
                 // Two compact blobs load at a time, so that one is fetched while the other is decoded. The first segment loads alone, to
-                // arrive sooner. Full blobs do not overlap, because the later one could take the memory that the earlier one needs.
+                // arrive sooner. Blobs with the full encoding are not paired in this way, because the later blob could take the memory that
+                // the earlier one needs.
                 mayOverlap = isCompact && latest is not null;
                 if (permit is null)
                     await before;

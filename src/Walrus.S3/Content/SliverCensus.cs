@@ -8,8 +8,8 @@ using Walrus.Grains.Epochs;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// Counts the slivers of blobs during one audit. Nodes report the slivers in their index, so a damaged sliver counts as missing only after
-/// a read or a scrub has detected the damage.
+/// Counts the slivers of blobs during one audit. Nodes answer from their index, without reading the slivers. A damaged sliver therefore
+/// counts as missing only after a read or a scrub has detected the damage.
 /// </summary>
 internal sealed class SliverCensus(BlobAccount account, ReadingCommittees committees, StorageNodeClients nodes)
 {
@@ -32,8 +32,8 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
                 held += committee.PairsOf(member, blob).Count(pair => subject.Axes.All(axis => answer.Contains(pair, axis)));
         }
 
-        // A full blob is healthy if a quorum of the shards has it. A compact blob must be on all shards, because just reading it requires
-        // about a quorum.
+        // A blob with the full encoding is healthy if a quorum of the shards has it. A compact blob needs about a quorum just to be read,
+        // so it is healthy only if all shards have it.
         if (subject.IsCompact ? held == shards : ShardWeights.IsQuorum(held, shards))
             return null;
 
@@ -46,7 +46,7 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
     private Task<SliverInventory?[]> ListAsync(Subject subject, IEnumerable<CommitteeMember> members, CancellationToken stop) =>
         Task.WhenAll(members.Select(member => TryListAsync(subject, member, stop)));
 
-    /// <summary>Lists the slivers of the blob that a node stores. Returns null if the node does not respond.</summary>
+    /// <summary>Asks a node which of the blob's slivers it stores. Returns null if the node does not respond.</summary>
     private async Task<SliverInventory?> TryListAsync(Subject subject, CommitteeMember member, CancellationToken cancellationToken)
     {
         if (_unreachable.ContainsKey(member.NodeId))
@@ -85,7 +85,9 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
         /// <summary>The axes to check. A compact blob has only primary slivers, which are its columns.</summary>
         public Axis[] Axes { get; } = IsCompact ? [Axis.Primary] : [Axis.Primary, Axis.Secondary];
 
-        /// <summary>The nodes outside the current committee that may still have slivers. Reads also query these nodes.</summary>
+        /// <summary>
+        /// The nodes that have left the committee but may still have slivers. They are also queried when the blob is read.
+        /// </summary>
         public IEnumerable<CommitteeMember> FormerHolders =>
             (Committee.Fallback?.Members ?? []).Concat(IsCompact ? Committee.FormerMembers : [])
             .DistinctBy(static node => node.NodeId).Where(node => Committee.Find(node.NodeId) is null);

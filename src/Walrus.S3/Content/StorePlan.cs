@@ -7,7 +7,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
-/// <summary>The reason for storing a blob. It determines how much room <see cref="StoreBudget"/> requires to remain free.</summary>
+/// <summary>The reason for storing a blob. <see cref="StoreBudget"/> uses it to decide how much space must remain free.</summary>
 internal enum StorePurpose
 {
     Upload,
@@ -18,7 +18,7 @@ internal enum StorePurpose
     /// <summary>Moves small files from the database to the network.</summary>
     Packing,
 
-    /// <summary>Moves files out of a blob that must not be kept, for example because it exposes a deleted public file.</summary>
+    /// <summary>Moves files out of a blob that must be deleted, for example because it exposes a deleted public file.</summary>
     Purge,
 
     /// <summary>Moves the remaining files out of a blob, to free the space of its deleted files.</summary>
@@ -47,8 +47,8 @@ internal sealed record StorePlan(StorePurpose Purpose, BucketEncoding Encoding =
     public bool MakesPack { get => field || Encoding == BucketEncoding.Compact; init; }
 
     /// <summary>
-    /// Whether a move uses more space than it frees. This happens if the files change to the full encoding, or if a backup holds their old
-    /// blob.
+    /// Whether moving the files uses more space than it frees. This happens if they change to the full encoding, or if their old blob must
+    /// be kept for a backup.
     /// </summary>
     public bool Grows { get; init; }
 
@@ -69,7 +69,9 @@ internal sealed record NewBlob(IBlobSource Source, StorePlan Plan)
 
     public BlobAttributes Attributes { get; init; } = BlobAttributes.Empty;
 
-    /// <summary>Whether the blob is one of several in an upload. If so, its slivers are freed before the next blob is started.</summary>
+    /// <summary>
+    /// Whether the blob is one of several in an upload. If so, the memory for its slivers is freed before the next blob is started.
+    /// </summary>
     public bool IsInSeries { get; init; }
 
     /// <summary>

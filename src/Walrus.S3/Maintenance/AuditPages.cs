@@ -17,7 +17,7 @@ internal sealed record AuditEntry(string Key, string? Version, string? Upload, E
 /// <summary>A page of keys, with a function that reads the same keys again and omits those that have been deleted.</summary>
 internal sealed record AuditPage(List<AuditEntry> Entries, Func<Task<List<AuditEntry>>> ReloadAsync);
 
-/// <summary>Lists the versions and the open uploads of a bucket, together with their extents.</summary>
+/// <summary>Lists the versions and the unfinished uploads of a bucket, together with their extents.</summary>
 internal sealed class AuditPages(CatalogDatabase catalog)
 {
     private const int KeysPerPage = 500;
@@ -45,7 +45,7 @@ internal sealed class AuditPages(CatalogDatabase catalog)
         AuditPage page = await LoadAsync(db => ReadUploadsAsync(db, bucket, key, token));
         HashSet<string?> listed = [.. page.Entries.Select(static entry => entry.Upload)];
 
-        // Keep only this page's uploads. If some of them have ended, the repeated query also returns uploads of the next page.
+        // If some of this page's uploads have ended, the repeated query also returns uploads from the next page. Filter those out.
         return page with { ReloadAsync = async () => (await page.ReloadAsync()).FindAll(entry => listed.Contains(entry.Upload)) };
     }
 

@@ -10,8 +10,8 @@ using Walrus.S3.Content;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Deletes blobs that are no longer needed. A blob's row only makes it a candidate, because rows can disagree with the ledger after a
-/// restore. The transaction that marks a blob for deletion first checks that nothing depends on the blob. Each method returns the number of
+/// Deletes blobs that are no longer needed. After a restore, the catalog can disagree with the ledger, so a blob listed as unused is only a
+/// candidate. One transaction checks that nothing depends on the blob, and then marks it for deletion. Each method returns the number of
 /// candidates that it deleted or decided to keep.
 /// </summary>
 internal sealed class BlobDeleter(
@@ -26,7 +26,7 @@ internal sealed class BlobDeleter(
     /// <summary>Deletes blobs that have been unreferenced for the grace period and are not referenced by the last snapshot.</summary>
     public async Task<int> DeleteAsync(long bucket, CancellationToken cancellationToken)
     {
-        // Delete nothing until a new snapshot is taken. After a restore, the rows do not show which blobs the last snapshot needs.
+        // After a restore, the rows do not show which blobs the last snapshot needs. Therefore delete nothing until the next snapshot.
         SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
         if (state.IsRestored || (state.Head is { } head && !account.Holds(head)))
             return 0;
@@ -38,8 +38,8 @@ internal sealed class BlobDeleter(
     }
 
     /// <summary>
-    /// Deletes unreferenced blobs of any bucket that the last snapshot does not need. A blob is normally deleted only after the grace
-    /// period, because an upload may still start to use it. Blobs whose column <c>released</c> is set are deleted immediately.
+    /// Deletes unreferenced blobs in all buckets, unless the last snapshot needs those blobs. A blob is normally deleted only after the
+    /// grace period, because an upload may still start to use it. Blobs whose column <c>released</c> is set are deleted immediately.
     /// </summary>
     public Task<int> DeleteReleasedAsync(CancellationToken cancellationToken) =>
         DeleteAsync(static db => db.FindReleasedBlobsAsync(BlobNetwork.GracePeriod, BlobsPerBatch), cancellationToken);
@@ -93,8 +93,8 @@ internal sealed class BlobDeleter(
         if (blob.HasFiles || blob.IsHeld || snapshot.Contains(blob.Object))
             return true;
 
-        // Nodes store bytes by blob id, and several blob objects can share one id. After a ledger restore, the object that the catalog
-        // refers to may be gone. Keep this object if it is the only one that still keeps those bytes on the nodes.
+        // Nodes store bytes by blob id, and several blob objects can share one id. After a ledger restore, the catalog may refer to a blob
+        // object that is gone. This blob object may then be the only one that keeps the same bytes on the nodes. If so, it is needed.
         bool isKeptByAnother = blob.Keeper is { } keeper && account.Holds(keeper);
         return blob.IsNeededByBlobId && account.Holds(blob.Object) && !isKeptByAnother;
     }

@@ -6,7 +6,7 @@ using Walrus.S3.Content;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Finds the buckets whose blobs need work, and updates the rows of blobs from the ledger.</summary>
+/// <summary>Finds the buckets whose blobs need maintenance, and updates the catalog's blob rows to match the ledger.</summary>
 internal sealed partial class BlobMaintenance(
     CatalogDatabase catalog, BlobAccount account, S3Metrics metrics, NetworkClock clock, ILogger<BlobMaintenance> logger)
 {

@@ -10,15 +10,16 @@ using Walrus.Storage.Spooling;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// A restore copies files into the database. This class points those files back to their former blobs, if the blobs still exist. Storing
-/// the files again would need twice the space, so a full server would have to delete blobs that its last snapshot refers to.
+/// A restore copies files into the database. If their former blobs still exist, this class makes the files refer to those blobs again.
+/// Storing the files anew would need twice the space. To free that space, a full server would have to delete blobs that its last snapshot
+/// refers to.
 /// </summary>
 internal sealed class BlobReuse(
     CatalogDatabase catalog, ISqlEngine engine, BlobAccount account, ContentReader reader, SpoolSpace space, Func<SliverCensus> startCensus)
 {
     private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
 
-    // The work is needed only once per process, because a restore requires all servers to be stopped.
+    // A restore requires all servers to be stopped, so none can happen while this process runs. The work is therefore needed only once.
     private volatile bool _isDone;
 
     /// <summary>Does nothing unless the catalog was just restored. Call this before packing files or deleting a blob.</summary>
@@ -39,8 +40,8 @@ internal sealed class BlobReuse(
     }
 
     /// <summary>
-    /// Lists the files that can still be read from their former blob, and therefore need no copy in the database. The nodes are checked
-    /// too, because they may have erased a blob that a restored ledger lists.
+    /// Lists the files that can still be read from their former blob, and therefore need no copy in the database. A restored ledger may
+    /// list a blob that the nodes have erased, so the nodes are checked too.
     /// </summary>
     private async Task<long[]> ListIntactAsync(ObjectId blob, SliverCensus census, CancellationToken cancellationToken)
     {
@@ -61,8 +62,8 @@ internal sealed class BlobReuse(
         }
         catch (SpoolFullException)
         {
-            // Keep the copies in the database instead of waiting for spool space. Waiting here would block deletions, which may be the only
-            // way to free space.
+            // There is no space for temporary files. Waiting for it would block deletions, which may be the only way to free space.
+            // Therefore leave the files in the database.
             return false;
         }
     }

@@ -6,7 +6,10 @@ using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Reports the sizes of buckets as metrics, and warns in the outlook before a quota is reached.</summary>
+/// <summary>
+/// Reports the sizes of buckets as metrics. When a quota is nearly reached, adds a warning to the outlook, which is the report of resources
+/// that can run out.
+/// </summary>
 internal sealed class BucketMonitor : IOutlookSource
 {
     private const double WarningFullness = 0.9;
@@ -44,7 +47,7 @@ internal sealed class BucketMonitor : IOutlookSource
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) =>
         ValueTask.FromResult<IReadOnlyList<OutlookEntry>>(Fullest is { } bucket ? [Describe(bucket)] : []);
 
-    // Anyone can read the outlook, so it does not name the bucket.
+    // Anyone can read this entry, so it omits the bucket's name.
     private static OutlookEntry Describe(BucketSize bucket) =>
         new(OutlookKind.Quota, "s3", "The fullest bucket's quota", DescribeUse(bucket))
         {

@@ -42,7 +42,7 @@ internal sealed class CatalogSnapshots(
         + "back. Otherwise run 'walrus s3 restore --locked' to recover the versions in compliance mode. If there are none, run "
         + "'walrus s3 restore --discard-snapshot' to give up the objects and start with empty buckets.";
 
-    // The message gives no amount, because /health already reports the space that uploads need, which includes a snapshot.
+    // The message gives no amount. /health already reports how much space an upload needs, and that figure includes a snapshot.
     private const string NoRoom = "A snapshot of the S3 database does not fit.";
 
     // Half the grace period, so that a snapshot records a blob's release before the blob is due to be deleted.
@@ -57,10 +57,10 @@ internal sealed class CatalogSnapshots(
     private Misfit? _misfit;
     private long _smallestChain;
 
-    /// <summary>The kinds of snapshot that may be taken, in descending order of the room that they need.</summary>
+    /// <summary>The kinds of snapshot that may be taken, in descending order of the space that they need.</summary>
     private enum Scope { Full, Any, Incremental, OnlyNewChanges }
 
-    /// <summary>A snapshot that did not fit. It is not written again until there is room for it, or the catalog changes.</summary>
+    /// <summary>A snapshot that did not fit. It is written again only when there is enough space or the catalog has changed.</summary>
     private sealed record Misfit(ObjectId? Head, long LastChange, Demand Demand);
 
     private sealed record Approval(long Failures, ObjectId? Newest);
@@ -113,7 +113,7 @@ internal sealed class CatalogSnapshots(
         if (!await TakeIfAsync(IsOversized, Scope.Full, cancellationToken))
             return false;
 
-        // If the new snapshot saved little space, remember its size, so that the next attempt waits until the chain has grown.
+        // If the new snapshot freed little space, remember its size, so that the next attempt waits until the chain has grown.
         long after = SizeOfChain(await catalog.QueryAsync(SnapshotState.ReadAsync));
         _smallestChain = before > WithMargin(after) ? 0 : after;
         return true;
@@ -167,19 +167,19 @@ internal sealed class CatalogSnapshots(
     {
         await RequireCurrentAsync(cancellationToken);
 
-        // Delete blobs without taking a snapshot first. Normal deletion waits for a snapshot, which is itself waiting for this space.
+        // Normally, blobs are deleted only after a snapshot. Here the snapshot itself needs their space, so delete them first.
         return await DeleteUnneededAsync(cancellationToken) || await deleter.GiveUpDeletedObjectsAsync(cancellationToken) > 0;
     }
 
     /// <summary>Deletes some blobs that neither an object nor the last snapshot needs. Returns false if there are none.</summary>
     public async Task<bool> DeleteUnneededAsync(CancellationToken cancellationToken)
     {
-        // Deleted blobs leave storage reservations behind. Merging those also makes room, because only the first page of the account's
-        // reservations counts as free space.
+        // Deleted blobs leave reservations behind. The account's reservations are listed in pages, and only the first page counts as free
+        // space. Merging reservations brings more bytes onto that page, and therefore also frees space.
         if (await deleter.DeleteReleasedAsync(cancellationToken) > 0 || await spare.TidyAsync(cancellationToken) > 0)
             return true;
 
-        // Delete superseded snapshots early, because room for objects is more important.
+        // Delete superseded snapshots early, because storing objects is more important than keeping old snapshots.
         await KeepAsync(retention: TimeSpan.Zero, cancellationToken);
         return await deleter.DeleteReleasedAsync(cancellationToken) > 0;
     }
@@ -353,8 +353,8 @@ internal sealed class CatalogSnapshots(
 
     private Scope ChooseScope()
     {
-        // Prefer a full snapshot if the catalog is small and room is limited. It is about as large as an incremental snapshot, and it
-        // allows the old chain to be deleted.
+        // For a small catalog, a full snapshot is about as large as an incremental one, and it allows the old chain to be deleted.
+        // Therefore prefer a full snapshot if the catalog is small and space is limited.
         Demand full = Budget.FullSnapshot;
         if (full.Bytes < 2 * sizes.SnapshotRoom && !Budget.IsPlentiful)
             return Scope.Full;
@@ -409,7 +409,7 @@ internal sealed class CatalogSnapshots(
 
     private static int FindBase(List<SnapshotLink> chain) => chain.FindLastIndex(static link => link.Label.Increments == 0);
 
-    /// <summary>Returns the chain to extend. It is empty if the snapshot must be full.</summary>
+    /// <summary>Returns the chain of snapshots to extend, or an empty list if the next snapshot must save the whole catalog.</summary>
     private List<SnapshotLink> FindChainToExtend(SnapshotState state, Scope scope)
     {
         bool isFullDue = scope == Scope.Full || (scope == Scope.Any && index.Find(state.Head)?.Label.Budget <= state.Changes);
@@ -475,7 +475,7 @@ internal sealed class CatalogSnapshots(
             throw;
         }
 
-        // Keep the uploaded blobs even if this call fails, because the label that makes them a snapshot may still reach the ledger.
+        // Even if this call fails, the label may still reach the ledger and make the uploaded blobs a snapshot. Therefore keep the blobs.
         return await index.AddAsync(parts[^1].Location.Object, label, cancellationToken);
     }
 

@@ -8,8 +8,8 @@ using Walrus.S3.Content;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// A backup's hold keeps the blobs that the backup needs from being deleted. Restoring the catalog from an older backup loses the holds of
-/// newer backups. This class recovers them, so that the newer backups remain usable.
+/// A backup can have a hold, which prevents the deletion of blobs that the backup needs. Restoring the catalog from an older backup loses
+/// the holds of newer backups. This class recovers those holds, so that the newer backups remain usable.
 /// </summary>
 internal sealed partial class HoldRecovery(
     CatalogDatabase catalog, BlobAccount account, SnapshotIndex index, SnapshotReader reader, NetworkClock clock,
@@ -27,7 +27,9 @@ internal sealed partial class HoldRecovery(
             await WidenAsync(hold, cancellationToken);
     }
 
-    /// <summary>Copies the holds of newer backups from a snapshot. If the database was lost, no other record of them exists.</summary>
+    /// <summary>
+    /// Reads a snapshot to recover the holds of newer backups. If the database was lost, only snapshots record those holds.
+    /// </summary>
     private async Task MergeFromSnapshotAsync(CancellationToken cancellationToken)
     {
         List<SnapshotLink> heads = await index.ListHeadsAsync(cancellationToken);

@@ -17,11 +17,11 @@ internal sealed partial class RoomMaker(
 
     /// <summary>
     /// Runs the first step that makes progress, and returns false if no step does. Concurrent uploads share a step. A client cannot cancel
-    /// the step, because an unfinished rewrite would occupy the room that is set aside for rewrites.
+    /// the step, because an unfinished rewrite would occupy the space that is set aside for rewrites.
     /// </summary>
     public async Task<bool> StepAsync()
     {
-        // If a step that was already running frees nothing, run a new step. The earlier step may have missed the client's deletions.
+        // A step that is already running may have started before the client deleted objects. If it frees nothing, run a new step.
         if (_step is { IsCompleted: false } earlier && await earlier)
             return true;
 
@@ -47,7 +47,7 @@ internal sealed partial class RoomMaker(
 
     private async Task<bool> TakeStepAsync(CancellationToken cancellationToken)
     {
-        // Another gateway may have made room already.
+        // Another gateway may have freed space already.
         await account.CatchUpAsync(cancellationToken);
         await snapshots.RequireCurrentAsync(cancellationToken);
         return await deleter.DeleteReleasedAsync(cancellationToken) > 0
@@ -56,7 +56,7 @@ internal sealed partial class RoomMaker(
             || await TryMoveAsync(rewriter.RewriteNowAsync(cancellationToken))
             || await TryMoveAsync(merger.MergeNowAsync(cancellationToken))
 
-            // Reclaim once more. The steps above waited for running moves, and the old blobs of those moves can now be deleted.
+            // The steps above waited for moves that were in progress. The blobs emptied by those moves can now be deleted, so try again.
             || (await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync) && await moves.ReclaimAsync(cancellationToken));
     }
 
@@ -68,7 +68,7 @@ internal sealed partial class RoomMaker(
         }
         catch (S3Exception refusal) when (refusal.IsOutOfRoom)
         {
-            // Continue with the next step, which may need less room.
+            // Continue with the next step, which may need less space.
             LogNotMoved(refusal.Message);
             return false;
         }

@@ -72,8 +72,8 @@ internal sealed partial class S3Health(
     {
         Shortage? shortage = budget.Refusal ?? budget.MissingReserve;
 
-        // Report no shortage if an upload can reclaim space itself. That requires room for a snapshot, and unused blobs that can be deleted
-        // without a grace period.
+        // An upload can free space itself if a snapshot fits and some unused blobs can be deleted without a grace period. Report no
+        // shortage in that case.
         if (shortage is null || (budget.CanSave && await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync)))
             return null;
         return budget.Explain(shortage, await rewriter.ExplainWasteAsync(shortage, CancellationToken.None));

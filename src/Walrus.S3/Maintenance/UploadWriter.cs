@@ -5,12 +5,12 @@ using Walrus.S3.Maintenance.Moving;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Stores the blobs of clients. On a full network, an upload waits while room is made for it.</summary>
+/// <summary>Stores the blobs that clients upload. If the network is full, an upload waits while space is freed for it.</summary>
 internal sealed class UploadWriter(
     BlobNetwork network, StoreBudget budget, CompactStores compact, RoomMaker room, BlobRewriter rewriter, NetworkClock clock)
     : BlobWriter(network, budget, compact)
 {
-    // How long an upload waits for room. S3 clients usually time out after 60 seconds.
+    // How long an upload waits for free space. S3 clients usually time out after 60 seconds.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     public override Task<bool> ReclaimAsync(CancellationToken cancellationToken) => room.StepAsync().WaitAsync(cancellationToken);

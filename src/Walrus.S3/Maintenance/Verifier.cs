@@ -99,7 +99,7 @@ internal sealed class Verifier(CatalogDatabase catalog, ContentAudit audit, Cont
         return DescribeProgress() with { Keys = entries.Count, Findings = findings };
     }
 
-    /// <summary>Returns the worst problem of any extent.</summary>
+    /// <summary>Returns the worst problem among the entry's extents and lock records, or null if there is none.</summary>
     private S3FindingBody? Judge(Bucket bucket, AuditEntry entry)
     {
         S3FindingBody?[] findings =

@@ -76,7 +76,7 @@ internal sealed class Webhook(string name, Uri url, string? token = null)
 
     public AuthenticationHeaderValue? Authorization { get; } = token is null ? null : ParseWithScheme(token) ?? new("Bearer", token);
 
-    /// <summary>Parses a token that names its scheme, such as <c>Basic dXNlcg==</c>. Returns null for any other token.</summary>
+    /// <summary>Parses a token that starts with a scheme, such as <c>Basic dXNlcg==</c>. Returns null for any other token.</summary>
     public static AuthenticationHeaderValue? ParseWithScheme(string token) =>
         token.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [string scheme, string credentials]
         && AuthenticationHeaderValue.TryParse(scheme, out _)

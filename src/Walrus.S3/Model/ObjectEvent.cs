@@ -29,10 +29,10 @@ internal sealed record ObjectEvent(string Name, DateTimeOffset Time, string Buck
     /// <summary>Whether only noncurrent versions or delete markers changed, so that the key may not appear in a plain listing.</summary>
     public bool IsNoncurrent { get; init; }
 
-    /// <summary>A new object's content type and metadata, by their lowercase header names. Release 1.3 did not record them.</summary>
+    /// <summary>A new object's content type and metadata, keyed by lowercase header name. Release 1.3 did not record them.</summary>
     public Dictionary<string, string>? Metadata { get; init; }
 
-    /// <summary>The owner, ACL and tags of a new object, which decide whether a listener may see its metadata.</summary>
+    /// <summary>A new object's owner, ACL and tags. They determine whether a listener may see the object's metadata.</summary>
     public ObjectAttributes? Access { get; init; }
 
     /// <summary>The older version that became current because of this deletion. Only listeners use it.</summary>
@@ -50,7 +50,8 @@ internal sealed record ObjectEvent(string Name, DateTimeOffset Time, string Buck
     public string? RequestId { get; init; }
 
     /// <summary>
-    /// Removes all metadata except the mirror marker. Without the marker, two mirrors would copy the object back and forth.
+    /// Removes all metadata except <c>MirrorMarker</c>. Without that header, two instances of <c>mc mirror</c> would copy the object back
+    /// and forth.
     /// </summary>
     public ObjectEvent WithoutMetadata() =>
         this with { Metadata = Metadata?.GetValueOrDefault(MirrorMarker) is { } marker ? new() { [MirrorMarker] = marker } : null };

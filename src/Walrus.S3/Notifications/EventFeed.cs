@@ -5,7 +5,7 @@ using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Notifications;
 
-/// <summary>Admits the listeners of this process, and deletes old events from the catalog's feed.</summary>
+/// <summary>Starts this process's event listeners and limits their number. Also deletes old events from the catalog's feed.</summary>
 internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : IJob
 {
     // A user may normally have MaxListenersPerUser listeners. Once the process has BusyListeners in total, the limit drops to

@@ -19,7 +19,7 @@ internal static class EventJson
     /// <summary>The line that keeps a listener's connection alive. <c>mc</c> would treat a blank line as an error.</summary>
     public static ReadOnlySpan<byte> Ping => "{\"Records\":[]}\n"u8;
 
-    /// <summary>Returns the body of a webhook request, in which the record's key is encoded like a form field.</summary>
+    /// <summary>Returns the body of a webhook request. The object key in the event record is URL-encoded like a form field.</summary>
     public static ReadOnlyMemory<byte> ForWebhook(StoredEvent stored, string region, WebhookFormat format)
     {
         ObjectEvent change = stored.Event;

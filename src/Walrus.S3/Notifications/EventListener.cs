@@ -11,12 +11,13 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
     // Access is rechecked once per tick, even without events. The ticks of all listeners are aligned, so that they can share queries.
     private static readonly TimeSpan TickTime = TimeSpan.FromSeconds(5);
 
-    // A subscription lasts much longer than its renewal period, because other processes check its expiry against their own clocks.
+    // Other processes check a subscription's expiry against their own clocks, which may run ahead. A subscription therefore lasts much
+    // longer than its renewal period.
     private static readonly TimeSpan SubscriptionTime = TimeSpan.FromMinutes(3);
 
     private readonly ListenerAccess _access = new(subscription, time);
 
-    // The last known state of each bucket, which is used to check access to the final events of a deleted bucket.
+    // The last known state of each bucket. After a bucket is deleted, this state is used to check access to its final events.
     private readonly Dictionary<long, Bucket> _lastKnown = [];
     private long _position, _caughtUpAt, _tick;
     private long? _finalPosition;
@@ -96,7 +97,7 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
         if (subscription.Bucket is not { Id: var id })
             return await _access.FindRefusalAsync(bucket: null) is null;
 
-        // If the bucket was deleted, keep reading up to the current end of the feed, because its last events may follow this page.
+        // If the bucket was deleted, its last events may come after this page. Therefore keep reading up to the current end of the feed.
         if (await page.FindBucketAsync(id) is { } bucket)
             Remember(bucket);
         else

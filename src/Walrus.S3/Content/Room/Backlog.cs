@@ -7,7 +7,7 @@ namespace Walrus.S3.Content.Room;
 /// The data that still has to be stored on the network: small files that wait to be packed, and rows that are not yet in a snapshot.
 /// </summary>
 /// <param name="Usage">The totals of all buckets.</param>
-/// <param name="PackingBytes">The capacity that the waiting files will take.</param>
+/// <param name="PackingBytes">The capacity that the small files will take once they are packed.</param>
 /// <param name="Entries">The number of versions and blobs, which determines the size of a full snapshot.</param>
 /// <param name="UnsavedEntries">The estimated number of entries that have changed since the last snapshot.</param>
 internal sealed record Backlog(BucketUsage Usage, long PackingBytes, long Entries, long UnsavedEntries)

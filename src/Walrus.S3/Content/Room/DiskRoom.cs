@@ -10,8 +10,8 @@ namespace Walrus.S3.Content.Room;
 /// </summary>
 internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
 {
-    // How long the bytes of a move are subtracted from the measured free space. The disks are measured only once a second, so a conversion
-    // could otherwise fill them between two measurements.
+    // The disks are measured only once a second, so moving files to new blobs could fill them between two measurements. To prevent this,
+    // the bytes of each move are subtracted from the measured free space for this long.
     private static readonly TimeSpan MeasurementDelay = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
@@ -26,14 +26,14 @@ internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
             _ => 1.0 / 16,
         };
 
-        // A write that cannot be postponed may fall back to the full encoding, so measure the room for a full blob. A full blob needs room
-        // on only a quorum of the nodes.
+        // A write that cannot be postponed may fall back to the full encoding, so measure the space for that encoding. The full encoding
+        // needs free space on only a quorum of the nodes.
         return plan.CanWait
             ? meter.MeasureRoom(BlobSizes.TypeOf(plan.Encoding), margin) - CountRecentBytes()
             : meter.MeasureRoom(EncodingType.RS2, margin);
     }
 
-    /// <summary>Waits until the measurements include the recent moves. Until then, their bytes may be counted twice.</summary>
+    /// <summary>Waits until the disk measurements include recently moved files. Until then, those files may be counted twice.</summary>
     public Task SettleAsync(CancellationToken cancellationToken) =>
         CountRecentBytes() == 0 ? Task.CompletedTask : Task.Delay(MeasurementDelay, clock.Underlying, cancellationToken);
 

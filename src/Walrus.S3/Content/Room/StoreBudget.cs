@@ -11,7 +11,7 @@ namespace Walrus.S3.Content.Room;
 /// </summary>
 /// <remarks>
 /// Freeing a deleted file's space takes two writes. First, a rewrite copies the remaining files of its blob to a new blob. Then a snapshot
-/// saves the catalog. Uploads must leave room for both writes, and this room is called the reserve. Uploads must also leave enough WAL to
+/// saves the catalog. Uploads must leave space for both writes. This space is called the reserve. Uploads must also leave enough WAL to
 /// keep all data for 14 more days.
 /// </remarks>
 internal sealed class StoreBudget(
@@ -19,7 +19,7 @@ internal sealed class StoreBudget(
 {
     public static readonly TimeSpan FundedTime = TimeSpan.FromDays(14);
 
-    // Fractions of the capacity. A move that increases usage must leave UploadShare free for uploads.
+    // Fractions of the capacity. If moving files increases the used space, UploadShare must remain free for uploads.
     private const double MaxReserveShare = 0.1, UploadShare = 0.03, PlentifulShare = 0.2;
 
     // The approximate size of a small file's rows, in the database and in a snapshot.
@@ -35,36 +35,42 @@ internal sealed class StoreBudget(
     private double _lastRoomOnDisks;
     private long _bytesPerEntry = RowBytes;
 
-    /// <summary>The capacity that uploads leave for one rewrite and one snapshot.</summary>
+    /// <summary>The capacity that must remain free after an upload, so that one rewrite and one snapshot still fit.</summary>
     public long Reserve => Math.Min(sizes.LargestBlob + sizes.SnapshotRoom + RoomForEntries(_backlog.Entries), Share(MaxReserveShare));
 
-    /// <summary>The current shortage for the last refused upload, or null if none was refused or it would fit now.</summary>
+    /// <summary>
+    /// The space that the last refused upload still lacks. Null if no upload was refused, or if that upload would fit now.
+    /// </summary>
     public Shortage? Refusal => _refused is { } demand ? FindShortage(demand) : null;
 
     /// <summary>
-    /// The room that is missing for an upload if most of the reserve is used up, and otherwise null. The reserve can be used up on a server
-    /// that an earlier release has filled.
+    /// If most of the reserve is used up, returns the additional space that an upload would need. Otherwise returns null. The reserve can
+    /// be used up if the server became full under an earlier release.
     /// </summary>
     public Shortage? MissingReserve => CanSave && account.HasSpaceFor(Reserve / 4) ? null : FindShortage(DemandOfBlob(0, Uploading));
 
-    /// <summary>The encoded bytes that uploads may still put on the disks.</summary>
+    /// <summary>The number of encoded bytes that can still be uploaded to the disks.</summary>
     public double RoomOnDisks => Math.Max(disks.MeasureFor(Uploading), 0);
 
-    /// <summary>Whether the disks have no room for any upload, or too little room for the last refused upload.</summary>
+    /// <summary>
+    /// Whether the disks are too full for the last refused upload. If none was refused, whether they are too full for all uploads.
+    /// </summary>
     public bool AreDisksFull => RoomOnDisks < (_refused?.DiskBytes ?? 1);
 
     /// <summary>
-    /// Whether there is enough room to rewrite blobs that a backup holds. Such a rewrite frees no space until the hold ends.
+    /// Whether there is enough space to rewrite blobs that are protected by a backup hold. The old blobs remain until the hold ends, so
+    /// such a rewrite frees no space before then.
     /// </summary>
     public bool IsPlentiful =>
         Fits(new Demand(Share(PlentifulShare), (long)(PlentifulShare * _backlog.Usage.Units * BlobSizes.UnitBytes), Uploading));
 
     /// <summary>
-    /// Whether the small files in the database must be moved to blobs now, because there is no room to copy them into a snapshot as well.
+    /// Whether the small files in the database must be packed into blobs now. A snapshot copies files that are not yet packed, and there
+    /// may be too little space to store them twice.
     /// </summary>
     public bool MustPack => _backlog.Usage.PendingFiles > 0 && !HasRoomToWait(setup.Settings.InlineBytes);
 
-    /// <summary>Whether a copy of the waiting files in a snapshot would take much of the reserve.</summary>
+    /// <summary>Whether the small files that are not yet packed would take over half of the reserve if a snapshot copied them.</summary>
     public bool HasManyWaitingFiles => RoomForWaitingFiles > Reserve / 2;
 
     public bool CanSave => account.HasSpaceFor(RoomForNextSnapshot);
@@ -72,7 +78,7 @@ internal sealed class StoreBudget(
     /// <summary>Whether so many rows have changed that uploads must leave extra room for the next snapshot.</summary>
     public bool MustSave => RoomForEntries(_backlog.UnsavedEntries) > RoomForChanges;
 
-    /// <summary>An estimate of the room that a full snapshot needs.</summary>
+    /// <summary>An estimate of the space that a snapshot of the whole catalog needs.</summary>
     public Demand FullSnapshot =>
         DemandOfFiles(_backlog.Entries * _bytesPerEntry + _backlog.Usage.PendingBytes, new StorePlan(StorePurpose.Snapshot));
 
@@ -86,11 +92,11 @@ internal sealed class StoreBudget(
     private long RoomForBacklog => _backlog.PackingBytes + Math.Min(RoomForWaitingFiles, Reserve)
         + Math.Max(RoomForEntries(_backlog.UnsavedEntries) - RoomForChanges, 0);
 
-    // RoomForChanges is added because the snapshot after a move also contains the rows of the moved files.
+    // Moving files changes their rows, which the next snapshot must also save. RoomForChanges is added for those rows.
     private long RoomForNextSnapshot => sizes.SnapshotRoom + RoomForWaitingFiles
         + Math.Min(RoomForEntries(_backlog.UnsavedEntries) + RoomForChanges, RoomForEntries(_backlog.Entries));
 
-    // The cost is capped at the current usage, because a rewrite cannot be larger than the stored data.
+    // A rewrite cannot be larger than the stored data, so the size to pay for is capped at the current usage.
     private ulong CostOfReserve => account.CostOfStoring(Math.Min(Reserve / BlobSizes.UnitBytes, _backlog.Usage.Units) + sizes.UnitsFor(0));
 
     public async Task<BucketUsage> MeasureAsync()
@@ -104,10 +110,12 @@ internal sealed class StoreBudget(
         return backlog.Usage;
     }
 
-    /// <summary>Updates the estimated size of an entry from an actual snapshot, because keys and metadata vary in length.</summary>
+    /// <summary>
+    /// Uses an actual snapshot to update the estimated size of a catalog entry, because keys and metadata vary in length.
+    /// </summary>
     public void RecordFullSnapshot(long length, long rows)
     {
-        // Ignore a snapshot that consists mostly of column names or waiting files, because it would give a wrong row size.
+        // A snapshot gives a wrong row size if it consists mostly of column names, or of files that are not yet packed. Ignore it then.
         long rowBytes = length - _backlog.Usage.PendingBytes;
         if (rows >= 200 && rowBytes > length / 2)
             _bytesPerEntry = Backlog.RowsPerEntry * rowBytes / rows + 1;
@@ -123,7 +131,7 @@ internal sealed class StoreBudget(
     public Demand DemandOfBlob(long length, StorePlan plan) =>
         new(sizes.EncodedLength(length, plan.Encoding), sizes.DiskBytes(length, blobs: 1, plan.Encoding, account.CommitteeSize), plan);
 
-    /// <summary>Returns the room that is needed to store this many bytes, which may be split into several blobs.</summary>
+    /// <summary>Returns the space that is needed to store this many bytes, which may be split into several blobs.</summary>
     public Demand DemandOfFiles(long length, StorePlan plan)
     {
         long blobBytes = plan.Purpose == StorePurpose.Snapshot ? sizes.ExtentBytes(plan.Encoding) : PackBytes(plan.Encoding);
@@ -134,8 +142,8 @@ internal sealed class StoreBudget(
     public bool Fits(Demand demand) => FindShortage(demand) is null;
 
     /// <summary>
-    /// Returns how much room is missing for a write, or null if the write fits. Unlike <c>TryClaim</c>, this method ignores writes in
-    /// progress that the ledger does not show yet.
+    /// Returns how much more space a write needs, or null if the write fits. Unlike <c>TryClaim</c>, this method counts other writes only
+    /// once they appear on the ledger.
     /// </summary>
     public Shortage? FindShortage(Demand demand)
     {
@@ -152,12 +160,13 @@ internal sealed class StoreBudget(
         return demand.DiskBytes > 0 && missingOnDisks > 0 ? new Shortage((long)Math.Ceiling(missingOnDisks), IsOnDisks: true) : null;
     }
 
-    /// <summary>Whether uploads would have little room left even after this much capacity has been freed.</summary>
+    /// <summary>Whether little space would be left for uploads, even after freeing the given number of bytes.</summary>
     public bool IsShort(long freeing = 0) =>
         !Fits(new Demand(Math.Max(Share(UploadShare), _refused?.Bytes ?? 0) - freeing, (_refused?.DiskBytes ?? 1) - freeing, Uploading));
 
     /// <summary>
-    /// Reserves room for a blob until the result is disposed. Returns null if the blob does not fit in addition to the existing claims.
+    /// Sets space aside for a blob until the result is disposed. Returns null if the blob does not fit in the space that other callers have
+    /// left.
     /// </summary>
     public IDisposable? TryClaim(Demand demand)
     {
@@ -176,7 +185,7 @@ internal sealed class StoreBudget(
     }
 
     /// <summary>
-    /// Waits for the writes that have called <c>TryClaim</c> to finish. Until then, their room may be counted twice: here and on the
+    /// Waits until all writes that have called <c>TryClaim</c> are finished. Until then, their space may be counted twice: here and on the
     /// ledger.
     /// </summary>
     public Task WaitForClaimsAsync(CancellationToken cancellationToken)
@@ -206,7 +215,7 @@ internal sealed class StoreBudget(
         return $"{cause} {advice ?? $"S3 needs {shortage}. Deleting objects makes room."} {remedy}";
     }
 
-    /// <summary>Records that room was made for an upload, so that an earlier refusal is no longer reported.</summary>
+    /// <summary>Records that space was freed for an upload, so that an earlier refusal is no longer reported.</summary>
     public void ForgetRefusal() => _refused = null;
 
     /// <summary>
@@ -225,7 +234,7 @@ internal sealed class StoreBudget(
     }
 
     /// <summary>
-    /// Throws if the account cannot pay for a write. A move that can be postponed must also leave enough WAL for renewals.
+    /// Throws if the account cannot pay for a write. A write that can be postponed must also leave enough WAL for renewals.
     /// </summary>
     public async ValueTask RequireFundsAsync(Demand demand)
     {
@@ -286,7 +295,7 @@ internal sealed class StoreBudget(
         {
             bool isInline = length <= setup.Settings.InlineBytes && CanWaitInDatabase(length);
 
-            // Include the cost of the lock record, because a lock cannot be undone if its record turns out to be unaffordable.
+            // A lock cannot be undone if storing its record later turns out to be unaffordable. Therefore include the record's cost now.
             long units = (isInline ? 0 : sizes.UnitsFor(length, plan.Encoding)) + (plan.LockedEpoch is null ? 0 : sizes.UnitsFor(0));
             Admission admission = new(this, isInline ? length : 0, isInline, units);
             _unitsInFlight += units;
@@ -300,7 +309,8 @@ internal sealed class StoreBudget(
         && HasRoomToWait(_inlineBytesInFlight + length);
 
     /// <summary>
-    /// Returns whether a file may wait in the database. Its size counts twice, because a snapshot may copy the file before it is packed.
+    /// Returns whether there is enough space to keep a file in the database and pack it later. A snapshot may copy the file before it is
+    /// packed, so its size counts twice.
     /// </summary>
     private bool HasRoomToWait(long length)
     {

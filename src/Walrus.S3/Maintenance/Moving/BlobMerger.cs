@@ -43,7 +43,7 @@ internal sealed class BlobMerger(
         return moved;
     }
 
-    /// <summary>Merges one batch of blobs from any bucket to make room for a waiting upload. Returns the number of files moved.</summary>
+    /// <summary>Merges one batch of blobs from any bucket to free space for a waiting upload. Returns the number of files moved.</summary>
     public async Task<int> MergeNowAsync(CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
@@ -57,8 +57,8 @@ internal sealed class BlobMerger(
     }
 
     /// <summary>
-    /// Merges blobs before an upload if the upload would leave too little room for a merge. This is needed only on a very small network,
-    /// where a merge does not fit in <c>StoreBudget.Reserve</c>.
+    /// If an upload would leave too little space for a later merge, merges blobs first. This is needed only on a very small network, where
+    /// a merge does not fit in <c>StoreBudget.Reserve</c>.
     /// </summary>
     public async Task MergeBeforeAsync(Demand upload, CancellationToken cancellationToken)
     {
@@ -73,7 +73,7 @@ internal sealed class BlobMerger(
 
     private bool IsSpaceShort(BucketEncoding encoding) => budget.FindShortage(SmallestMerge(encoding)) is { IsOnDisks: false };
 
-    /// <summary>Returns the room that is needed to merge any two small blobs.</summary>
+    /// <summary>Returns the space that is needed to merge any two small blobs.</summary>
     private Demand SmallestMerge(BucketEncoding encoding) =>
         budget.DemandOfBlob(2 * sizes.SmallBytes(encoding), new StorePlan(StorePurpose.Merge, encoding));
 

@@ -11,8 +11,8 @@ namespace Walrus.S3.Maintenance.Moving;
 
 /// <summary>
 /// Frees the space of deleted files by moving the remaining files out of their blob. Normally a blob is rewritten only when most of its
-/// bytes are deleted. When room is short, fuller blobs are rewritten too, the emptiest first. Each method returns the number of files
-/// moved.
+/// bytes are deleted. When space is short, blobs with fewer deleted bytes are rewritten too, starting with the emptiest. Each method
+/// returns the number of files moved.
 /// </summary>
 internal sealed class BlobRewriter(
     CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, MoveWriter writer, CompactStores compact,
@@ -24,17 +24,19 @@ internal sealed class BlobRewriter(
 
     private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
 
-    // Maps each unreadable or blocked blob to the time of its next attempt, so that it does not delay the other blobs.
+    // The time at which to retry each unreadable or blocked blob. Until then the blob is skipped, so that it does not delay the others.
     private readonly Dictionary<long, DateTimeOffset> _skipped = [];
 
-    /// <summary>Empties public blobs that still expose a deleted file, and blobs that the account no longer owns.</summary>
+    /// <summary>
+    /// Moves all files out of two kinds of blobs: public blobs that still expose a deleted file, and blobs that the account no longer owns.
+    /// </summary>
     public async Task<int> PurgeAsync(long bucket, CancellationToken cancellationToken)
     {
         List<SparseBlob> due = await catalog.ReadAsync(db => db.ListBlobsToPurgeAsync(bucket, MaxPurges));
         if (due is [])
             return 0;
 
-        // Purge only one blob if room is short. With several blobs at once, the room could run out before any of them is empty.
+        // Purge only one blob if space is short. With several blobs at once, the space could run out before any of them is empty.
         StorePlan plan = new(StorePurpose.Purge);
         List<SparseBlob> batch = budget.Fits(budget.DemandOfFiles(2 * due.Sum(static blob => blob.Live), plan)) ? due : due[..1];
         plan = plan with { Grows = batch.Exists(static blob => blob.IsHeld) };
@@ -53,7 +55,7 @@ internal sealed class BlobRewriter(
             db => db.ListMostlyDeadBlobsAsync(bucket, BlobMaintenance.SettlingTime, skipsHeld: !budget.IsPlentiful, MaxCandidates));
     }
 
-    /// <summary>Rewrites the emptiest blobs of any bucket if uploads are about to run out of room.</summary>
+    /// <summary>Rewrites the emptiest blobs across all buckets if the space for uploads is about to run out.</summary>
     public async Task<int> RewriteIfShortAsync(CancellationToken cancellationToken)
     {
         if (!budget.IsShort())
@@ -65,11 +67,11 @@ internal sealed class BlobRewriter(
             : 0;
     }
 
-    /// <summary>Rewrites the emptiest blobs of any bucket for an upload that is waiting.</summary>
+    /// <summary>Rewrites the emptiest blobs across all buckets, to free space for a waiting upload.</summary>
     public Task<int> RewriteNowAsync(CancellationToken cancellationToken) =>
         RewriteEmptiestAsync(untouchedSince: DateTimeOffset.MaxValue, cancellationToken);
 
-    /// <summary>Explains why deleted objects still take space, or returns null if nothing prevents freeing it.</summary>
+    /// <summary>Explains why deleted objects still take space. Returns null if that space can be freed.</summary>
     public async Task<string?> ExplainWasteAsync(Shortage lacking, CancellationToken cancellationToken)
     {
         List<SparseBlob> blobs = await catalog.ReadAsync(
@@ -82,12 +84,13 @@ internal sealed class BlobRewriter(
         if (blobs.MinBy(blob => DemandOf([blob]).Bytes) is not { } smallest)
             return onlyHolds;
 
-        // Base the advice on the largest listed blob. Include a full snapshot, because a snapshot may take some of the room that the user
-        // frees or adds before the rewrite can use it.
+        // Base the advice on the largest listed blob. After the user frees or adds space, a snapshot may take some of it before the rewrite
+        // starts. Therefore add the size of a full snapshot.
         SparseBlob largest = blobs.MaxBy(blob => DemandOf([blob]).Bytes)!;
         if (!budget.Fits(DemandOf([smallest])) && budget.FindShortage(DemandOf([largest]).Plus(budget.FullSnapshot)) is { } shortage)
         {
-            // Add the size of two blobs, because the first and the last object that the user deletes may share blobs with other objects.
+            // The first and the last object that the user deletes may each share a blob with remaining objects. Those two blobs would not
+            // be freed, so add their size.
             string size = HumanText.Size(sizes.ContentBytes(shortage.Bytes, largest.Encoding) + 2 * largest.Live);
             return $"Deleted objects share blobs with others, and freeing them needs {shortage} over all nodes. Add that much, or delete "
                 + $"{size} of objects that were uploaded one after another. {holds}".TrimEnd();
@@ -100,7 +103,7 @@ internal sealed class BlobRewriter(
 
     private static long[] IdsOf(List<SparseBlob> blobs) => [.. blobs.Select(static blob => blob.Id)];
 
-    // A rewrite keeps the encoding, because a full copy of a compact blob would take more space than it frees.
+    // A rewrite keeps the encoding, because rewriting a compact blob in the full encoding would take more space than it frees.
     private static StorePlan PlanFor(SparseBlob blob) => new(StorePurpose.Rewrite, blob.Encoding) { Grows = blob.IsHeld };
 
     private Demand DemandOf(List<SparseBlob> batch) => budget.DemandOfFiles(batch.Sum(static blob => blob.Live), PlanFor(batch[0]));
@@ -133,7 +136,10 @@ internal sealed class BlobRewriter(
         void Skip() => batch.ForEach(blob => _skipped[blob.Id] = clock.GetUtcNow() + RetryPause);
     }
 
-    /// <summary>Chooses a batch: the first blob whose files fit, plus compatible blobs whose files fit in the same new blob.</summary>
+    /// <summary>
+    /// Chooses the blobs to rewrite together. Takes the first blob whose files fit in the free space, and then adds compatible blobs whose
+    /// files fit in the same new blob.
+    /// </summary>
     private async Task<List<SparseBlob>> ChooseAsync(List<SparseBlob> candidates, CancellationToken cancellationToken)
     {
         if (candidates.Exists(IsCompact) && await compact.FindObstacleAsync(cancellationToken) is not null)

@@ -51,9 +51,9 @@ internal sealed class BucketConverter(
     }
 
     /// <summary>
-    /// Returns the plan for a conversion. If the first blob needs room, deletes the blobs that earlier conversions have replaced. A
-    /// conversion normally leaves room for uploads. If the conversion frees space, it may use both that room and
-    /// <c>StoreBudget.Reserve</c>.
+    /// Returns the plan for a conversion. If there is too little space to convert the first blob, deletes the blobs that earlier
+    /// conversions have replaced. A conversion must normally leave some space for uploads, in addition to <c>StoreBudget.Reserve</c>. A
+    /// conversion that frees space may use both.
     /// </summary>
     private async Task<StorePlan> PlanAsync(List<MovableBlob> blobs, BucketEncoding wanted, CancellationToken cancellationToken)
     {

@@ -19,12 +19,12 @@ internal sealed class ExtentMover(
     // Uploads wait for at most this many rows.
     private const int FilesPerWrite = 250;
 
-    // Packs are preferred when room is limited, because a quilt pads each file to whole columns.
+    // A quilt pads each file to whole columns, whereas a pack just concatenates the files. Packs are therefore preferred if space is short.
     private bool AvoidsQuilts => catalog.IsUpgraded && !budget.IsPlentiful;
 
     /// <summary>
-    /// Moves the remaining files of blobs, and returns their number. Rewrites and merges use the plan's encoding. Purges and conversions
-    /// use the encoding of each file's bucket.
+    /// Moves the remaining files out of blobs, and returns the number of files moved. Rewrites and merges use the plan's encoding. Purges
+    /// and conversions use the encoding of each file's bucket.
     /// </summary>
     public async Task<int> EmptyAsync(long[] blobs, StorePlan plan, CancellationToken cancellationToken)
     {
@@ -75,7 +75,8 @@ internal sealed class ExtentMover(
     }
 
     /// <summary>
-    /// Moves files into full, permanent blobs. This runs even while moves are paused, because the lock was promised to the user.
+    /// Moves files into permanent blobs with the full encoding. This runs even while other moves are paused, because the user has already
+    /// been told that the files are locked.
     /// </summary>
     public async Task LockAsync(long bucket, IEnumerable<Extent> files, long lockedEpoch, CancellationToken cancellationToken)
     {
@@ -149,7 +150,7 @@ internal sealed class ExtentMover(
             await catalog.WriteAsync(db => SwitchAsync(db, bucket, copies, plan), cancellationToken);
 
         // The new blob is unused if all its files were deleted or moved during the copy. Allow its deletion without the usual grace period,
-        // because it may occupy the room that the next move needs.
+        // because the next move may need its space.
         if (await catalog.QueryAsync(db => db.FindBlobAsync(placements[0].Location.Object)) is not { Live: > 0 })
             await catalog.WriteAsync(db => db.ReleaseStraysAsync(placements[..1]), cancellationToken);
         return placements.Length;

@@ -24,7 +24,10 @@ internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, Bl
         return await mover.PackAsync(bucket, files[..count], cancellationToken);
     }
 
-    /// <summary>Packs waiting files of any bucket, regardless of their age, if they would make the next snapshot too large.</summary>
+    /// <summary>
+    /// If the small files in the database would make the next snapshot too large, packs a batch of them, regardless of their bucket and
+    /// age.
+    /// </summary>
     public async Task<int> PackBeforeSnapshotAsync(CancellationToken cancellationToken)
     {
         await reuse.RunAsync(cancellationToken);
@@ -32,7 +35,7 @@ internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, Bl
         return budget.MustPack ? await PackNowAsync(cancellationToken) : 0;
     }
 
-    /// <summary>Packs one blob of waiting files from any bucket, regardless of their age.</summary>
+    /// <summary>Packs as many of the database's small files as fit in one blob. They may be of any age and from any bucket.</summary>
     public async Task<int> PackNowAsync(CancellationToken cancellationToken)
     {
         await reuse.RunAsync(cancellationToken);

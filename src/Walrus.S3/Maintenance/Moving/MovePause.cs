@@ -4,12 +4,12 @@ using Walrus.Grains.Health;
 namespace Walrus.S3.Maintenance.Moving;
 
 /// <summary>
-/// Pauses all moves while any process of the cluster may have been started with the wrong disks. A move would put the only copy of an
-/// object on those disks, and the object would be lost when the operator brings back the original disks.
+/// Stops files from being moved to new blobs if any process of the cluster may have been started with the wrong disks. A move would put the
+/// only copy of an object on those disks, and the object would be lost when the operator brings back the original disks.
 /// </summary>
 internal sealed class MovePause(NetworkSurvey survey)
 {
-    /// <summary>The problem that a process reports to pause the moves.</summary>
+    /// <summary>A process pauses the moves by reporting this problem.</summary>
     public static readonly Problem DisksReplaced = new("disks_replaced");
 
     /// <summary>

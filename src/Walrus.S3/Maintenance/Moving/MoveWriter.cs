@@ -4,7 +4,10 @@ using Walrus.S3.Content.Room;
 
 namespace Walrus.S3.Maintenance.Moving;
 
-/// <summary>Stores the blobs that files move to. When the network is full, it takes a snapshot so that more blobs can be deleted.</summary>
+/// <summary>
+/// Stores the new blobs when files are moved. If the network is full, takes a snapshot, so that the blobs needed only by the previous
+/// snapshot can be deleted.
+/// </summary>
 internal sealed class MoveWriter(
     BlobNetwork network, StoreBudget budget, CompactStores compact, CatalogDatabase catalog, CatalogSnapshots snapshots,
     BlobDeleter deleter) : BlobWriter(network, budget, compact)
@@ -28,8 +31,8 @@ internal sealed class MoveWriter(
         }
         catch (S3Exception refusal) when (refusal.IsOutOfRoom)
         {
-            // Ignore the refusal, because the caller's write may be smaller than the snapshot. If that write does not fit either, it fails
-            // with its own error.
+            // The snapshot does not fit, but the caller's write may be smaller, so ignore this error. If that write does not fit either, it
+            // fails with its own error.
             return false;
         }
     }
