@@ -119,8 +119,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     }
 
     /// <summary>
-    /// Exports the records that <c>walrus backup --hold</c> has created, so that S3's database still has them after the restore. Each
-    /// record protects files on the storage nodes from deletion, because the backup's archive does not contain those files.
+    /// Exports the holds in S3's database, so that they survive the restore. <c>walrus backup --hold</c> leaves files out of its archive,
+    /// and creates a hold to keep those files on the storage nodes.
     /// </summary>
     private async Task<Stream> SaveExistingHoldsAsync(CatalogBackup catalog)
     {

@@ -65,9 +65,8 @@ internal sealed class CapacityVoter(
     }
 
     /// <summary>
-    /// Lists the nodes that can vote, with the capacity that each node wants. A raised vote takes effect immediately. If other nodes' votes
-    /// were still too high at that moment, the network could sell more space than the disks have, until the next committee takes over.
-    /// Nodes that lower their vote are therefore listed first.
+    /// Lists the nodes that can vote, with the capacity that each wants. Nodes that lower their vote come first. The network's capacity
+    /// rises immediately, but falls only with the next committee, so the opposite order could sell more space than the disks have.
     /// </summary>
     private (LocalNode Node, ulong Wanted)[] ListVoters()
     {

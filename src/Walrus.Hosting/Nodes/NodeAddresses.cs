@@ -55,7 +55,7 @@ internal sealed class NodeAddresses(
         HostedNode[] later = await _later.Task.WaitAsync(cancellationToken);
         if (_mustCatchUp && later is not [])
             await replica.WaitUntilCurrentAsync(cancellationToken);
-        // For a node that is not registered yet, ignore the configured URL. The URL that it registers later takes precedence.
+        // A node that is not on the ledger yet may be registered with a different URL. Do not overwrite that URL with the configured one.
         _pending ??= [.. later.Select(hosted => Find(hosted) is null ? hosted with { IsUrlGiven = false } : hosted)];
         HostedNode[] known = [.. _pending.Where(hosted => Find(hosted) is not null)];
         bool[] isRecorded = await Task.WhenAll(known.Select(hosted => TryRegisterAsync(hosted, cancellationToken)));

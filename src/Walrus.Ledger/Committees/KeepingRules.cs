@@ -18,7 +18,7 @@ internal enum KeepReason
 
 /// <summary>An absent or suspended member that stays in the committee, because moving its shards would do harm.</summary>
 /// <param name="Shards">The number of shards that it keeps.</param>
-/// <param name="Receiver">The node to which <paramref name="Reason"/> applies.</param>
+/// <param name="Receiver">A node that would receive some of the shards, but lacks the space or would then hold a third of all.</param>
 internal sealed record KeptNode(ObjectId Node, int Shards, KeepReason Reason, ObjectId Receiver);
 
 /// <summary>

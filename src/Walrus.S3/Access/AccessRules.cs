@@ -144,8 +144,8 @@ internal static class AccessRules
     }
 
     /// <summary>
-    /// Returns true if the request would remove an object lock, and its key is limited to certain buckets. Applications use such keys, and
-    /// a lock must protect objects even from the application that writes them. The bucket's policy must therefore allow the request.
+    /// Returns whether an access key that is limited to certain buckets would lift an object lock. Such a request is denied unless the
+    /// bucket's policy allows it. Applications use these keys, and a lock must protect objects even from the application that wrote them.
     /// </summary>
     private static bool LiftsLock(AccessRequest request) => request.Caller.Key?.Bucket is not null && request
         is { Action: S3Action.BypassGovernanceRetention }

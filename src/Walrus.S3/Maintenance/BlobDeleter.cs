@@ -26,7 +26,7 @@ internal sealed class BlobDeleter(
     /// <summary>Deletes blobs that have been unreferenced for the grace period and are not referenced by the last snapshot.</summary>
     public async Task<int> DeleteAsync(long bucket, CancellationToken cancellationToken)
     {
-        // After a restore, the rows do not show which blobs the last snapshot needs. Therefore delete nothing until the next snapshot.
+        // A restored catalog does not show which blobs the last snapshot needs, so delete nothing until the next snapshot.
         SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
         if (state.IsRestored || (state.Head is { } head && !account.Holds(head)))
             return 0;

@@ -4,8 +4,8 @@ using Walrus.Client.S3;
 namespace Walrus.Server.Tests.Disks;
 
 /// <summary>
-/// Replaces two of four disks with blank ones, and thereby destroys an object with the compact encoding. A small file and an object with
-/// the full encoding survive. Maintenance has yet to move those two into compact blobs.
+/// Tests that maintenance pauses its moves after two of four disks are replaced with blank ones. The replacement makes a compact object
+/// unreadable. A small file and a full-encoding object survive, and both are waiting to be moved into compact blobs.
 /// </summary>
 [LinuxOnly]
 public sealed class PausedMoveTests : IAsyncLifetime
