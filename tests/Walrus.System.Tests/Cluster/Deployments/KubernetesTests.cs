@@ -71,10 +71,14 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
         using HttpClient kubelet = new();
         foreach (Pod pod in pods)
         {
-            foreach (V1Probe probe in new[] { pod.Container.StartupProbe, pod.Container.LivenessProbe, pod.Container.ReadinessProbe })
+            Assert.Equal(HttpStatusCode.OK, await ProbeAsync(pod.Container.StartupProbe));
+            Assert.Equal(HttpStatusCode.OK, await ProbeAsync(pod.Container.LivenessProbe));
+            await Until("the pod is ready", async () => await ProbeAsync(pod.Container.ReadinessProbe) == HttpStatusCode.OK);
+
+            async Task<HttpStatusCode> ProbeAsync(V1Probe probe)
             {
                 using HttpResponseMessage answer = await kubelet.GetAsync(pod.UrlOf(probe));
-                Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
+                return answer.StatusCode;
             }
         }
 
