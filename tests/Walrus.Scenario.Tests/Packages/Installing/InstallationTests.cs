@@ -70,7 +70,7 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
             _user.RunProjectAsync("Hello"), _user.RunProjectAsync("sample/Gallery.Tests"), _user.RunProjectAsync("Host"));
 
         Assert.EndsWith(": hello, walrus", printed[0], StringComparison.Ordinal);
-        Assert.Contains("Total: 5, Errors: 0, Failed: 0, Skipped: 0", printed[1], StringComparison.Ordinal);
+        Assert.Contains("Total: 6, Errors: 0, Failed: 0, Skipped: 0", printed[1], StringComparison.Ordinal);
         string[] answers = await File.ReadAllLinesAsync(_user["answers.txt"]);
         Assert.Equal("a file of the service", answers[0]);
         Assert.Equal(
