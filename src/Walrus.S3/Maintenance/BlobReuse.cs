@@ -11,7 +11,7 @@ namespace Walrus.S3.Maintenance;
 
 /// <summary>
 /// A restore copies files into the database. If their former blobs still exist, this class makes the files refer to those blobs again.
-/// Storing the files anew would need twice the space. To free that space, a full server would have to delete blobs that its last snapshot
+/// Storing the files again would need twice the space. To free that space, a full server would have to delete blobs that its last snapshot
 /// refers to.
 /// </summary>
 internal sealed class BlobReuse(

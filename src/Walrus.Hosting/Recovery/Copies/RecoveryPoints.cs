@@ -41,7 +41,7 @@ internal sealed class RecoveryPoints(
 
     /// <summary>
     /// Captures the server's current state. If S3's database fails, only the ledger can be copied. That is unsafe, because the ledger may
-    /// have deleted blobs that the previously copied catalog still refers to. This method therefore returns null at first, and captures the
+    /// have deleted blobs that the copied catalog still refers to. This method therefore returns null at first, and captures the
     /// ledger alone only if the failure persists.
     /// </summary>
     public async Task<RecoveryPoint?> TakeAsync(CancellationToken cancellationToken)
