@@ -26,8 +26,8 @@ public sealed partial class LedgerMachine
         IsActive(feature) || ScheduledChanges.Any(adopted => adopted.Change == new GovernedChange.Activate(feature));
 
     /// <summary>
-    /// Returns the features that a new network of this kind starts with, but that this network has not adopted. A network counts as a
-    /// production network if it has adopted <see cref="Feature.OpenNetwork"/>.
+    /// Returns the default features of a new network that this network has not adopted yet. If it has adopted
+    /// <see cref="Feature.OpenNetwork"/>, the defaults for production apply.
     /// </summary>
     internal IReadOnlyList<Feature> MissingRules() =>
         [.. Features.NewRulesFor(_state.OrdersByCommittee, HasAdopted(Feature.OpenNetwork)).Where(feature => !HasAdopted(feature))];

@@ -105,8 +105,8 @@ test('no byte of the metadata can be changed, added or removed', async () => {
 });
 
 test('a gateway that overstates the shards cannot shift the rows', async () => {
-  // The blob has the same three rows with six shards as with seven. With six shards, its metadata has nine hashes. Appending an all-zero
-  // hash gives the ten hashes that seven shards need, and does not change the Merkle root.
+  // The lying gateway claims seven shards instead of six, so its metadata needs one more hash. It appends an all-zero hash, which does not
+  // change the Merkle root.
   const [honest, lying] = [new MemoryGateway(6), new MemoryGateway(7)];
   const bytes = random.bytes(15_000);
   const hashes = hashesOf(bytes, 6);

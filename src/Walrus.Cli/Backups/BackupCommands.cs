@@ -47,7 +47,7 @@ internal static class BackupCommands
         command.Arguments.Add(serverOptions);
         return new ForwardedCommand(console, command, ReadArguments).With(options);
 
-        // If no archive is given, the parser puts the first server option in FILE. Pass FILE first, so that the options stay in order.
+        // FILE is optional, so the parser may mistake the first server option for it. Passing FILE first keeps the order in both cases.
         string[] ReadArguments(ParseResult parsed) =>
             parsed.GetValue(file) is { } first ? [first, .. parsed.GetValue(serverOptions) ?? []] : parsed.GetValue(serverOptions) ?? [];
     }

@@ -49,7 +49,7 @@ internal static class AdoptRulesCommand
                select new GovernedChange.Activate(feature),
         ];
 
-        // Adopting gradual expiry can end an overdue epoch, and the end of an epoch closes all proposals. That vote therefore comes last.
+        // Vote on gradual expiry last. Adopting it can end the epoch, which would close the other proposals.
         MissingRuleBody[] adoptable =
         [
             .. changes.Where(change => !IsWaiting(change))

@@ -3,8 +3,7 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// Settings for asking only as many nodes as necessary at first. Another node is asked whenever the pending requests cover fewer shards
-/// than the caller still needs.
+/// Settings for sending requests to as few nodes as possible. Further nodes are asked only if the first ones cannot supply enough shards.
 /// </summary>
 /// <param name="Missing">Returns the number of shards that the caller still needs.</param>
 /// <param name="Weigh">Returns the number of a node's shards.</param>

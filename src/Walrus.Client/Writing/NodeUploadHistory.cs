@@ -69,10 +69,7 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
         return probe.IsCompleted && await probe.ConfigureAwait(false) ? null : outage;
     }
 
-    /// <summary>
-    /// Returns true if the node responds. However, a node with a failed disk can keep responding for days. If the node failed again after
-    /// passing an earlier probe, its health is therefore checked too.
-    /// </summary>
+    /// <summary>Returns true if the node seems able to accept uploads.</summary>
     private async Task<bool> ProbeAsync(bool hasRelapsed)
     {
         try
@@ -80,6 +77,8 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
             await node.GetMetadataStatusAsync(blob: default, CancellationToken.None).ConfigureAwait(false);
             if (!hasRelapsed)
                 return true;
+
+            // The node passed an earlier probe and then failed again. A node with a dead disk behaves like this, so check its health too.
             NodeHealth health = await node.GetHealthAsync(detailed: false, CancellationToken.None).ConfigureAwait(false);
             return !health.Problems.Contains(NodeHandicaps.DiskFailed);
         }

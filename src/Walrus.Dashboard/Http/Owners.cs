@@ -6,9 +6,9 @@ using Walrus.ServiceDefaults;
 namespace Walrus.Dashboard.Http;
 
 /// <summary>
-/// Recognizes the owner, who is the local user that runs the server. Only the owner may see the server's folders and use the development
-/// controls. Button clicks arrive over a page's existing connection, so the check applies to the request that opens that connection. A
-/// request from another origin never counts as the owner's.
+/// Recognizes requests from the owner, who is the local user that runs the server. Only the owner may see the server's folders and use the
+/// development controls. A page is checked once, when it connects, because its later clicks are not HTTP requests. Cross-origin requests
+/// never count as the owner's.
 /// </summary>
 internal static class Owners
 {

@@ -58,8 +58,7 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
 
     private Incident? TellChallenge()
     {
-        // Report no failure if a challenge round is still collecting answers, or if the ledger ignored the challenge's result because of an
-        // outage.
+        // Report only final results. A challenge has no final result while it is running, or if the ledger discarded it after an outage.
         bool isJudged = IsNow ? view.Moment.Ledger.Round is null : view.Moment.History.Find(epoch)?.Challenge is { Applied: true };
         if (!isJudged || view.ChallengeOf(epoch) is not { } challenge || (IsNow && !challenge.WasOpened))
             return null;

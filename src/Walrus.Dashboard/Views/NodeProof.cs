@@ -53,7 +53,7 @@ public sealed record NodeProof(
         int? RoundOf(ObjectId node) => rounds.TryGetValue(node, out int round) ? round : null;
     }
 
-    // The Silent property lists the shards without an answer. If the node answered at all, it omitted them because it lacked their data.
+    // A node can answer a challenge for only some of its shards. It leaves a shard out if that shard lacks data.
     private string DescribeSilence() => (Round, Silent.Length == Shards) switch
     {
         (null, true) => "did not answer",

@@ -34,8 +34,7 @@ public sealed class NodeProbe(
     private ImmutableDictionary<ObjectId, AnswerTimes> _times = ImmutableDictionary<ObjectId, AnswerTimes>.Empty;
 
     /// <summary>
-    /// The probe that queries the nodes. The dashboard replaces the default with the process's probe, which also knows the addresses that
-    /// the operator has configured.
+    /// The probe that queries the nodes. A server replaces this default with a probe that uses the operator's configured node addresses.
     /// </summary>
     internal CommitteeProbe Committee { get; set; } = new(committees.Replica, clients, parts: new(), clock);
 

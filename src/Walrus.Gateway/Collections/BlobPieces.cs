@@ -11,8 +11,8 @@ using Walrus.Gateway.Aggregating;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Reads short ranges of blobs through a cache of verified pieces. A piece consists of the smallest units that can be verified: slivers in
-/// the full encoding, or rows in the compact encoding. A piece can hold several small files, which are often requested in succession.
+/// Reads short ranges of blobs through a cache. The cache holds larger pieces, because only whole slivers or rows can be verified. This
+/// also speeds up reads of neighboring small files.
 /// </summary>
 internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = null)
 {

@@ -29,8 +29,7 @@ internal sealed class EpochDriver(LedgerReplica replica, LedgerWakeUps wakeUps, 
         if (wait > TimeSpan.Zero)
             return StepResult.DueIn(wait < MaxWait ? wait : MaxWait, clock);
 
-        // If the epoch's next step is still due, the ledger must have rejected it, so retry. Frequent retries are harmless, because the
-        // grain has its own backoff.
+        // The epoch should have advanced by now, so try again soon. This cannot flood the ledger, because the grain has its own backoff.
         TimeSpan retry = position == _retriedPosition ? LaterRetry : Period;
         _retriedPosition = position;
         return StepResult.DueIn(retry, clock.Underlying);

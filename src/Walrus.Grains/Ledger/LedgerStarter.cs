@@ -25,8 +25,8 @@ internal sealed class LedgerStarter(
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         TimeSpan silence = 1.5 * options.IdleBlock;
-        // A wait that was much shorter than planned means that a block arrived during the last step. A much longer wait means that this
-        // process was paused. Therefore report a missing block only if the wait lasted about as long as planned.
+        // Report a missing block only if the wait really timed out. A much shorter wait was ended by a block, and a much longer one means
+        // that this process was paused.
         if (!_moved.IsCompleted && clock.Underlying.GetElapsedTime(_waitingSince) / silence is > 0.5 and <= 1.5)
         {
             replica.RecordSilence(new TimeoutException($"no block came for {silence.TotalSeconds:0} s."));

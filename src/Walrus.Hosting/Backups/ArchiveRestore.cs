@@ -37,8 +37,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     protected override SavedState ReadState() => ArchivedState.Read(archive);
 
     /// <summary>
-    /// Imports S3's database. The quilts that held small files may have been replaced by compaction since the backup, so those files are
-    /// queued to be packed into new quilts. Files stay in their quilts if <c>walrus backup --hold</c> has protected those quilts.
+    /// Imports S3's database. The quilts of small files may no longer exist, so those files are queued to be packed again. A backup taken
+    /// with <c>--hold</c> keeps its quilts, and needs no packing.
     /// </summary>
     protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {
@@ -76,10 +76,7 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         return new RestoreContents(manifest, parts, archive.ReadKeys(), archive.Read(BackupArchive.Genesis), founding);
     }
 
-    /// <summary>
-    /// Returns whether a recovery copy (the ledger and S3's database, as saved on the nodes' disks) may be discarded without confirmation.
-    /// That is the case if the operator is replacing the ledger that the copy was made from, or has already discarded the copy.
-    /// </summary>
+    /// <summary>Returns whether the restore may discard a recovery copy without asking the operator.</summary>
     private async Task<bool> IsGivenUpAsync(StoredCopy copy, CancellationToken cancellationToken)
     {
         if (!Request.Replaces || LedgerStore.Of(Options) is not { } store)
@@ -92,6 +89,7 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         await using ILedgerJournal journal = store.OpenJournal();
         try
         {
+            // The operator has agreed to replace this ledger, so a copy of the same ledger may be discarded too.
             return await copy.Mark.IsPartOfAsync(journal, cancellationToken);
         }
         catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)

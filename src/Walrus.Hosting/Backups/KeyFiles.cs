@@ -23,7 +23,7 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
         foreach (string file in Directory.GetFiles(folder, "*.key").Concat(Directory.GetFiles(folder, $"*{OperatorNote.Extension}")))
             keys[Path.GetFileName(file)] = File.ReadAllBytes(file);
 
-        // Skip a damaged settings file. Otherwise it would replace the intact version that is saved on the disks with the keys.
+        // Skip a damaged settings file, so that it cannot overwrite the intact copy on the disks.
         string settings = Path.Combine(folder, ServedFolder.SettingsName);
         if (File.Exists(settings) && File.ReadAllBytes(settings) is var json && ServeSettings.TryParse(json) is not null)
             keys[ServedFolder.SettingsName] = json;
@@ -35,10 +35,7 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
 
     public static bool IsFileName(string name) => Path.GetFileName(name) == name && name is not ("" or "." or "..");
 
-    /// <summary>
-    /// Adds the files of an older set. If a file differs between the sets, both versions are kept. The newer version keeps the original
-    /// file name, unless that version is damaged.
-    /// </summary>
+    /// <summary>Merges an older set of files into this one. If a file differs, the older version is kept under another name.</summary>
     public void AddOlder(KeyFiles older)
     {
         foreach ((string name, byte[] content) in older)
@@ -47,6 +44,8 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
             if (TryAdd(name, content) || name == ServedFolder.SettingsName)
                 continue;
             byte[] other = content;
+
+            // If the newer version is damaged, the older one gets the original name.
             if (!IsWellFormed(name, this[name]))
                 (this[name], other) = (content, this[name]);
             TryAdd(AsideName(name, other), other);

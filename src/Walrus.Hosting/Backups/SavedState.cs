@@ -36,9 +36,8 @@ internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IRe
     private SnapshotHeader? Header => Frames is null ? null : BcsFormat.FromBytes<SnapshotHeader>(Frames.First().Span);
 
     /// <summary>
-    /// Moves the event log aside if the journal that is being replaced lacks the snapshot's last block. In that case, the log may describe
-    /// blocks that are not in the restored ledger. The server keeps all events from before its snapshot, so it would never correct them.
-    /// Returns the log's new folder, or null if the log was not moved.
+    /// Moves the event log aside if it may belong to a different history than the restored ledger. The server does not rebuild events from
+    /// before its snapshot, so wrong events would stay forever. Returns the log's new folder, or null if the log was not moved.
     /// </summary>
     public async Task<string?> SetOtherEventsAsideAsync(string data, string suffix, LedgerStore old, CancellationToken cancellationToken)
     {

@@ -98,7 +98,7 @@ internal sealed class Takeover(ServerOptions options)
     }
 
     /// <summary>
-    /// Returns whether a server created this checkpoint folder. A folder that contains only hand-overs was created by a restore.
+    /// Returns whether a server has run with this checkpoint folder. A restore also creates the folder, but writes only hand-overs to it.
     /// </summary>
     private static bool HasOwnCheckpoints(string folder)
     {

@@ -65,8 +65,8 @@ internal sealed class CapacityVoter(
     }
 
     /// <summary>
-    /// Lists the nodes that can vote, with the capacity that each wants. Nodes that lower their vote come first. The network's capacity
-    /// rises immediately, but falls only with the next committee, so the opposite order could sell more space than the disks have.
+    /// Lists the nodes that can vote, each with the capacity that it wants. Decreases come before increases, because an increase takes
+    /// effect immediately and could sell more space than the disks have.
     /// </summary>
     private (LocalNode Node, ulong Wanted)[] ListVoters()
     {

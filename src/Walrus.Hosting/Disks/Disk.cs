@@ -34,8 +34,7 @@ internal sealed record DiskSpace(long Total, long Free)
         DriveInfo drive = new(folder);
         DiskSpace space = new(drive.TotalSize, drive.AvailableFreeSpace);
 
-        // Some file systems create inodes from free space, so they report no free inodes whenever the disk is full. Therefore check the
-        // inodes only if there is space for new blobs.
+        // Some file systems also report no free inodes when they are simply full. Report a lack of inodes only if there is free space.
         return space with { LacksInodes = space.Room > 0 && Inodes.AreExhausted(folder) };
     }
 }
@@ -81,7 +80,7 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
 
     public string? Failure => OpenError ?? FindFirst(static tenant => tenant.Part.Failure);
 
-    /// <summary>Whether both are true: the disk is missing or has failed, and none of its sliver stores is in use.</summary>
+    /// <summary>Whether the disk is missing or has failed, and all nodes have stopped using it.</summary>
     public bool IsOutOfService => (Absence ?? Failure) is not null && !Tenants.Exists(static tenant => tenant.IsInService);
 
     /// <summary>Why the new disk at this path was refused as a replacement, and what the operator can do about it.</summary>
@@ -180,12 +179,10 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
         }
     }
 
-    /// <summary>
-    /// Returns instructions for replacing this disk. A service or container may have its own mount of the folder, and that mount keeps
-    /// showing the old disk. In that case, the instructions include a restart.
-    /// </summary>
+    /// <summary>Returns instructions for replacing this disk.</summary>
     private string DescribeReplacement(string firstStep)
     {
+        // If the folder is bind-mounted into a service or container, the server sees the old disk there until it restarts.
         if (Mount is { IsSubfolder: true } own && own.Point == Folder)
             return $"mount a blank disk in its place, create {Folder} on it, and restart the server, which cannot see a new mount there.";
         string steps = Known.MountPoint == Folder

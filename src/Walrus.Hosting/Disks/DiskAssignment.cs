@@ -64,9 +64,8 @@ internal sealed class DiskAssignment(IReadOnlyList<KnownDisk> disks, IReadOnlyDi
     }
 
     /// <summary>
-    /// Moves nodes to the least loaded disk, one at a time, until every disk is used and no disk has more shards than the goal. During a
-    /// move, a node depends on both its old and its new disk. Swapping two nodes would therefore put more shards at risk, and is never
-    /// done.
+    /// Moves nodes to the least loaded disk until every disk is used and none has more than <c>goal</c> shards. Never swaps two nodes,
+    /// because a single disk failure during the swap would damage both.
     /// </summary>
     private void Rebalance(Dictionary<string, KnownDisk> homes, int goal)
     {

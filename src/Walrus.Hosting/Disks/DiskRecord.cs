@@ -29,8 +29,8 @@ internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSy
     public string[] Leaving { get; init; } = [];
 
     /// <summary>
-    /// The nodes whose store on this disk had failed or was missing when the record was saved. These nodes had already begun to rebuild the
-    /// lost data, so their stores do not count as new losses.
+    /// The nodes that had already lost their store on this disk when the record was saved. Replacing the disk loses no further data of
+    /// theirs.
     /// </summary>
     public string[] OutOfService { get; init; } = [];
 
@@ -60,9 +60,8 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
     public string[] Rebuilding { get; set; } = [];
 
     /// <summary>
-    /// For each node, the number of shards that depend on its disks. A moving shard counts for both its former and its new owner. At
-    /// startup, the disks are checked before the ledger can be read, so the counts must be saved here. Records from release 1.3 have no
-    /// counts.
+    /// The number of shards on each node, including shards that are moving in or out. The counts are saved here, because the startup check
+    /// of the disks runs before the ledger is loaded. Empty in records from release 1.3.
     /// </summary>
     public Dictionary<string, int> Shards { get; init; } = [];
 

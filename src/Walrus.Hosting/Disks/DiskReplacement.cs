@@ -39,9 +39,8 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     }
 
     /// <summary>
-    /// Lists the recorded disks whose blank replacements must not be used yet. This applies when the other disks have enough shards, but
-    /// too few of those shards are known to be complete. Only a running node can verify its shards, so the replacement is postponed until
-    /// after the server has started.
+    /// Lists the disks that must not be replaced until the server has started. Replacing a disk is safe only if the other disks are
+    /// complete, and only running nodes can verify that.
     /// </summary>
     public KnownDisk[] ListEarlyReplacements()
     {
@@ -76,11 +75,10 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     /// <summary>Returns a message if too few shards are left to read the blobs. Otherwise returns null.</summary>
     private string? FindShortage(string[] newLosses)
     {
-        // A rebuilding node has lost a whole store, so its shards never count as remaining. A healing node lacks some slivers, and its
-        // shards are excluded only if a working disk is being removed.
-        // Release 1.3 recorded a failed disk's nodes only as healing, and saved no shard counts. If the record has no shard counts,
-        // therefore assume that a healing node's disk had already failed.
+        // Release 1.3 saved no shard counts, and recorded the nodes of a failed disk as healing.
         bool takesWorkingDisk = newLosses.Any(node => record.Shards.Count > 0 || !record.Healing.Contains(node));
+
+        // A rebuilding node provides no redundancy. Before a working disk is removed, be stricter, and leave out the healing nodes too.
         string[] unhealed = [.. record.Rebuilding.Union(takesWorkingDisk ? record.Healing : [])];
         int left = Math.Max(0, total - unhealed.Union(newLosses).Sum(CountShards));
         if (left >= Needed)

@@ -172,16 +172,14 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         }
     }
 
-    /// <summary>
-    /// Returns a message if a blank folder looks like an unused mount point. Otherwise returns null. A folder is suspect if it is
-    /// unexpectedly on the system disk, or if nothing is mounted at its former mount point. As an exception, a development server is
-    /// allowed to use a new folder on the system disk.
-    /// </summary>
+    /// <summary>Returns a message if a blank folder looks like an unused mount point. Otherwise returns null.</summary>
     private string? ExplainMissingMount(string folder, Mount mount)
     {
         KnownDisk? before = known.FirstOrDefault(disk => disk.Folder == folder);
         if (folder == _data)
             return null;
+
+        // The system disk is allowed if the folder was on it before. A development server may also use it for a new folder.
         if (_systemDisks.Contains(mount.FileSystem) && !(before?.IsOnSystemDisk ?? options.Dev))
             return $"{folder} is on the disk of the system or of --data.";
         return before?.MountPoint is { } former && mount.Point.Length < former.Length && mount.Contains(former)

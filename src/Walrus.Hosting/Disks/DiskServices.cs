@@ -46,8 +46,7 @@ internal static class DiskServices
 
     private static DiskReport ReportOn(ProcessDisks disks, RebuildMonitor rebuilds, IDiskHardware hardware)
     {
-        // The folder of a store that exists at startup may be a link to another disk, so look up that folder's mount. Stores that are
-        // created later always use the mount of their own disk.
+        // An existing store's folder may be a symbolic link to another disk, so look up its real mount. New stores are never links.
         ConditionalWeakTable<DiskStore, Mount> mounts = [];
         foreach (DiskTenant tenant in disks.All.SelectMany(static disk => disk.Tenants))
             mounts.Add(tenant.Part, hardware.FindMount(tenant.Part.Folder));

@@ -13,9 +13,8 @@ using Walrus.Storage;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Records each node's shard count, whether the node lacks slivers, and the lengths of its sliver logs. When a disk is replaced, these
-/// values show which other disks are incomplete or outdated, and so provide no redundancy. Also tells <c>BlobRebuilder</c> when the server
-/// last started with <c>--disks-were-replaced</c>.
+/// Records how complete each node's data is, so that the server can tell whether a disk may be replaced safely. Also tells
+/// <c>BlobRebuilder</c> when the server last started with <c>--disks-were-replaced</c>.
 /// </summary>
 internal sealed partial class HealingRecorder(
     ProcessDisks disks, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, LedgerReplica replica,
@@ -58,9 +57,8 @@ internal sealed partial class HealingRecorder(
     }
 
     /// <summary>
-    /// Returns whether a node is missing slivers. Ignores the shards that the node is still receiving. Every node has a repair backlog
-    /// under load, and also while it checks blobs that turn out to be complete. A backlog alone therefore does not count as missing
-    /// slivers.
+    /// Returns whether a node is missing slivers, apart from those of newly assigned shards. A repair backlog is normal on a busy node, so
+    /// it counts only if a disk is failing.
     /// </summary>
     private static bool LacksSlivers(LocalNode node, NodeHealer healer)
     {

@@ -171,8 +171,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
             _record.Shards[node] = condition.Owned + condition.Outgoing;
             _record.Healing = condition.LacksSlivers ? [.. _record.Healing.Union([node])] : [.. _record.Healing.Except([node])];
 
-            // If the node lost its store while transferring shards to other nodes, those shards stay incomplete until their new owners have
-            // rebuilt them. A rebuild therefore ends only when the node has all its slivers and no such transfer is left.
+            // Shards that are moving to other nodes were lost with the store too. The rebuild is not finished until those moves are
+            // complete.
             if (condition is { LacksSlivers: false, Outgoing: 0 })
                 _record.Rebuilding = [.. _record.Rebuilding.Except([node])];
         }

@@ -11,8 +11,8 @@ using Walrus.Node.Healing;
 namespace Walrus.Hosting.Health;
 
 /// <summary>
-/// When a node of this process loses data, tracks the rebuild until the node has all of its slivers again. Some stages of a rebuild look
-/// like ordinary work, such as a shard transfer or a check of all blobs. This class therefore remembers the loss until no work is left.
+/// Tracks a node's rebuild, from the loss of data until the node has all its slivers again. This class must remember the loss, because the
+/// later stages of a rebuild look like routine work.
 /// </summary>
 internal sealed class RebuildMonitor(
     ProcessParts parts, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, CommitteeDirectory committees)
@@ -51,7 +51,8 @@ internal sealed class RebuildMonitor(
             return null;
         lock (_lock)
         {
-            // The node updates its repair cursor before the store's id. Read the id first, so that the cursor is never older than the id.
+            // Read the store's id before the cursor. The node writes them in the opposite order, so a new id always comes with a new
+            // cursor.
             Guid? examined = node.Shards.RepairedStore;
             RepairCursor cursor = healers.For(node).Repair.Cursor;
             bool isCurrent = examined == node.Store.StoreId, waits = WaitsForShards(node);

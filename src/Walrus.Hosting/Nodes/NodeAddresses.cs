@@ -25,8 +25,8 @@ internal sealed class NodeAddresses(
 
     private readonly TaskCompletionSource _recorded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // The nodes that StartAsync leaves for StepAsync to handle. The job runner, which calls StepAsync, starts before this service.
-    // StartAsync can therefore wait for StepAsync without a deadlock.
+    // StartAsync passes the remaining nodes to StepAsync through this task. Waiting for StepAsync cannot deadlock, because the job runner
+    // has already started.
     private readonly TaskCompletionSource<HostedNode[]> _later = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private HostedNode[]? _pending;
     private bool _mustCatchUp = true;
@@ -55,7 +55,7 @@ internal sealed class NodeAddresses(
         HostedNode[] later = await _later.Task.WaitAsync(cancellationToken);
         if (_mustCatchUp && later is not [])
             await replica.WaitUntilCurrentAsync(cancellationToken);
-        // A node that is not on the ledger yet may be registered with a different URL. Do not overwrite that URL with the configured one.
+        // If the operator registers a node later, keep the URL from that registration instead of the configured one.
         _pending ??= [.. later.Select(hosted => Find(hosted) is null ? hosted with { IsUrlGiven = false } : hosted)];
         HostedNode[] known = [.. _pending.Where(hosted => Find(hosted) is not null)];
         bool[] isRecorded = await Task.WhenAll(known.Select(hosted => TryRegisterAsync(hosted, cancellationToken)));

@@ -128,8 +128,8 @@ public sealed record ServerOptions
     internal IPAddress DashboardAddress => DashboardBind ?? Bind;
 
     /// <summary>
-    /// Whether both are true: the gateway listens only on loopback, and S3 or the dashboard has its own address. Such a gateway uses no
-    /// TLS. The dashboard then omits its links to the gateway, and requires sign-in for the metrics.
+    /// Whether the gateway is reachable only from this machine, while S3 or the dashboard has its own address. A private gateway uses no
+    /// TLS. The dashboard does not link to it, and requires sign-in for the metrics.
     /// </summary>
     internal bool HasPrivateGateway =>
         Roles.HasFlag(ServerRoles.Gateway) && IPAddress.IsLoopback(Bind) && (S3Bind ?? DashboardBind) is not null;
@@ -242,8 +242,7 @@ public sealed record ServerOptions
     internal bool DisksWereReplaced { get; init; }
 
     /// <summary>
-    /// Whether to store the keys on the disks, split into one secret share per disk. If null, shares are maintained only if some already
-    /// exist.
+    /// Whether to store the keys on the disks, with one secret share per disk. Null keeps the behavior of the previous start.
     /// </summary>
     internal bool? KeysOnDisks { get; init; }
 

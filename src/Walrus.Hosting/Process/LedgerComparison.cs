@@ -131,8 +131,8 @@ internal sealed class LedgerComparison(ServerOptions options)
     }
 
     /// <summary>
-    /// Recovers the journal by opening it as a writer. After a power failure, the last entries appear lost until a writer opens the
-    /// journal. On a new network, those entries include the genesis.
+    /// Opens the journal for writing, which repairs it after a power failure. Before that repair, readers may miss the last entries, or
+    /// even the genesis.
     /// </summary>
     private static async Task RecoverAsync(LocalLedgerJournal journal, CancellationToken cancellationToken)
     {

@@ -119,8 +119,8 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     }
 
     /// <summary>
-    /// Assigns the disks according to each node's stake in the genesis. That stake never changes. When shards change owners, each node
-    /// therefore keeps its disks, and does not have to move its data.
+    /// Assigns disks to nodes according to their stakes in the genesis. Using the current stakes instead would move data between disks
+    /// whenever a stake changes.
     /// </summary>
     private void AssignDisks(IReadOnlyList<PlannedNode> planned)
     {

@@ -23,8 +23,7 @@ internal sealed class CopySelection(List<StoredCopy> copies, ProgressLog progres
                 withIntactNames.Add(copy);
         }
 
-        // Try the copies with an intact S3 catalog first. A copy with a damaged catalog is still usable, because the catalog can be
-        // restored from the S3 snapshots that the copy's ledger refers to.
+        // Prefer the copies with an intact S3 catalog. The others are still usable, because the catalog can be restored from a snapshot.
         foreach (StoredCopy copy in withIntactNames.Union(copies))
         {
             List<StoredCopy> outside = [];

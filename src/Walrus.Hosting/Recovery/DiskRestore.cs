@@ -146,8 +146,7 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         if (archive?.Manifest.Ledger is not null && archive.ReadLedger().Where((_, position) => position >= Mark.Position).Any(Changes))
             throw Refuse($"The backup is newer than the copies. To restore it, use --take-over instead of --from-disks. {advice}");
 
-        // An up-to-date recovery copy can miss the start of an epoch, but never a whole epoch. Therefore refuse a copy that is two or more
-        // epochs behind the nodes.
+        // A recent copy can be one epoch behind the nodes, if that epoch had only just begun. A larger gap means that the copy is outdated.
         if (await FindLastFollowedAsync(cancellationToken) is { } last && last.Epoch > Mark.Head.Epoch.Plus(1))
             throw Refuse($"The nodes reached epoch {last.Epoch}, long after the copy. Look for other disks or a later backup. {advice}");
     }

@@ -4,15 +4,14 @@ using Walrus.Hosting.Disks;
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>
-/// Updates the disk paths in a recovery copy's <c>DiskRecord</c>. At the next start, the server uses that record to determine which disks
-/// are lost, and which capacity votes were cast automatically rather than by the operator.
+/// Updates the disk paths in a restored <c>DiskRecord</c>. The server needs that record to detect lost disks, and to recognize its own
+/// automatic capacity votes.
 /// </summary>
 internal static class RecoveredDisks
 {
     /// <summary>
-    /// Returns the record with each disk's current folder. Disks are recognized by their <c>disk.id</c> files. A folder that matches no
-    /// disk, such as a blank or missing folder, takes the place of a lost disk. If the operator is only testing a restore, the record's old
-    /// paths point to the real server's disks. Those paths are therefore never reused.
+    /// Returns the record with each disk's current folder. The old paths are never reused, because a trial restore must not touch the real
+    /// server's disks.
     /// </summary>
     public static DiskRecord Relocate(DiskRecord record, IReadOnlyList<string> folders, string data, ProgressLog progress)
     {
@@ -27,6 +26,7 @@ internal static class RecoveredDisks
                 spare.Add(folder);
         }
 
+        // Each folder without a known disk.id replaces one of the lost disks.
         foreach ((KnownDisk disk, string folder) in lost.FindAll(static disk => disk.Nodes is not []).Zip(spare))
             Place(disk, folder);
 

@@ -34,8 +34,8 @@ internal static class RecoveredKeys
     }
 
     /// <summary>
-    /// Chooses among the versions of each key file. A key with a flipped bit is still valid, so only the ledger can distinguish a damaged
-    /// key from a new key. The version that the ledger used last is therefore preferred.
+    /// If a key file has several versions, chooses the one that was last used on the ledger. The file alone cannot show which is right,
+    /// because a key with a flipped bit still looks valid.
     /// </summary>
     public static async Task ChooseAsync(KeyFiles keys, StoredCopy ledger, ProgressLog progress, CancellationToken cancellationToken)
     {

@@ -12,8 +12,8 @@ internal sealed record RecoveryLimits(ScrubPlan? Scrub)
     public TimeSpan MaxLag { get; init; } = PromisedLag;
 
     /// <summary>
-    /// How long a recovery copy may lag before a new copy is started on another disk. The value has two other uses: the longest wait for
-    /// S3's catalog to become readable, and the delay before a failed scrub or snapshot is retried.
+    /// How long to tolerate a lagging recovery copy, or an unreadable S3 catalog, before continuing without it. This is also the retry
+    /// delay for scrubs and snapshots.
     /// </summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
 

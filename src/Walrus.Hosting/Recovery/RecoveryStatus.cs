@@ -14,8 +14,7 @@ internal sealed class RecoveryStatus(
     ServerOptions options, LedgerReplica replica, NetworkClock clock, RecoveryDisks? disks = null, RecoveryCopies? copies = null,
     KeyShares? shares = null) : IOutlookSource
 {
-    // The operator may back up the keys in a way that the server cannot see. Such a server must not become Degraded after an upgrade, so
-    // this entry is only a notice.
+    // This notice does not make the server Degraded, because the operator may have backed up the keys by other means.
     private static readonly OutlookEntry UnsavedKeys =
         new(OutlookKind.Backup, "keys", "The backup of the keys", "No recorded backup has the current keys, and they are not on the disks.")
         {

@@ -49,9 +49,6 @@ internal sealed class ReplacementMonitor : IJob
         return Task.FromResult(_isPaused ? StepResult.Done : StepResult.Finished);
     }
 
-    /// <summary>
-    /// Returns whether a node has finished its repair. The repair plan is empty until the node has checked whether its store was replaced
-    /// since the previous startup. An empty plan may therefore mean that the repair has not begun, and counts as unfinished.
-    /// </summary>
+    /// <summary>Returns whether a node has finished its repair. An empty plan means that the repair has not started yet.</summary>
     private bool HasHealed(LocalNode node) => _healers.For(node).Repair is { Plan.Owned.IsEmpty: false, IsComplete: true, Cursor.Left: 0 };
 }

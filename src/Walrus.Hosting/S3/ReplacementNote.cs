@@ -16,8 +16,8 @@ internal sealed class ReplacementNote(ServerOptions options)
     public bool Exists => File.Exists(FilePath);
 
     /// <summary>
-    /// Creates the marker file if <c>--disks-were-replaced</c> is set. Call this before the new disks are recorded. Once they are recorded,
-    /// the server can restart without the flag, and would then never create the file.
+    /// Creates the marker file if <c>--disks-were-replaced</c> is set. Call this before recording the new disks, so that a crash cannot
+    /// leave them in use without the marker.
     /// </summary>
     public void WriteIfFlagged()
     {

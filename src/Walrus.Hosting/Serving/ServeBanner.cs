@@ -82,8 +82,7 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
             ? $"{dashboard}/sign-in#{token.Token}"
             : null;
 
-        // Compact blobs tolerate fewer failures, but the status shows that only after the first one is stored. Therefore, if S3 is
-        // configured to store compact blobs, assume that some exist.
+        // Report the lower fault tolerance of compact blobs from the start, even if S3 has not stored one yet.
         bool isCompact = options.S3Settings.Encoding == BucketEncoding.Compact;
         int mayFail = (margin with { HasCompactBlobs = isCompact || margin.HasCompactBlobs }).OfDisks().Reads;
 

@@ -117,7 +117,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
             throw new OptionException($"There is no folder {missing}. {advice}");
         }
 
-        // Detect a disk that is not mounted. Its folder is then on the parent file system, which contains the other disks' mount points.
+        // If /mnt/disk3 is not mounted, it is on the same file system as /mnt. Detect that by looking for the other disks' mount points.
         Mount[] mounts = Array.ConvertAll(disks, Mount.Of);
         foreach ((string disk, Mount mount) in disks.Zip(mounts))
         {
@@ -156,8 +156,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         if (disks.CountBy(static disk => disk).FirstOrDefault(static disk => disk.Value > 1).Key is { } repeated)
             throw new OptionException($"{repeated} is named twice.");
 
-        // A recovery copy of the ledger on any disk shows that the server is not new, but has lost its data folder. Skip the check then, so
-        // that startup can explain how to rebuild the folder.
+        // If a disk has a recovery copy, this is an existing server that has lost its data folder. Startup reports that with better advice.
         if (before is null && !disks.Any(static disk => Directory.Exists(new RecoveryFolder(disk).Copy)))
             RequireMounted(disks);
         if (disks.Length < before?.Disks.Length && !request.RemovesDisks)

@@ -35,8 +35,7 @@ internal static class ServedBackups
     }
 
     /// <summary>
-    /// Refuses to restore a lost data folder unless <c>--disks</c> is given, because the recovery copy of the ledger on those disks may be
-    /// newer than the backup.
+    /// Requires <c>--disks</c> when a lost data folder is restored. The disks may hold a newer ledger than the backup does.
     /// </summary>
     public static void RequireDisks(ServerOptions options, KeyFiles keys)
     {

@@ -126,10 +126,7 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
             _ => $@"\x{code:x2}",
         })) + ".mount";
 
-    /// <summary>
-    /// Returns the mount point that contains a disk's folder. If the mount point is <c>/</c>, for example because the disk is not mounted,
-    /// returns the folder itself.
-    /// </summary>
+    /// <summary>Returns the mount point of a disk's folder. For a folder on the root file system, returns the folder itself.</summary>
     private string FindMountPoint(string disk) => options.Hardware.FindMount(disk).Point is not "/" and var point ? point : disk;
 
     private List<string> ListArguments()

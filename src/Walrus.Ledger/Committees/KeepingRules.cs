@@ -70,9 +70,8 @@ internal static class KeepingRules
         Apply(state) && (state.Attendance.Value.Absent.Contains(node) || (isFailing && state.Challenge.Value.Failing.Contains(node)));
 
     /// <summary>
-    /// Lists the absent or suspended members, ordered by id, with the number of shards that each may keep. The limit is the number that the
-    /// member's stake would get, plus one. Only the other members earn rewards, so their stakes grow. Without the extra shard, that growth
-    /// alone could cost the member a shard in a near tie.
+    /// Lists the absent or suspended members, ordered by id. Each may keep the shards that its stake would earn, plus one. The extra shard
+    /// is a tolerance, because rewards slowly increase the other members' stakes.
     /// </summary>
     private static ShardTarget[] ListExcluded(LedgerState state, Committee seated, ActiveSet candidates)
     {
@@ -107,15 +106,15 @@ internal static class KeepingRules
                 crowded.Add(receiver);
         }
 
-        // Find the receiving nodes that lack space, and add up the shards that they would hold. Block the move only if the sum is at least
-        // a quarter of the excluded member's shard count. Otherwise, anyone could block all moves by staking a little on a very small node.
+        // Ignore a lack of space on nodes that would hold only a few shards. Otherwise, anyone could block all moves by staking a little on
+        // a tiny node.
         bool isHarmful = 4 * crowded.Sum(static receiver => receiver.Count) >= member.Count;
         return isHarmful ? new KeptNode(member.Node, member.Count, KeepReason.NoRoom, crowded[0].Node) : null;
     }
 
     /// <summary>
-    /// Returns the sold space plus a margin for uploads that arrive while the shards move. The margin is at most half of the unsold space,
-    /// so that a new node of the same size can replace a dead one in a nearly full network.
+    /// Returns the sold space, plus a margin for uploads during the move. The margin shrinks as the network fills, so that a dead node can
+    /// still be replaced by one of the same size.
     /// </summary>
     private static ulong CapacityNeeded(LedgerState state)
     {

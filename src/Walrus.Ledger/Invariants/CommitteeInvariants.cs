@@ -31,8 +31,7 @@ internal static class CommitteeInvariants
         int cap = state.IsActive(Feature.OpenNetwork) ? shards : Apportionment.Cap(candidates.Entries.Length, shards);
         IEnumerable<string> above = next.Members.Where(member => member.Weight > cap)
             .Select(member => $"C2: member {member.Node} has {member.Weight} shards, of {cap} at most");
-        // KeepingRules lets an absent or suspended member hold shards although it is not a candidate. Therefore, check only the candidates'
-        // shard counts against their stakes.
+        // Skip the absent and suspended members. They keep their shards under KeepingRules, and not in proportion to their stakes.
         Committee apportioned = new(
             next.Epoch, next.Members.Where(member => candidates.Contains(member.Node) || !KeepingRules.Apply(state)));
         return [.. above, .. Divisors(candidates, apportioned, cap)];

@@ -80,13 +80,10 @@ public static class Features
     /// <summary>Whether there is a feature with this number.</summary>
     public static bool IsKnown(Feature feature) => All.Contains(feature);
 
-    /// <summary>
-    /// Returns the features that a new network starts with. One absent member is enough to prevent storing compact blobs. Therefore, if the
-    /// committee orders the ledger, it must enable them by a separate vote. <c>KeptShards</c> is included only for production networks that
-    /// have a single orderer.
-    /// </summary>
+    /// <summary>Returns the features that a new network starts with.</summary>
     internal static IEnumerable<Feature> NewRulesFor(bool ordersByCommittee, bool isProduction) => NewRules.Where(feature => feature switch
     {
+        // Independent operators must vote for compact blobs, because one absent member is enough to block their uploads.
         Feature.CompactBlobs => !ordersByCommittee,
         Feature.KeptShards => isProduction && !ordersByCommittee,
         _ => true,

@@ -92,9 +92,7 @@ public sealed record NodeAnswers(ImmutableArray<ShardAnswers> Shards, ImmutableA
     /// <summary>The picked columns of compact blobs that the node lacks. Their shards still answer, and report them as absent.</summary>
     internal ImmutableArray<SliverKey> Absent { get; init; } = [];
 
-    /// <summary>
-    /// The slivers that were found to be damaged. This includes slivers that were read only because they lie between challenged ones.
-    /// </summary>
+    /// <summary>The damaged slivers that were found while answering, whether or not they were challenged.</summary>
     internal ImmutableArray<SliverKey> Damaged { get; init; } = [];
 
     /// <summary>The slivers of either encoding that the node must recover.</summary>

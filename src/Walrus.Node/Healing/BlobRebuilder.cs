@@ -91,8 +91,7 @@ public sealed partial class BlobRebuilder(
         {
             Unreadable.Add(node, unavailable, IsCompact(blob));
 
-            // After a read error, the store hides the affected entries. The error may have been transient, so try those entries again. They
-            // may make the blob readable.
+            // Retry the local slivers that had read errors. If those errors were temporary, the next attempt can rebuild the blob.
             foreach (ILocalStore store in node.Store.ListParts().OfType<ILocalStore>())
                 await store.RetryUnreadableAsync(blob);
             throw;

@@ -101,7 +101,7 @@ public sealed partial class NodeHealer(
         ShardRow row = node.Shards.Open(shard);
         lock (row.CheckLock)
         {
-            // After healing a blob, the healer updates the rows that list it as missing. So add the blob to the row before queuing it.
+            // Mark the blob as missing before queuing it. Otherwise healing could finish first, and the mark would never be cleared.
             bool lacks = Lacks(shard, blob);
             if (lacks)
                 row.AddMissing(blob);

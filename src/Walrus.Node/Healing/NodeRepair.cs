@@ -64,8 +64,8 @@ internal sealed partial class NodeRepair(
     public bool IsComplete => _isKnown && _cursor.OwedUntil == 0;
 
     /// <summary>
-    /// Whether the node has most of its data, but cannot store its newly assigned shards because its disk refuses writes. "Most" means that
-    /// fewer than half of the node's shards are new, and that the node holds at least half of the certified blobs.
+    /// Whether a full or failing disk prevents the node from storing its new shards. This is true only if the node still has most of its
+    /// data.
     /// </summary>
     public bool CannotTakeGainedShards => _cursor is { Incoming.IsEmpty: false } cursor
         && 2 * cursor.Incoming.Count(cursor.Shards.Contains) < cursor.Shards.Count
@@ -124,7 +124,7 @@ internal sealed partial class NodeRepair(
             Update(Assign);
             if (missedEpochs)
                 CoverAbsence(owes: true);
-            // The repair may be waiting only for shards that the node has just lost, so wake it when the node's shards change.
+            // Wake the repair, because it may be waiting for shards that the node no longer owns.
             if (!owned.SetEquals(before.Shards))
                 Volatile.Read(ref _newWork).TrySetResult();
         }

@@ -70,8 +70,8 @@ internal sealed partial class NodeScrubs(
         part.Scrub.Failure is { } cause ? $"The scrub of node {part.Node.Name} failed: {cause}" : null;
 
     /// <summary>
-    /// Tells the healer about every damaged blob that a read has found, including reads that were canceled or do not trigger healing. Other
-    /// nodes on the same disk probably have damage too, so this also starts their scrubs.
+    /// Queues the damaged blobs that reads have found for healing. Also starts a scrub for the other nodes on the same disk, because they
+    /// are probably damaged too.
     /// </summary>
     private void QueueDamaged(ScrubbedPart damaged)
     {

@@ -50,9 +50,8 @@ internal sealed partial class FollowedLedger(
         || (block.Network == replica.Read(static machine => machine.Head.Header.Network) && await archive.IsSkippedAsync(block.Height));
 
     /// <summary>
-    /// Saves the header of the replica's latest block as the node's bookmark. It saves immediately if an epoch has begun, a disk was
-    /// replaced or <paramref name="now"/> is set. After a block that may affect slivers, it saves at most once per <c>Interval</c>. After
-    /// other blocks it saves nothing, so that idle disks stay idle.
+    /// Saves the latest block header as the node's bookmark. Blocks that affect no slivers are skipped, so that idle disks stay idle.
+    /// Routine saves happen at most once per <c>Interval</c>, unless <paramref name="now"/> is set.
     /// </summary>
     public async Task KeepAsync(bool now = false)
     {

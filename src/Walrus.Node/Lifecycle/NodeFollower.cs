@@ -35,7 +35,7 @@ internal sealed partial class NodeFollower(
     // The height at which the node entered the epoch. It is set while old shards are waiting to be released.
     private ulong? _releaseAt;
     private ulong _signedHeight;
-    // When the node last postponed deleting a former shard because the new owner did not have it yet. Zero if nothing is postponed.
+    // The time of the last attempt to delete old shards, if their new owners were not ready. Otherwise zero.
     private long _releaseDelayedAt;
 
     /// <summary>The node's status, as named in HTTP API 7.7.</summary>
@@ -100,9 +100,9 @@ internal sealed partial class NodeFollower(
     }
 
     /// <summary>
-    /// Returns true if the node may attest that it is ready for the epoch, even though its new shards do not fit on its disk. Only an epoch
-    /// change can reassign those shards, and withholding the attestation would block that change. Returns false if the committee decides
-    /// the ledger's blocks, because other operators then rely on the attestation.
+    /// Returns whether the node may report that it is ready for the epoch although its new shards do not fit on its disk. This avoids a
+    /// deadlock, because the shards can be reassigned only after the epoch ends. It is not allowed among independent operators, who rely on
+    /// the report.
     /// </summary>
     private bool MayAttestWithoutGainedShards() => _repair.CannotTakeGainedShards && !HasOtherStore() && !replica.OrdersByCommittee;
 

@@ -108,8 +108,7 @@ internal sealed partial class NodeProblems(
         if (node.Account != local.Account.Address)
             return "has different keys from the registered node of this name. Start it with that node's keys, or under another name.";
 
-        // A suspension lasts until the next committee is chosen, even if the operator has already repaired the node. Therefore, report a
-        // current member only if it is absent, and not if it is merely suspended.
+        // Do not report a member that is only suspended. The operator may have repaired it already, and the suspension ends by itself.
         if (machine.CurrentCommittee.Find(node.Id) is not null && !machine.IsAbsent(node.Id))
             return null;
         CommitteeStanding standing = CommitteeStanding.Of(machine, node);

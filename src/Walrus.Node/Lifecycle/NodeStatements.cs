@@ -109,9 +109,8 @@ internal sealed partial class NodeStatements(
     }
 
     /// <summary>
-    /// Returns true if a node that uses <c>--disks</c> was expelled for failed challenges and can rejoin. Such a node must rejoin after its
-    /// disk is replaced. Without <see cref="Feature.OpenNetwork"/>, the ledger does not record the node as absent, so the check for absent
-    /// nodes misses it. Nodes without <c>--disks</c> stay expelled, because tests rely on that.
+    /// Returns whether an expelled node should rejoin, for example after its disk was replaced. This is needed only on networks without
+    /// <see cref="Feature.OpenNetwork"/>. Nodes without <c>--disks</c> stay expelled, because tests rely on that.
     /// </summary>
     private bool WasExpelledFromDisks(LedgerMachine machine, ObjectId id) => local.Store is MultiDiskStore && machine.CouldRejoin(id);
 

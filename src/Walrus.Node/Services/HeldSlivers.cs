@@ -54,8 +54,7 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
             if (isRead[i] || !(node.Store.FindSliverLength(keys[i]) >= offset + targets[i].Length))
                 continue;
 
-            // A failing disk is slow, so callers often cancel before a read detects the damage. Therefore, let this read finish, and check
-            // for cancellation afterwards.
+            // Do not cancel this read. A failing disk is so slow that callers would give up before the damage is detected.
             using IMemoryOwner<byte>? whole = await ReadAsync(keys[i], CancellationToken.None);
             whole?.Memory.Slice(offset, targets[i].Length).CopyTo(targets[i]);
             isRead[i] = whole is not null;

@@ -170,14 +170,15 @@ internal sealed partial class SliverIntake
     }
 
     /// <summary>
-    /// Returns how many primary slivers, counted from the first, are written through the page cache. Normally, these are the slivers that
-    /// contain the blob's original bytes. Returns zero if the blob is compact and the bundle is large, because caching such a bundle costs
-    /// more than reading it from the disk later.
+    /// Returns how many primary slivers to keep in the page cache. Only the first ones are cached, because they contain the blob's original
+    /// bytes.
     /// </summary>
     private int CountCachedSlivers(BlobId blob, SliverBundle bundle)
     {
         if (!_replica.Read(machine => machine.IsCompact(blob)))
             return _parameters.PrimarySymbols;
+
+        // Caching a large compact bundle costs more than reading it from the disk later.
         return bundle.Slivers.Sum(static entry => entry.Bcs.Length) < LongBundleBytes ? _parameters.SecondarySymbols : 0;
     }
 

@@ -24,8 +24,8 @@ internal sealed class ColumnHandover
     public string? Obstacle { get; set; }
 
     /// <summary>
-    /// Updates the list of the node's former shards for a new epoch. The store may free a shard's space long after deleting the shard.
-    /// Therefore, a shard stays in the list after its new owner has confirmed receiving it, until it is assigned to this node again.
+    /// Updates the list of the node's former shards for a new epoch. Shards stay listed after their transfer, because the store may take a
+    /// long time to free their space.
     /// </summary>
     /// <param name="urgent">The lost shards that are handed over in this epoch instead of the next.</param>
     public void Track(ShardPlan plan, ulong nextEventPosition, params IEnumerable<ShardIndex> urgent)

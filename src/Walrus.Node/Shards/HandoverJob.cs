@@ -27,7 +27,7 @@ internal sealed class HandoverJob(
 
     private static readonly TimeSpan ClockPatience = TimeSpan.FromSeconds(30), ClockPause = TimeSpan.FromMilliseconds(200);
 
-    // The epoch in which the development clock last waited for a node with a full disk to free space.
+    // The last epoch in which SettleAsync waited. It waits at most once per epoch.
     private Epoch _awaitedIn;
 
     public JobOptions Options { get; } = new("node_handover") { RunsAfterClockStep = true };
@@ -49,9 +49,7 @@ internal sealed class HandoverJob(
         return StepResult.Done;
     }
 
-    /// <summary>
-    /// Delays a jump of the development clock until nodes with full disks have freed space, as they would have during the skipped time.
-    /// </summary>
+    /// <summary>Gives nodes with full disks time to free space before the development clock jumps ahead.</summary>
     public async Task<StepResult> SettleAsync(CancellationToken cancellationToken)
     {
         Epoch epoch = replica.Read(static machine => machine.Epoch);

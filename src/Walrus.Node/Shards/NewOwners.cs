@@ -8,8 +8,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Nodes.Shards;
 
 /// <summary>
-/// Checks whether a node's former shards have reached their new owners. An owner with a full disk attests that it is ready for the epoch
-/// even without its new shards (control plane 5.4), so that attestation is not enough.
+/// Asks the new owners of a node's former shards whether they have received them. The ledger cannot tell, because an owner with a full disk
+/// attests even without its new shards (control plane 5.4).
 /// </summary>
 internal sealed partial class NewOwners(
     LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, ILogger<NewOwners> logger)
@@ -19,8 +19,8 @@ internal sealed partial class NewOwners(
     /// <summary>Returns the shards that their owners report as ready.</summary>
     public async Task<ShardIndex[]> ListArrivedAsync(IEnumerable<ShardIndex> shards)
     {
-        // If the committee orders the ledger, a node attests only when it has all its shards, so skip the check. There, an operator could
-        // also abuse the check: by never reporting its shards as ready, it would stop their former owners from deleting them.
+        // Skip the check among independent operators, whose nodes attest only when they have all their shards. A dishonest operator could
+        // also use it to keep other nodes from deleting old shards.
         if (replica.OrdersByCommittee)
             return [.. shards];
         CommitteeSnapshot committee = committees.Current;

@@ -102,9 +102,8 @@ internal sealed class SliverGrain(
     }
 
     /// <summary>
-    /// Returns whether the node may delete this shard. A reassigned shard is kept until a later owner attests that it is ready for the
-    /// epoch, however long that takes (control plane 5.3). The new owner must also confirm receiving the shard in two cases: the network
-    /// has compact blobs, or the shard was reassigned in this epoch.
+    /// Returns whether the node may delete this shard. The shard is kept until a later owner has it, however long that takes (control plane
+    /// 5.3).
     /// </summary>
     private bool MayDelete(Epoch restored)
     {

@@ -95,7 +95,7 @@ public sealed partial class CheckpointKeeper(
     {
         if (!_isJournalVerified)
             await RequireSignedJournalAsync(cancellationToken);
-        // After an epoch change, light clients wait for the signed hand-over to the new committee. So an epoch change ends the delay early.
+        // End the pause early when the epoch changes, because light clients are then waiting for the hand-over.
         Task rest = Task.WhenAny(Task.Delay(Interval, clock.Underlying, cancellationToken), replica.Headers.NextTurn());
         bool isComplete = await TryHandOverAsync() & await TryCertifyHeadAsync();
         if (_saving.IsFaulted)

@@ -11,10 +11,7 @@ internal sealed record Caller(S3KeyBody? Key)
 {
     public static readonly Caller Anonymous = new(Key: null);
 
-    /// <summary>
-    /// Whether the key has the same access as the bucket's owner. A user's key has that access to some or all of the user's buckets, and
-    /// the root key has it to every bucket. The key's policy may still deny a request.
-    /// </summary>
+    /// <summary>Whether the key acts as the bucket's owner. The root key always does. The key's policy may still deny a request.</summary>
     public bool Reaches(Bucket bucket) => Key is { IsRoot: true } || UserIn(bucket) == bucket.Owner;
 
     /// <summary>

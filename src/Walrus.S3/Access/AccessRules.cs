@@ -41,15 +41,14 @@ internal static class AccessRules
         if (KeyPolicy.Of(request.Caller) is not { } policy)
             return null;
 
-        // ListBuckets is checked by SelectVisible instead. A private ACL on an upload is not checked, because many clients always send one
-        // and MinIO ignores it.
+        // Two cases skip the policy. ListBuckets is filtered later, in SelectVisible. A private ACL is ignored as in MinIO, because many
+        // clients send one with every upload.
         if (request is { Action: S3Action.ListAllMyBuckets, MinioAction: null }
             or { Action: S3Action.PutObjectAcl, Purpose: Purpose.GrantsNothing })
             return null;
 
-        // These requests need no Allow statement, but a Deny still applies. Here, ListAllMyBuckets means a request to listen for events
-        // from all buckets, and access to each bucket is checked later. As in MinIO, a key that may upload an object may also tag it in the
-        // same request.
+        // These requests are allowed unless the policy denies them. As in MinIO, an upload may set tags. A listener may subscribe to all
+        // buckets (ListAllMyBuckets), because each bucket is checked later.
         bool needsNoAllow = request is { Purpose: Purpose.GrantsNothing } or { Action: S3Action.ListAllMyBuckets }
             or { Purpose: Purpose.SetsUpObject, Action: S3Action.PutObjectTagging };
         Effect? effect = policy.Evaluate(request);
@@ -144,8 +143,8 @@ internal static class AccessRules
     }
 
     /// <summary>
-    /// Returns whether an access key that is limited to certain buckets would lift an object lock. Such a request is denied unless the
-    /// bucket's policy allows it. Applications use these keys, and a lock must protect objects even from the application that wrote them.
+    /// Returns whether a bucket-scoped key is trying to lift an object lock. That needs explicit permission in the bucket's policy, because
+    /// a lock must protect objects even from the application that wrote them.
     /// </summary>
     private static bool LiftsLock(AccessRequest request) => request.Caller.Key?.Bucket is not null && request
         is { Action: S3Action.BypassGovernanceRetention }

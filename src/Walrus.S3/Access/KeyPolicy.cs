@@ -37,10 +37,7 @@ internal sealed class KeyPolicy
     {
         public bool HasPrincipal { get; init; }
 
-        /// <summary>
-        /// The actions that the statement applies to. An action is included if the statement lists either that action or one that MinIO
-        /// accepts in its place.
-        /// </summary>
+        /// <summary>The actions that the statement applies to, including those that it implies under MinIO's rules.</summary>
         public HashSet<S3Action> Covered { get; } =
         [
             .. from action in Enum.GetValues<S3Action>()
@@ -77,8 +74,7 @@ internal sealed class KeyPolicy
     /// <summary>Returns the effect for a request, or null if no statement applies. A denial takes precedence.</summary>
     public Effect? Evaluate(AccessRequest request)
     {
-        // Most keys belong to the same user, so a policy could not tell them apart by user name. Policy variables therefore use the access
-        // key's id as the user name, as in MinIO.
+        // As in MinIO, the user name in policy variables is the access key's id. The real user name is the same for most keys.
         string user = request.Caller.Key!.AccessKey, bucket = BucketPolicy.ArnPrefix + request.BucketName;
 
         // In MinIO, the resource "photos/*" also covers the bucket itself.
@@ -121,8 +117,7 @@ internal sealed class KeyPolicy
 
     private static Statement ReadStatement(Dictionary<string, JsonElement> fields)
     {
-        // MinIO ignores the Principal element. However, an author who lists users there means to limit the statement, so ignoring the list
-        // would grant too much. Such a policy is therefore rejected.
+        // MinIO ignores the Principal element. Reject it instead, because ignoring a list of users would grant more than the author meant.
         bool hasPrincipal = fields.TryGetValue("Principal", out JsonElement principal);
         if (fields.ContainsKey("NotPrincipal") || (hasPrincipal && BucketPolicy.ReadUsers(principal).Any(static user => user != "*")))
             throw Malformed("A key's policy applies only to that key, so it cannot name users. Remove the Principal.");

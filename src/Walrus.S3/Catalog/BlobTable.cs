@@ -122,10 +122,7 @@ internal static class BlobTable
     public static Task<List<ObjectId>> ListLiveSnapshotBlobsAsync(this SqlSession db) =>
         db.QueryAsync($"SELECT object_id FROM blob WHERE bucket = {NoBucket} AND live > 0 AND state = {Kept}", ReadObjectId);
 
-    /// <summary>
-    /// Sets the column <c>released</c> for those blobs that contain no files in use. They can then be deleted without the usual grace
-    /// period.
-    /// </summary>
+    /// <summary>Marks unused blobs as <c>released</c>, so that they can be deleted without the usual grace period.</summary>
     public static async Task ReleaseStraysAsync(this SqlSession db, IEnumerable<Placement> strays)
     {
         foreach (Placement stray in strays)

@@ -41,8 +41,8 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
         if (compact.Count == 1)
             throw S3Exception.SlowDown("The encoding of a bucket changed during the copy.");
 
-        // Locking an object moves its bytes from the compact to the full encoding. Backups expect such a move only if the bucket that owns
-        // the bytes has Object Lock. If only the target bucket has Object Lock, the two objects therefore cannot share a compact blob.
+        // Locking the copy would move the shared bytes to a new blob. That would break backups of the source bucket, which expect no such
+        // move without Object Lock.
         if (compact.Contains((target, true)) && compact.Contains((source, false)))
             throw S3Exception.SlowDown("Object Lock was enabled during the copy.");
     }

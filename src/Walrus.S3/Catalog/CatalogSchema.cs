@@ -137,8 +137,7 @@ internal static class CatalogSchema
     }
 
     /// <summary>
-    /// Adds counters, indexes and the tables for backup holds without changing the schema version. Releases 1.2 and 1.4 added them in this
-    /// way, so the version does not tell whether a database has them.
+    /// Adds the counters, indexes and hold tables if they are missing. Releases 1.2 and 1.4 introduced them without a new schema version.
     /// </summary>
     private static async Task AddUnversionedAsync(SqlSession db, ISqlEngine engine)
     {

@@ -4,9 +4,8 @@ using Walrus.Http;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// Taking a snapshot ends with two steps: recording it, and deleting the saved changes from the table <c>change</c>. Once that table is
-/// empty, SQLite restarts its ids at 1. If <c>NameLog</c> read the catalog between the two steps, it would remember a high id and skip
-/// later changes with lower ids. This gate prevents such a read.
+/// Keeps <c>NameLog</c> from reading the catalog while a snapshot is being completed. Completing a snapshot empties the table
+/// <c>change</c>, and SQLite then restarts its ids at 1. A log that remembered a higher id would skip the next changes.
 /// </summary>
 internal sealed class ChangeGate
 {

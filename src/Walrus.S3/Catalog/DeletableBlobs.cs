@@ -21,8 +21,7 @@ internal static class DeletableBlobs
     public const string CreateIndex = $"CREATE INDEX {Index} ON blob (blob_id) WHERE {MayNeedBytes}";
 
     /// <summary>
-    /// Sets <c>moved</c> on unreferenced blobs whose files may have moved elsewhere. Earlier releases did not always set that column. The
-    /// statement has an effect only if a file in the last snapshot has moved.
+    /// Marks unused blobs as <c>moved</c> if the last snapshot may still need them. Earlier releases did not always set that column.
     /// </summary>
     public const string MarkUnknownMoves = $"""
         UPDATE blob SET moved = 1 WHERE {BlobTable.IsDead} AND id IN (SELECT row_id FROM change) AND EXISTS (
@@ -36,10 +35,10 @@ internal static class DeletableBlobs
 
     private const string Twins = $"FROM blob t WHERE t.blob_id = l.blob_id AND t.id <> l.id AND {MayNeedBytes}";
 
-    // Matches a lost blob object if its files have been stored again, but the last snapshot still refers to their old location.
+    // Matches a lost blob object whose files have been stored again since the last snapshot.
     private const string IsJustRescued = $"t.state = {Gone} AND t.purge_at IS NOT NULL AND t.id IN (SELECT row_id FROM change)";
 
-    /// <summary>Whether any blob has lost its last reference, even if the last snapshot still needs it.</summary>
+    /// <summary>Returns whether any unused blob is marked as <c>released</c>. The last snapshot may still need such a blob.</summary>
     public static async Task<bool> HasReleasedBlobAsync(this SqlSession db) =>
         await db.NumberAsync($"SELECT id FROM blob WHERE {BlobTable.IsDead} AND released = 1 LIMIT 1") != 0;
 
@@ -89,15 +88,13 @@ internal static class DeletableBlobs
             """,
             blobs, db.Now);
 
-        // Each later check updates these rows, which would count as a change and cause a snapshot. Snapshots skip rows that have no bucket,
-        // so detach the empty blobs from their bucket.
+        // Detach the empty blobs from their bucket, so that snapshots ignore them. Otherwise every later check would cause a snapshot.
         db.Execute($"UPDATE blob SET bucket = {BlobTable.NoBucket} WHERE id {db.InList} AND live = 0", blobs);
     }
 
     /// <summary>
-    /// Finds unreferenced blobs that the last snapshot does not need. A blob qualifies if it is newer than the snapshot, is already being
-    /// deleted, or has a row that is unchanged since the snapshot. The snapshot may still refer to any other blob. Only the oldest blobs
-    /// are examined, because there may be millions.
+    /// Finds unused blobs that the last snapshot does not need. Such a blob was unused before the snapshot, was created after it, or is
+    /// already being deleted. Only the oldest blobs are examined, because there may be millions.
     /// </summary>
     private static Task<List<long>> FindOutsideSnapshotAsync(this SqlSession db, string filter, params object?[] values) => db.QueryAsync(
         $"""

@@ -85,9 +85,8 @@ internal static class HoldTable
         db.NumberAsync("SELECT min(number) FROM backup_hold WHERE ended = 0 AND id > (SELECT snapshot_last_id FROM state)");
 
     /// <summary>
-    /// Extends the backup holds to blobs that could otherwise be deleted after a restore. This applies if the catalog does not list a blob,
-    /// no longer uses it, or may move its files. Backups contain copies of public files, so blobs listed under a public bucket are skipped.
-    /// Call <see cref="ApplyHolds"/> afterwards.
+    /// Puts blobs under the backup holds if the restored catalog might otherwise delete them. Skips the blobs of public buckets, because
+    /// backups contain copies of their files. Call <see cref="ApplyHolds"/> afterwards.
     /// </summary>
     public static async Task HoldUnlessKeptAsync(this SqlSession db, IEnumerable<Placement> blobs, long firstHold)
     {

@@ -20,9 +20,8 @@ internal static class SparseBlobs
 
     private static readonly string IsHeld = HoldTable.IsHeld("blob");
 
-    // Matches a blob that is protected by a backup hold and has changed since the oldest active hold began. A backup may need the deleted
-    // files of such a blob. If a protected blob has not changed, no backup needs its deleted files. That blob is worth rewriting, because
-    // each new hold would otherwise keep it longer. A hold's number is its start time in seconds.
+    // Matches a held blob that may have had files deleted since the oldest backup. That backup still needs those files. Other held blobs
+    // must be rewritten, or successive holds would keep their unused space forever. A hold's number is its start time in seconds.
     private static readonly string HasHeldDeletions =
         $"({IsHeld} AND (SELECT min(number) FROM backup_hold WHERE ended = 0) * 1000 <= touched)";
 

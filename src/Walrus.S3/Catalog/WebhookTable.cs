@@ -73,14 +73,15 @@ internal static class WebhookTable
         static row => new Backlog(row.GetString(0), row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), row.GetInt64(4)));
 
     /// <summary>
-    /// Discards the undelivered events after a restore, because they describe objects that have been replaced. The events are counted as
-    /// lost. If the database itself was lost, there are no events to count, so the restore is also recorded for every webhook in use.
+    /// Discards the undelivered events after a restore, and counts them as lost. They describe objects that the restore has replaced.
     /// </summary>
     public static async Task RecordRestoreAsync(this SqlSession db)
     {
         await db.TruncateAsync("webhook_event");
         db.Execute("UPDATE webhook_backlog SET lost = lost + waiting + set_aside, waiting = 0, set_aside = 0");
         db.Execute("UPDATE webhook_error SET is_current = 0");
+
+        // If the database was lost, its events cannot be counted. Flag every webhook as possibly incomplete.
         List<Bucket> buckets = await db.ListBucketsAsync();
         IEnumerable<NotificationRule> rules = buckets.SelectMany(static bucket => bucket.Settings.Notifications ?? []);
         foreach (string target in rules.Select(static rule => rule.Target).Distinct())

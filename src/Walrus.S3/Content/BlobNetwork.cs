@@ -67,9 +67,8 @@ internal sealed class BlobNetwork(
         uint lifetime = terms.LifetimeFor(blob.Plan.LockedEpoch);
         Epoch end = account.Epoch.Plus(lifetime);
 
-        // Spare space consists of the reservations that deleted blobs have left behind. A blob stored there gets the maximum lifetime,
-        // which may be longer than a permanent blob needs. A permanent blob therefore uses spare space only on a retry. Retries happen when
-        // the network is full.
+        // Reusing the reservation of a deleted blob gives the new blob the maximum lifetime. That is too long for a permanent blob, so
+        // reuse one only after the first attempt has found the network full.
         bool usesSpare = blob.Plan.LockedEpoch is null || isRetry;
         StoreRequest request = new()
         {

@@ -9,9 +9,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// Checks that a new blob fits, frees space if necessary, and stores the blob. Freeing space can itself store blobs: an upload may have to
-/// move files between blobs, and a move may have to take a snapshot. A snapshot frees space only by deleting. Uploads, moves and snapshots
-/// therefore each have their own writer.
+/// Checks that a new blob fits, frees space if necessary, and stores the blob. Each subclass frees space in its own way: uploads move
+/// files, moves take a snapshot, and snapshots only delete blobs. This order prevents recursion.
 /// </summary>
 internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, CompactStores compact)
 {
@@ -78,7 +77,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
             await budget.MeasureAsync();
             Shortage? shortage = budget.FindShortage(demand);
 
-            // Nodes erase deleted blobs only after a delay. If the disks are full, deleting therefore helps only a write that can wait.
+            // Deleting blobs frees disk space only after a delay, so it cannot help an urgent write.
             if (shortage is null || !mayFreeMore || (shortage.IsOnDisks && !demand.Plan.CanWait))
                 return shortage;
         }

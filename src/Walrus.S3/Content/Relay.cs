@@ -42,9 +42,8 @@ internal sealed class Relay
                 bool startsEarly = latest is not null && ((mayOverlap && isCompact) || await latest.NearsEndAsync());
                 using Permit? permit = startsEarly ? TryTakePermit() : null;
 
-                // Two compact blobs load at a time, so that one is fetched while the other is decoded. The first segment loads alone, to
-                // arrive sooner. Blobs with the full encoding are not paired in this way, because the later blob could take the memory that
-                // the earlier one needs.
+                // Load two compact blobs at a time, so that one is fetched while the other is decoded. The first blob loads alone, to
+                // arrive sooner. Fully encoded blobs also load alone, because two of them could compete for memory.
                 mayOverlap = isCompact && latest is not null;
                 if (permit is null)
                     await before;

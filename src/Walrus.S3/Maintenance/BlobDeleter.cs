@@ -45,8 +45,8 @@ internal sealed class BlobDeleter(
         DeleteAsync(static db => db.FindReleasedBlobsAsync(BlobNetwork.GracePeriod, BlobsPerBatch), cancellationToken);
 
     /// <summary>
-    /// Deletes the blobs of objects that users have deleted, even if the last snapshot refers to them. This is the last resort when a new
-    /// snapshot does not fit. Does nothing with the older schema, which cannot distinguish these blobs from blobs whose files were moved.
+    /// Deletes the blobs of deleted objects, even if the last snapshot refers to them. This is the last resort when a new snapshot does not
+    /// fit. It requires the schema of release 1.3, which records why a blob became unused.
     /// </summary>
     public async Task<int> GiveUpDeletedObjectsAsync(CancellationToken cancellationToken) =>
         catalog.IsUpgraded ? await DeleteAsync(static db => db.FindBlobsOfDeletedFilesAsync(BlobsPerBatch), cancellationToken) : 0;
@@ -93,8 +93,8 @@ internal sealed class BlobDeleter(
         if (blob.HasFiles || blob.IsHeld || snapshot.Contains(blob.Object))
             return true;
 
-        // Nodes store bytes by blob id, and several blob objects can share one id. After a ledger restore, the catalog may refer to a blob
-        // object that is gone. This blob object may then be the only one that keeps the same bytes on the nodes. If so, it is needed.
+        // Several blob objects can pay for the same bytes. Never delete the last of them while the bytes are in use. This matters after a
+        // ledger restore, which may have removed the others.
         bool isKeptByAnother = blob.Keeper is { } keeper && account.Holds(keeper);
         return blob.IsNeededByBlobId && account.Holds(blob.Object) && !isKeptByAnother;
     }

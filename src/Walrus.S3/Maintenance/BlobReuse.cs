@@ -10,16 +10,15 @@ using Walrus.Storage.Spooling;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// A restore copies files into the database. If their former blobs still exist, this class makes the files refer to those blobs again.
-/// Storing the files again would need twice the space. To free that space, a full server would have to delete blobs that its last snapshot
-/// refers to.
+/// After a restore, points files back to their original blobs if those still exist. Otherwise the files would be stored a second time,
+/// which a full server has no space for.
 /// </summary>
 internal sealed class BlobReuse(
     CatalogDatabase catalog, ISqlEngine engine, BlobAccount account, ContentReader reader, SpoolSpace space, Func<SliverCensus> startCensus)
 {
     private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
 
-    // A restore requires all servers to be stopped, so none can happen while this process runs. The work is therefore needed only once.
+    // One run per process is enough, because a restore requires all servers to be stopped.
     private volatile bool _isDone;
 
     /// <summary>Does nothing unless the catalog was just restored. Call this before packing files or deleting a blob.</summary>

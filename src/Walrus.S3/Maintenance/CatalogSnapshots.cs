@@ -33,8 +33,8 @@ internal sealed class CatalogSnapshots(
     private const int MaxIncrements = 96;
 
     /// <summary>
-    /// The number of row ids to skip after loading a snapshot. Versions that were locked after the snapshot can be restored under their old
-    /// ids, so new rows must not take those ids.
+    /// The number of row ids to skip after loading a snapshot. These ids stay free for newer locked versions, which are recovered with
+    /// their original ids.
     /// </summary>
     public const long IdsSinceSnapshot = 1L << 32;
 
@@ -60,7 +60,7 @@ internal sealed class CatalogSnapshots(
     /// <summary>The kinds of snapshot that may be taken, in descending order of the space that they need.</summary>
     private enum Scope { Full, Any, Incremental, OnlyNewChanges }
 
-    /// <summary>A snapshot that did not fit. It is written again only when there is enough space or the catalog has changed.</summary>
+    /// <summary>A snapshot that did not fit. It is retried only after space has been freed or the catalog has changed.</summary>
     private sealed record Misfit(ObjectId? Head, long LastChange, Demand Demand);
 
     private sealed record Approval(long Failures, ObjectId? Newest);
@@ -174,8 +174,7 @@ internal sealed class CatalogSnapshots(
     /// <summary>Deletes some blobs that neither an object nor the last snapshot needs. Returns false if there are none.</summary>
     public async Task<bool> DeleteUnneededAsync(CancellationToken cancellationToken)
     {
-        // Deleted blobs leave reservations behind. The account's reservations are listed in pages, and only the first page counts as free
-        // space. Merging reservations brings more bytes onto that page, and therefore also frees space.
+        // Merging small reservations also frees space, because only a limited number of reservations are counted as free.
         if (await deleter.DeleteReleasedAsync(cancellationToken) > 0 || await spare.TidyAsync(cancellationToken) > 0)
             return true;
 
@@ -475,7 +474,7 @@ internal sealed class CatalogSnapshots(
             throw;
         }
 
-        // Even if this call fails, the label may still reach the ledger and make the uploaded blobs a snapshot. Therefore keep the blobs.
+        // Keep the uploaded blobs even if this call fails, because its transaction may still succeed and complete the snapshot.
         return await index.AddAsync(parts[^1].Location.Object, label, cancellationToken);
     }
 

@@ -133,8 +133,8 @@ internal sealed class DiskRelief(
     }
 
     /// <summary>
-    /// Deletes superseded snapshots and other blobs that the last snapshot does not reference. If there are none, deletes one batch of
-    /// blobs that belong to deleted objects, even though the last snapshot references them.
+    /// Frees space for a snapshot by deleting old snapshots and unused blobs. As a last resort, also deletes blobs that only the last
+    /// snapshot refers to.
     /// </summary>
     private async Task<int> MakeRoomForSnapshotAsync(CancellationToken cancellationToken)
     {

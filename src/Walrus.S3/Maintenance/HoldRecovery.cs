@@ -60,8 +60,7 @@ internal sealed partial class HoldRecovery(
     }
 
     /// <summary>
-    /// Extends the recovered holds to every blob that the restored catalog would not keep. A hold normally covers only blobs whose files
-    /// may move, because the catalog keeps the rest. However, a restored catalog may not list all the blobs that a newer backup needs.
+    /// Extends the recovered holds to the blobs that the restored catalog would delete. A newer backup may still need those blobs.
     /// </summary>
     private async Task WidenAsync(long firstHold, CancellationToken cancellationToken)
     {

@@ -72,8 +72,7 @@ internal sealed partial class S3Health(
     {
         Shortage? shortage = budget.Refusal ?? budget.MissingReserve;
 
-        // An upload can free space itself if a snapshot fits and some unused blobs can be deleted without a grace period. Report no
-        // shortage in that case.
+        // Report no shortage if the next upload can free the space itself, by taking a snapshot and deleting unused blobs.
         if (shortage is null || (budget.CanSave && await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync)))
             return null;
         return budget.Explain(shortage, await rewriter.ExplainWasteAsync(shortage, CancellationToken.None));

@@ -22,8 +22,8 @@ internal sealed record EventFilter(string[] Types, string Prefix, string Suffix)
         && (HasSuffix(key) || key.EndsWith(WebUtility.UrlDecode(Suffix), StringComparison.Ordinal));
 
     /// <summary>
-    /// Returns the part of the prefix before the first asterisk. Every key that <see cref="MatchesKey"/> accepts starts with this text.
-    /// That is not true of <c>MatchesKeyInRule</c>, which also accepts the URL-decoded prefix.
+    /// Returns the part of the prefix before the first asterisk. The result is not URL-decoded, so it cannot be used with
+    /// <c>MatchesKeyInRule</c>.
     /// </summary>
     public string FindCommonPrefix() => Prefix.Split('*')[0];
 

@@ -8,8 +8,8 @@ namespace Walrus.S3.Notifications;
 /// <summary>Starts this process's event listeners and limits their number. Also deletes old events from the catalog's feed.</summary>
 internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : IJob
 {
-    // A user may normally have MaxListenersPerUser listeners. Once the process has BusyListeners in total, the limit drops to
-    // MinListenersPerUser. The root key keeps the higher limit. The total is bounded, because only the operator can add users.
+    // Each user may have 100 listeners, or 10 once the process has 200 in total. The root key may always have 100. No overall limit is
+    // needed, because only the operator can add users.
     public const int MaxListenersPerUser = 100, MinListenersPerUser = 10, BusyListeners = 200;
 
     /// <summary>The minimum time for which an event stays in the feed.</summary>
@@ -77,8 +77,7 @@ internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : I
         return StepResult.Done;
     }
 
-    // Returns the user whose listener limit applies. Returns null for the root key, so that the root key does not share a limit with other
-    // keys of the same user.
+    // Listeners are counted per user. The root key is counted separately, under null.
     private static string? UserOf(S3KeyBody key) => key.IsRoot ? null : key.User;
 
     private void Admit(S3KeyBody key)

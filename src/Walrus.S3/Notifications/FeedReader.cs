@@ -5,8 +5,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Notifications;
 
 /// <summary>
-/// A page of consecutive events, shared by all listeners of a process. The page also caches the buckets and access keys that listeners look
-/// up. Those lookups run after the events were read, so revoking a permission takes effect from the very next event.
+/// A page of consecutive events, shared by all listeners of a process. Buckets and access keys are cached per page, so a revoked permission
+/// applies to all later events.
 /// </summary>
 internal sealed class FeedPage(CatalogDatabase catalog)
 {

@@ -1,9 +1,8 @@
 namespace Walrus.S3.Notifications;
 
 /// <summary>
-/// Limits the number of concurrent requests to a webhook's server (the target). If the target has only one worker, requests wait in a
-/// queue, and are processed even after they have timed out. The limit therefore drops to one after a timeout, so that the queue can drain.
-/// The limit grows when response times show that a single worker could handle one more request in time.
+/// Adapts the number of concurrent requests to a webhook's speed. A slow server queues requests, and processes them even after they have
+/// timed out. After a timeout, the limit therefore drops to one, so that the queue can drain. Fast responses raise it again.
 /// </summary>
 internal sealed class RequestLimit(TimeSpan timeout)
 {
@@ -19,7 +18,7 @@ internal sealed class RequestLimit(TimeSpan timeout)
     public void RecordTimeout() => ChangeTo(1);
 
     /// <summary>
-    /// Records an accepted request. <c>load</c> counts this request and those that may have been ahead of it in the target's queue.
+    /// Records a successful request. <c>load</c> is the request's estimated position in the target's queue, starting at 1.
     /// </summary>
     public void RecordSuccess(int load, TimeSpan duration)
     {

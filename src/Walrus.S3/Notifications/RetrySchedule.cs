@@ -67,7 +67,7 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
         Failure last = _failures.GetValueOrDefault(sequence) ?? new(Attempts: 0, Rejections: 0, _accepted, RetriesAt: default, false);
         if (!isTargetWorking && !attempt.RejectsEvent)
         {
-            // A repeated failure reveals nothing new about the target, so only an event's first failure delays new events.
+            // Pause new events only on an event's first failure. If the same event fails again, the fault may be specific to that event.
             _ofRetries = Extend(_ofRetries, attempt);
             _ofTarget = attempt.IsOutage && last.Attempts == 0 ? Extend(_ofTarget, attempt) : _ofTarget;
         }
@@ -87,8 +87,8 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
     }
 
     /// <summary>
-    /// Starts the next, longer pause. If a pause is already running, it is left unchanged, so that concurrent failures count once. A
-    /// timeout is the exception: it always starts a new pause, because the target may still be processing that request.
+    /// Starts the next, longer pause. Failures during a pause do not extend it, so that concurrent failures count once. Timeouts do extend
+    /// it, because the target may still be busy.
     /// </summary>
     private Backoff Extend(Backoff last, Attempt attempt) => last.EndsAt > Now && !attempt.IsTimeout
         ? last

@@ -30,8 +30,8 @@ internal sealed class WebhookGrain(
     // Only the oldest events are in memory, however long the backlog is.
     private const int WindowSize = 1000;
 
-    // The approximate time limit of a grain call. It is short, so that the next call soon reads newer events, and few events are resent
-    // after a crash. Open HTTP requests continue after the call returns.
+    // The approximate time limit of a grain call. Short calls pick up new events sooner, and resend fewer after a crash. Open HTTP requests
+    // continue after the call returns.
     private static readonly TimeSpan CallTime = TimeSpan.FromSeconds(2);
 
     private readonly WebhookSender _sender = new(setup.Settings.Notifications, clock.Underlying);
@@ -51,8 +51,8 @@ internal sealed class WebhookGrain(
         }
         catch
         {
-            // Move the grain to another silo if this one cannot follow the ledger. Moving loses the retry schedule, so do this check only
-            // after a failure.
+            // If this silo has lost contact with the ledger, move to another one. Do so only after a failure, because moving resets the
+            // backoff.
             this.MoveIfCutOff(replica);
             throw;
         }

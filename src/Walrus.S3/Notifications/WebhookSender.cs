@@ -31,7 +31,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     // Retries after a timeout have their own limit, so that an event that always times out does not slow down new events.
     private readonly RequestLimit _limit = new(limits.RequestTimeout), _repeatLimit = new(limits.RequestTimeout);
 
-    // The most recent event that timed out, not counting repeats. Until the given time, events with nearby sequence numbers are sent last.
+    // The last event that timed out for the first time. Its neighbors are sent last for a while, because they may time out too.
     private (long Sequence, TimeSpan Until) _avoided;
 
     // The earliest time at which a retry may be sent ahead of new events.
@@ -41,14 +41,14 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     /// <param name="IsRepeat">Whether this request retries an event whose last request timed out.</param>
     private sealed record Request(StoredEvent Stored, Task<Attempt> Response, TimeSpan Started, int Load, bool IsRepeat)
     {
-        /// <summary>Whether this request is a repeat that started while no new event was waiting.</summary>
+        /// <summary>Whether this retry uses a request slot that no new event needed.</summary>
         public bool UsesSpareRoom { get; init; }
 
         public int LaterSuccesses { get; set; }
 
         /// <summary>
-        /// Whether later requests have succeeded before this one. If so, this request is probably not waiting in the target's queue. The
-        /// target is just slow to process this particular event.
+        /// Whether later requests have finished first. That means that this event is slow to process, and not that the target is
+        /// overloaded.
         /// </summary>
         public bool IsOvertaken { get; set; }
 
@@ -61,8 +61,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     public bool IsBusy => _open.Count > 0;
 
     /// <summary>
-    /// Whether a new event can be sent now. Repeats are likely to time out again, and should not block new events. A repeat therefore
-    /// counts against the adaptive limit here only if it was sent ahead of a waiting new event.
+    /// Whether a new event can be sent now. Retries in spare slots are not counted, because they are likely to time out again and would
+    /// block new events.
     /// </summary>
     public bool HasRoom => _open.Count < RequestLimit.Max && Load - _open.Count(static request => request.UsesSpareRoom) < _limit.Value;
 
@@ -154,16 +154,16 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     private static (string Bucket, string Key) KeyOf(StoredEvent stored) => (stored.Event.Bucket, stored.Event.Key);
 
     /// <summary>
-    /// Returns the most overdue retry if it has waited too long. Otherwise returns null. New events normally go first. Without this check,
-    /// a steady flow of new events could forever block a failed event and all later events for the same object key.
+    /// Returns a retry that has waited too long, or null. New events normally go first, so a steady flow of them could otherwise delay a
+    /// retry forever.
     /// </summary>
     private StoredEvent? FindStarvedRetry(StoredEvent[] due) => Now >= _nextRetryTurn && Retries.IsAccepting
         ? due.Where(stored => Retries.TimeOverdue(stored.Sequence) > MaxDeferral).MaxBy(stored => Retries.TimeOverdue(stored.Sequence))
         : null;
 
     /// <summary>
-    /// Returns the distance, in sequence numbers, from the event that last timed out. Returns zero if there was no recent timeout. Timeouts
-    /// often affect consecutive events, so a distant event is the most likely to succeed.
+    /// Returns how far an event is from the last one that timed out, or zero if none did recently. Timeouts often affect consecutive
+    /// events, so distant events are sent first.
     /// </summary>
     private long DistanceFromTimeout(long sequence) => Now < _avoided.Until ? Math.Abs(sequence - _avoided.Sequence) : 0;
 
@@ -173,9 +173,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         List<Request> passed = _open.FindAll(other => other.Started <= request.Started);
         int load = Math.Max(request.Load - passed.Count(static earlier => earlier.IsLoad), 1);
 
-        // This request finished before some earlier ones, so those are probably slow to process and not waiting in the target's queue.
-        // However, a busy target may process its queue in any order. A request therefore counts as overtaken only after one later request
-        // has succeeded quickly, or many have succeeded slowly.
+        // A busy target may answer in any order, so one later response proves little. Mark an earlier request as overtaken only if this
+        // response was fast, or if many others have also finished first.
         foreach (Request earlier in passed)
             earlier.IsOvertaken |= duration < limits.RequestTimeout / 10 || ++earlier.LaterSuccesses == RequestLimit.Max;
 

@@ -9,9 +9,7 @@ using Walrus.Storage;
 
 namespace Walrus.S3.Recovery;
 
-/// <summary>
-/// The end of a completely written step in a <see cref="NameLog"/>: its position, and the checksum of all bytes before it.
-/// </summary>
+/// <summary>The length and checksum of a <see cref="NameLog"/> after its last complete write.</summary>
 internal sealed record NameLogEnd(string Log, long Length, uint Checksum);
 
 /// <summary>Describes the steps of a log.</summary>

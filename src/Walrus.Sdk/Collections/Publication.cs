@@ -203,8 +203,7 @@ internal sealed class Publication
         }
         catch (WalrusException busy) when (busy is { IsTransient: true, LacksSlivers: false } && !knowsEncoding)
         {
-            // If publishing continued without the previous version, it would default to the full encoding. That would triple the cost of a
-            // collection that used the compact encoding.
+            // Do not fall back to the full encoding here. If the collection was compact, that would triple its cost.
             string advice = "The previous version's encoding is unknown. Try again, or specify the encoding.";
             throw new WalrusException(busy.Error, $"{advice} {busy.Message}", busy);
         }
@@ -330,9 +329,8 @@ internal sealed class Publication
         if (IsUsable() && IsReadable(holding))
             return id;
 
-        // Derive the idempotency key from the content, so that an interrupted upload is not paid for twice. If a blob object exists but
-        // does not meet this publication's requirements, add a suffix to the key, so that the gateway creates a new blob object. If the
-        // only problem is that the nodes have lost the data, keep the same key. The gateway then restores the data for free.
+        // The idempotency key is derived from the content, so that repeating an upload costs nothing. That includes uploading data that the
+        // nodes have lost. If the existing blob object is unsuitable, a suffix forces the gateway to create a new one.
         string suffix = holding.EndEpoch is null || IsUsable() ? "" : $"/{_need.End}";
         StoreOptions options = new()
         {

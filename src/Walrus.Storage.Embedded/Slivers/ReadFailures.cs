@@ -13,7 +13,7 @@ namespace Walrus.Storage.Slivers;
 /// </summary>
 internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
 {
-    // Read errors count as widespread once they affect this many bytes, or half of the store's bytes if that is less.
+    // Read errors are reported as widespread once they affect 64 MiB, or half of a small store.
     private const long WidespreadBytes = 64 << 20;
 
     private readonly ConcurrentDictionary<BlobId, bool> _damagedBlobs = new();

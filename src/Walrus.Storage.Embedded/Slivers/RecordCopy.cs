@@ -17,8 +17,8 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
     }
 
     /// <summary>
-    /// Reads an entry whose header may have one wrong byte. Returns null if the damage is worse. Accepting one wrong byte is safe because
-    /// the header contains checksums: a different payload, key or location would change more than one byte.
+    /// Reads an entry whose header is damaged. Returns null if more than one byte of the header is wrong. One wrong byte is safe to accept,
+    /// because any other damage would change several bytes of the header's checksums.
     /// </summary>
     public static async ValueTask<RecordCopy?> SalvageAsync(LogSegment segment, EntryKey key, LogLocation location, uint seed)
     {

@@ -120,8 +120,8 @@ internal sealed class DiskSet
     }
 
     /// <summary>
-    /// Flushes a disk. After one failed flush, later flushes would fail too, so the disk is made read-only. The last writable disk is an
-    /// exception, and stays writable. Its flushes then keep failing, so the node cannot confirm any more blobs.
+    /// Flushes a disk, and makes it read-only if that fails. The last writable disk is never made read-only, so that its failing flushes
+    /// stop the node from confirming blobs.
     /// </summary>
     public async Task FlushAsync(DiskStore disk, CancellationToken cancellationToken)
     {
@@ -153,8 +153,8 @@ internal sealed class DiskSet
             if (disk.IsReadOnly || !_inService.Any(other => other != disk && other is { IsLeaving: false, IsReadOnly: false }))
                 return;
 
-            // The unsynced slivers are lost. Later flushes will skip this read-only disk and succeed, so the node could wrongly confirm
-            // those slivers. To prevent that, first report the loss by changing the set's id.
+            // Record the loss of the unsynced slivers first. Once the disk is read-only, flushes succeed again, and the node could wrongly
+            // confirm those slivers.
             RecordLoss();
             disk.StopWrites(reason);
         }

@@ -115,8 +115,8 @@ public sealed class LocalLedgerJournal : ILedgerJournal
     }
 
     /// <summary>
-    /// Reads the records before position <c>head</c>. The position in the head file may be outdated after a power failure, so the caller
-    /// supplies the position, and must know that all earlier records are durable.
+    /// Reads the records before position <c>head</c>, which must all be durable. Does not use the head file, which may be outdated after a
+    /// power failure.
     /// </summary>
     internal async IAsyncEnumerable<JournalRecord> ReadAsync(
         long from, long head, bool isUncached, [EnumeratorCancellation] CancellationToken cancellationToken)

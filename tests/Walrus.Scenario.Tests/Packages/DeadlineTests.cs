@@ -11,8 +11,8 @@ public sealed class DeadlineTests
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4 });
         TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
-        // Inject the fault through INodeControls, because WalrusTestNode.InjectAsync would switch to the production deadlines. The delay
-        // exceeds the production deadline, but not the test network's longer deadline.
+        // This delay would time out in production, but not in a test network. Do not use WalrusTestNode.InjectAsync here, because it turns
+        // on the production deadlines.
         await bucket.Service<INodeControls>().InjectAsync(1, new NodeFault(NodeFaultKind.Slow), CancellationToken.None);
 
         await bucket.PutSizesAsync(200_000);

@@ -114,8 +114,7 @@ public sealed class LedgerFolderTests
         ServerPorts ports = ServerPorts.Find();
         string ledger = Path.Combine(data.Path, "ledger"), head = Path.Combine(ledger, "head");
 
-        // The journal's head file is synced when the journal is created, but not after genesis. A power failure can therefore revert the
-        // file to its initial content. Save that content, to simulate such a failure later.
+        // Save the head file as it was before the genesis was written. A power failure can revert the file to this state.
         await using (LocalLedgerJournal created = new(ledger))
             await created.AcquireWriterAsync();
         byte[] synced = await File.ReadAllBytesAsync(head);

@@ -57,8 +57,7 @@ public sealed class FailingFileSystemTests : IAsyncLifetime
             await _disk.ExhaustPoolAsync();
             await Assert.ThrowsAnyAsync<StorageException>(() => journal.AppendAsync(1, [Content]).AsTask());
 
-            // Merely repeating the sync would succeed without saving the record. Recovery must therefore write the record again, and that
-            // attempt fails too.
+            // Recovery must fail too. If it only repeated the sync instead of the write, it would succeed without saving the record.
             await Assert.ThrowsAsync<IOException>(() => journal.AcquireWriterAsync().AsTask());
             Assert.Equal(1, await journal.GetHeadAsync());
         }

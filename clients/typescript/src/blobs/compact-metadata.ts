@@ -43,8 +43,8 @@ export function parseCompactMetadata(response: Uint8Array, blobId: string, shard
     const rowHashes = reader.vector(() => reader.fixed(HASH_SIZE));
     const { rows, symbolSize, rowSize } = compactGeometry(size, shards);
     demand(columnRoots.length === shards && rowHashes.length === rows, `it does not fit a network of ${shards} shards`);
-    // Appending the Merkle tree's padding hash does not change the root. A gateway could append it and claim one more shard, so that each
-    // row would be checked against the next row's hash. Therefore reject metadata that ends in the padding hash.
+    // A dishonest gateway could append the Merkle tree's padding hash, which does not change the root. By also claiming one more shard, it
+    // could shift every row hash by one position.
     demand(toHex(itemAt(rowHashes, rows - 1)) !== toHex(NO_SIBLING), 'its last row has no hash');
     demand(toBlobId(ledgerHash(typeAndSize, rootOf([...columnRoots, ...rowHashes]))) === blobId, 'it does not hash to the blob id');
     return { size, symbolSize, rowSize, columnRoots, rowHashes };
@@ -56,8 +56,7 @@ export function matchesRow(metadata: CompactMetadata, index: number, bytes: Uint
 }
 
 /**
- * Returns whether the content matches both the row hashes and the Merkle roots of the source columns. Nodes check their data only against
- * the column roots, so they could be storing other content even if the row hashes match.
+ * Returns whether the content matches the metadata. Nodes verify only columns, so this checks the column roots as well as the row hashes.
  */
 export function matchesContent(metadata: CompactMetadata, content: Uint8Array): boolean {
   const { size, symbolSize, rowSize, columnRoots, rowHashes } = metadata;

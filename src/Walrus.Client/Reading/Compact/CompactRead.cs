@@ -148,16 +148,14 @@ internal sealed class CompactRead : IAsyncDisposable
             ?? throw new InconsistentBlobException(_metadata.BlobId);
     }
 
-    /// <summary>
-    /// Fetches enough columns to decode a window. An unverified read of a window that is shorter than a row needs only the columns that
-    /// hold the window's bytes, so it tries those first.
-    /// </summary>
+    /// <summary>Fetches enough columns to decode a window.</summary>
     private async Task<FetchedColumns> FetchAsync(ByteRange window, CancellationToken cancellationToken)
     {
         (int first, int count) = _geometry.RowsCovering(window.Offset, window.Length);
         FetchedColumns columns = new(new RowRange(first, count));
         try
         {
+            // Only verification needs whole rows. Without it, first try to fetch just the columns that contain the requested bytes.
             bool hasOwnColumns = SkipsVerification && window.Length < _geometry.RowLength
                 && await _fetcher.TryAddAsync(columns, ColumnsOf(window), cancellationToken).ConfigureAwait(false);
             if (!hasOwnColumns)

@@ -21,8 +21,8 @@ internal sealed class CopiedState(RecoveryDisk disk, IStorageDevice device, Copy
     private long _considered;
 
     /// <summary>
-    /// Copies the hand-overs and the newest snapshot. A ledger that is restored from this recovery copy will differ from the original after
-    /// the copy's last block. Anything newer than that block is therefore skipped.
+    /// Copies the hand-overs and the newest snapshot. Skips anything newer than the recovery copy's last block, because it would not match
+    /// a ledger restored from this copy.
     /// </summary>
     public async Task UpdateAsync(CopyMark mark, CancellationToken cancellationToken)
     {

@@ -42,8 +42,8 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
     /// <param name="isNewRestore">Whether this is the first start since that restore.</param>
     public async Task CheckAsync(ILedgerJournal journal, DateTimeOffset? restored, bool isNewRestore, CancellationToken cancellationToken)
     {
-        // The operator passes --ledger-was-restored to accept an older ledger. In a cluster, a restore may have run on another host, which
-        // could not see or discard this host's recovery copy. The first start after a restore therefore needs no flag in a cluster.
+        // An older ledger normally needs --ledger-was-restored. A cluster needs no flag right after a restore, because the restore could
+        // not discard the recovery copies on other hosts.
         bool isDeliberate = options.LedgerWasRestored || (isNewRestore && options.IsCluster);
         foreach (DateTimeOffset takeover in ListTakeovers().Where(takeover => !(restored >= takeover)))
         {

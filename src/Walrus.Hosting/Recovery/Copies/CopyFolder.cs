@@ -67,8 +67,8 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     }
 
     /// <summary>
-    /// Returns the <c>CopyMark</c>, which records the recovery copy's last block, or null if there is none. If the ledger lacks that block,
-    /// checks whether the operator has discarded the copy. If so, moves the copy aside and returns null. If not, throws.
+    /// Reads where the recovery copy ends. Returns null if there is no copy, or if the operator has discarded it. Throws if the copy is
+    /// ahead of the ledger.
     /// </summary>
     private async Task<CopyMark?> ReadOwnMarkAsync(CancellationToken cancellationToken)
     {
@@ -81,10 +81,7 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
         return null;
     }
 
-    /// <summary>
-    /// Opens the recovery copy for appending. Returns null if the copy has records that the ledger lacks. A crash can leave such records
-    /// beyond the end position that is saved in the <c>CopyMark</c>.
-    /// </summary>
+    /// <summary>Opens the recovery copy for appending. Returns null if a crash has left it with records that the ledger lacks.</summary>
     private async Task<CopyWriter?> TryContinueAsync(IStorageDevice device, CopyMark? mark, CancellationToken cancellationToken)
     {
         LocalLedgerJournal journal = new(device);
@@ -113,7 +110,7 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
         if (!original.Bytes.Span.SequenceEqual(last.Bytes.Span))
             return false;
 
-        // The last record may be a clock change, which can match even if the blocks before it differ. So compare the last block too.
+        // The last record may be just a clock change, which says nothing about the history. Therefore compare the last block too.
         return await JournalBlocks.FindLastAsync(copy, cancellationToken) is not { Header: var block }
             || (await JournalBlocks.FindAsync(source.Journal, block.Height, cancellationToken))?.Header == block;
     }

@@ -13,8 +13,7 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Describes a recovery copy's log of changes to S3's catalog. Records where the log ends, when the log was copied, and the journal's
-/// position at that time.
+/// Describes the S3 change log in a recovery copy: its end, the matching journal position, and the time when it was copied.
 /// </summary>
 internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset Time)
 {

@@ -3,9 +3,9 @@ using Walrus.Hosting.Backups;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Lists the recovery copies and takeover files that the operator has discarded by going back to an older ledger. A takeover file records
-/// that its disk was used to rebuild another data folder. A copy's disk may be read-only, so the list is stored in the data folder. The
-/// server moves a discarded copy aside once the copy's disk is writable.
+/// Remembers what the operator has discarded by restoring an older ledger: recovery copies, and records of earlier restores from the disks.
+/// The list is kept in the data folder, because the disks may be read-only. The server moves a discarded copy aside once its disk is
+/// writable.
 /// </summary>
 internal sealed class DiscardedCopies(string data)
 {

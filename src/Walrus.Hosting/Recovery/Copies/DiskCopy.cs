@@ -86,7 +86,7 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
 
     private void Write(RecoveryPoint point, CancellationToken cancellationToken)
     {
-        // The next recovery point may replace the log of catalog changes while this task still reads it, so take a separate reference.
+        // Keep the log open until this write ends, even if a newer log replaces it in the meantime.
         NameLog? log = point.Names?.Log.Share();
         Run(async () =>
         {

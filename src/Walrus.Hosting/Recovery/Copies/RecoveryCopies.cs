@@ -132,18 +132,15 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         _turn.Dispose();
     }
 
-    /// <summary>
-    /// Returns whether the slivers that a ledger change made obsolete may be erased. The change must first reach every recovery copy that
-    /// is recent (see <c>IsRecent</c>). If no copy is recent, one copy with the change is enough.
-    /// A server with full disks can free space only by erasing, so erasure must not wait forever. The result is therefore also true if all
-    /// copies have failed, or if no copy has been recent for the <c>Alarm</c> period.
-    /// </summary>
+    /// <summary>Returns whether a change has reached enough recovery copies that the slivers it deletes may be erased.</summary>
     private bool Allows(Func<LedgerPlace, bool> hasChange)
     {
         if (_holders is not { } holders)
             return false;
         if (Array.FindAll(holders, static copy => copy.IsRecent) is [_, ..] recent)
             return recent.All(HasChange);
+
+        // No copy is up to date. Do not wait for one forever, because a full server must erase slivers to free space.
         return holders.Any(HasChange)
             || holders.All(static copy => copy.HasFailed)
             || _source.Time.GetElapsedTime(Volatile.Read(ref _recentAt)) > _source.Limits.Alarm;
@@ -187,10 +184,7 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         return [.. kept, .. candidates.Take(Wanted - kept.Count(static copy => !copy.IsStalled))];
     }
 
-    /// <summary>
-    /// Takes the final recovery point. The nodes record the last block that they have processed, and the recovery copies must include that
-    /// block. Unlike other points, this one is therefore written even if all new blocks are empty.
-    /// </summary>
+    /// <summary>Takes the final recovery point. It includes even empty blocks, so that a restored ledger is not behind the nodes.</summary>
     private async Task<RecoveryPoint?> TakeLastPointAsync(CancellationToken limit)
     {
         try

@@ -40,9 +40,8 @@ internal sealed class RecoveryPoints(
         && (services.GetRequiredService<ISqlEngine>().MayExist || services.GetRequiredService<BlobAccount>().WasUsed);
 
     /// <summary>
-    /// Captures the server's current state. If S3's database fails, only the ledger can be copied. That is unsafe, because the ledger may
-    /// have deleted blobs that the copied catalog still refers to. This method therefore returns null at first, and captures the
-    /// ledger alone only if the failure persists.
+    /// Captures the ledger and S3's catalog. Returns null if the catalog cannot be read, because an old catalog may refer to blobs that a
+    /// newer ledger has deleted. If the failure persists, captures only the ledger.
     /// </summary>
     public async Task<RecoveryPoint?> TakeAsync(CancellationToken cancellationToken)
     {
@@ -81,14 +80,13 @@ internal sealed class RecoveryPoints(
         return Math.Max(MinLogGrowth, shares.Append(options.Hardware.Measure(options.DataFolder!).Free / 10).Min());
     }
 
-    /// <summary>
-    /// Returns whether nothing has changed between two ledger positions. All blocks between them must be empty. Blobs can expire even in an
-    /// empty block, so the epoch and the availability root (a hash over the certified blobs) must also be unchanged.
-    /// </summary>
+    /// <summary>Returns whether nothing has changed between two ledger positions.</summary>
     private async Task<bool> IsIdleAsync(LedgerPlace from, LedgerPlace to, CancellationToken cancellationToken)
     {
         if (from.Position == to.Position)
             return true;
+
+        // Blobs can expire even in an empty block.
         if (from.Epoch != to.Epoch || from.Head.AvailabilityRoot != to.Head.AvailabilityRoot)
             return false;
         return await parts.Journal.ReadAsync(from.Position, cancellationToken)

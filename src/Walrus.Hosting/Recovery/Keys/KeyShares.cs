@@ -11,10 +11,9 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Hosting.Recovery.Keys;
 
 /// <summary>
-/// Stores one share of the keys on each device. Any two shares from the same set, or generation, can recover the keys. Creates a new
-/// generation whenever the working disks or the keys change, so that the share on a discarded disk cannot be combined with later shares.
-/// Also creates a generation at each start, because a disk and its share may have been cloned. The old generation is erased only when every
-/// working disk has the new generation.
+/// Stores one share of the keys on each device. Any two shares of the same generation can recover the keys. A new generation is created at
+/// each start, and whenever the disks or the keys change. This makes the share on a discarded or cloned disk useless. The old generation is
+/// erased only when every working disk has the new one.
 /// </summary>
 internal sealed class KeyShares(
     ServerOptions options, RecoveryDisks disks, RecoveryLimits limits, LedgerFounding founding, NetworkClock clock) : IJob
@@ -45,7 +44,7 @@ internal sealed class KeyShares(
         _holders = Array.ConvertAll(disks.List(), disk => Array.Find(_holders, holder => holder.Disk == disk) ?? CreateHolder(disk));
         await Task.WhenAll(_holders.Select(static holder => holder.RefreshAsync())).WaitAsync(cancellationToken);
 
-        // If --keys-on-disks is omitted, maintain shares only if some exist. Forgetting the option then neither loses nor exposes the keys.
+        // If --keys-on-disks is omitted, continue as before. Forgetting the option must neither erase the shares nor create them.
         bool? choice = RecallChoice();
         bool isOn = choice ?? (_current is not null || AllShares.Any());
         bool mayErase = isOn ? await RenewAsync(cancellationToken) : choice == false;
@@ -57,9 +56,8 @@ internal sealed class KeyShares(
     }
 
     /// <summary>
-    /// Returns the value of <c>--keys-on-disks</c>. If the option is omitted, returns false if it was last set to false, and null
-    /// otherwise. A disk that was absent when the shares were erased still has its share. Remembering the value false prevents that share
-    /// from turning the feature on again.
+    /// Returns the value of <c>--keys-on-disks</c>. The value false is remembered across restarts. Otherwise, reconnecting an old disk that
+    /// still has a share would turn the feature on again.
     /// </summary>
     private bool? RecallChoice()
     {

@@ -27,16 +27,15 @@ internal sealed class ShareHolder(RecoveryDisk disk, string network, RecoveryLim
 
     public bool Holds(string? generation) => Shares.Any(share => share.Generation == generation);
 
-    /// <summary>
-    /// Reads the shares if they have not been read yet, if a file is missing, or if a scrub is due. After a failure, also tests that the
-    /// disk is writable. Without that test, a read-only disk would seem to have recovered at each retry, and all other disks would get new
-    /// shares each time.
-    /// </summary>
+    /// <summary>Reads the shares if they have not been read yet, if a file is missing, or if a scrub is due.</summary>
     public async Task RefreshAsync()
     {
         bool isRetry = Failure is not null;
         if (isRetry && time.GetElapsedTime(_failedAt) < limits.Retry)
             return;
+
+        // After a failure, test writing too. A read-only disk would otherwise seem to recover again and again, causing new shares each
+        // time.
         if (await TryAsync(isRetry ? ProbeAsync : ReadIfDueAsync))
             Failure = null;
     }

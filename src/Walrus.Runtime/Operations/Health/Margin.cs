@@ -20,7 +20,7 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     public int Held => Members.Sum(static member => member.Held);
 
     /// <summary>
-    /// The number of shards available for storing a blob. Storing needs both nodes that vote and nodes that accept uploads.
+    /// The number of shards available for storing a blob. It is limited by the nodes that vote, and by the nodes that accept uploads.
     /// </summary>
     public int Writable => Math.Min(CountShards(static member => member.Votes), CountShards(static member => member.AcceptsUploads));
 
@@ -34,8 +34,7 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     public bool IsBroken => Held < ToRead || Unreadable != UnreadableKind.None;
 
     /// <summary>
-    /// Whether blobs are unreadable, or one more failure could make them unreadable. A layout that never had redundancy, such as a single
-    /// disk, does not count as exhausted while it is healthy.
+    /// Whether failures have used up all redundancy. This is false for a healthy server that never had any, such as one with a single disk.
     /// </summary>
     public bool IsExhausted => IsBroken || IsUsedUp(GroupByDisk(Layout.Devices)) || IsUsedUp(GroupByDisk([]));
 
@@ -90,8 +89,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
         if (Unreadable == UnreadableKind.None)
             return new ToleranceBody(writes, reads, fullReads);
 
-        // Nodes report only a sample of the unreadable blobs. Even if all reported blobs are compact, some with the full encoding may be
-        // unreadable too. Therefore, count that encoding as intact only if it could also survive another failure.
+        // Nodes report only a sample of their unreadable blobs. Assume that fully encoded blobs are intact only if none was reported and
+        // they still have redundancy.
         bool areFullIntact = fullReads is null || (Unreadable == UnreadableKind.Compact && fullReads > 0);
         return new ToleranceBody(writes, Reads: -1, areFullIntact ? fullReads : -1);
 
@@ -101,8 +100,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
             int complete = CountOf(
                 needed, member => member is { ServesReads: true, HasRepairs: false } && !Layout.Rebuilding.Contains(member.Name));
 
-            // A node with pending repairs may lack any blob, so it does not add to the number of tolerated failures. However, it still
-            // serves reads. Therefore, if reads succeed only with the help of such nodes, return zero instead of a negative number.
+            // Nodes under repair add no redundancy, but they still serve reads. If reads depend on them, the result is 0 instead of
+            // negative.
             return Math.Max(complete, Math.Min(0, CountOf(needed, static member => member.ServesReads)));
         }
 

@@ -203,8 +203,8 @@ internal sealed class NetworkSurvey(
         ProbeResult[] withDuties = await probe.QueryAsync(NodesWithDuties, CancellationToken.None);
         ProbeResult[] former = await asking;
 
-        // If a member is missing data, also query recent former members, which may still have that data. This applies even if the member
-        // has attested that it is ready: it may have failed to recover compact blobs, or to fit its shards on its disk.
+        // If a member is missing data, recent former members may still have it, so query them too. A member can be missing data even after
+        // it has attested, for example if its disk is full.
         if (replica.Read(machine => withDuties.Any(
             result => IsIncompleteMember(machine, result) && (result.IsReachable || machine.HasCompactBlobs()))))
             former = [.. former, .. await probe.QueryAsync(RecentFormerMembers, CancellationToken.None)];

@@ -20,9 +20,8 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
         (double)code.Shards / code.SecondarySymbols + (type == EncodingType.Compact ? 0 : (double)code.Shards / code.PrimarySymbols);
 
     /// <summary>
-    /// Returns how many encoded bytes fit on the disks. A write needs space in a quorum of the shards with the full encoding, and in all
-    /// shards with the compact encoding. The nodes with the least space per shard therefore set the limit. Shards outside these processes
-    /// are assumed to have unlimited space.
+    /// Returns how many encoded bytes fit on the disks. The fullest nodes set the limit: a compact blob must fit on every shard, and other
+    /// blobs on a quorum. Nodes outside these processes are assumed to have unlimited space.
     /// </summary>
     public static double FindDiskLimit(IEnumerable<ProcessSpaceBody> processes, int shards, EncodingType type) => FindDiskLimit(
         processes.SelectMany(static process => process.Nodes ?? (process.FreeBytes is { } free ? [new(process.Shards, free)] : [])),

@@ -14,10 +14,7 @@ internal sealed record Deadlines(int Stretch)
     /// <summary>How long the upload of a compact blob waits to learn whether a node that failed earlier is back.</summary>
     public TimeSpan OutageProbe => TimeSpan.FromMilliseconds(250) * Stretch;
 
-    /// <summary>
-    /// How long an upload waits for its replica to reach a block that the blob's grain has already seen. The same limit applies when the
-    /// grain waits for a block that the upload has seen.
-    /// </summary>
+    /// <summary>How long an upload and its blob's grain wait for each other's replicas to reach the same block.</summary>
     public TimeSpan KnownBlock => TimeSpan.FromSeconds(2) * Stretch;
 
     /// <summary>How long a request waits for the replica to catch up with the journal.</summary>

@@ -10,8 +10,7 @@ namespace Walrus.S3.Content.Room;
 /// </summary>
 internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
 {
-    // The disks are measured only once a second, so moving files to new blobs could fill them between two measurements. To prevent this,
-    // the bytes of each move are subtracted from the measured free space for this long.
+    // How long written bytes take to appear in the measured free space. Until then, this class subtracts them itself.
     private static readonly TimeSpan MeasurementDelay = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
@@ -26,8 +25,7 @@ internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
             _ => 1.0 / 16,
         };
 
-        // A write that cannot be postponed may fall back to the full encoding, so measure the space for that encoding. The full encoding
-        // needs free space on only a quorum of the nodes.
+        // An urgent write can fall back to the full encoding, which still works when a few nodes are full.
         return plan.CanWait
             ? meter.MeasureRoom(BlobSizes.TypeOf(plan.Encoding), margin) - CountRecentBytes()
             : meter.MeasureRoom(EncodingType.RS2, margin);

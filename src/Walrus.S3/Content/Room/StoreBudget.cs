@@ -19,7 +19,7 @@ internal sealed class StoreBudget(
 {
     public static readonly TimeSpan FundedTime = TimeSpan.FromDays(14);
 
-    // Fractions of the capacity. If moving files increases the used space, UploadShare must remain free for uploads.
+    // Fractions of the capacity. UploadShare is the part that background moves must leave free for uploads.
     private const double MaxReserveShare = 0.1, UploadShare = 0.03, PlentifulShare = 0.2;
 
     // The approximate size of a small file's rows, in the database and in a snapshot.
@@ -44,17 +44,15 @@ internal sealed class StoreBudget(
     public Shortage? Refusal => _refused is { } demand ? FindShortage(demand) : null;
 
     /// <summary>
-    /// If most of the reserve is used up, returns the additional space that an upload would need. Otherwise returns null. The reserve can
-    /// be used up if the server became full under an earlier release.
+    /// The space that must be freed before uploads can resume, or null if enough of the reserve is left. A server has no reserve if an
+    /// earlier release filled it.
     /// </summary>
     public Shortage? MissingReserve => CanSave && account.HasSpaceFor(Reserve / 4) ? null : FindShortage(DemandOfBlob(0, Uploading));
 
     /// <summary>The number of encoded bytes that can still be uploaded to the disks.</summary>
     public double RoomOnDisks => Math.Max(disks.MeasureFor(Uploading), 0);
 
-    /// <summary>
-    /// Whether the disks are too full for the last refused upload. If none was refused, whether they are too full for all uploads.
-    /// </summary>
+    /// <summary>Whether the disks are completely full, or still too full for the last refused upload.</summary>
     public bool AreDisksFull => RoomOnDisks < (_refused?.DiskBytes ?? 1);
 
     /// <summary>
@@ -92,11 +90,11 @@ internal sealed class StoreBudget(
     private long RoomForBacklog => _backlog.PackingBytes + Math.Min(RoomForWaitingFiles, Reserve)
         + Math.Max(RoomForEntries(_backlog.UnsavedEntries) - RoomForChanges, 0);
 
-    // Moving files changes their rows, which the next snapshot must also save. RoomForChanges is added for those rows.
+    // This includes RoomForChanges, because a rewrite may change more rows before the snapshot is taken.
     private long RoomForNextSnapshot => sizes.SnapshotRoom + RoomForWaitingFiles
         + Math.Min(RoomForEntries(_backlog.UnsavedEntries) + RoomForChanges, RoomForEntries(_backlog.Entries));
 
-    // A rewrite cannot be larger than the stored data, so the size to pay for is capped at the current usage.
+    // The cost of one rewrite and one snapshot. A rewrite is never larger than all the stored data.
     private ulong CostOfReserve => account.CostOfStoring(Math.Min(Reserve / BlobSizes.UnitBytes, _backlog.Usage.Units) + sizes.UnitsFor(0));
 
     public async Task<BucketUsage> MeasureAsync()
@@ -115,7 +113,7 @@ internal sealed class StoreBudget(
     /// </summary>
     public void RecordFullSnapshot(long length, long rows)
     {
-        // A snapshot gives a wrong row size if it consists mostly of column names, or of files that are not yet packed. Ignore it then.
+        // Use the snapshot as a sample only if rows make up most of it. It also contains column names and unpacked files.
         long rowBytes = length - _backlog.Usage.PendingBytes;
         if (rows >= 200 && rowBytes > length / 2)
             _bytesPerEntry = Backlog.RowsPerEntry * rowBytes / rows + 1;
@@ -142,16 +140,14 @@ internal sealed class StoreBudget(
     public bool Fits(Demand demand) => FindShortage(demand) is null;
 
     /// <summary>
-    /// Returns how much more space a write needs, or null if the write fits. Unlike <c>TryClaim</c>, this method counts other writes only
-    /// once they appear on the ledger.
+    /// Returns how much more space a write needs, or null if the write fits. Ignores concurrent writes that are not on the ledger yet.
     /// </summary>
     public Shortage? FindShortage(Demand demand)
     {
         long needed = demand.Bytes + RoomToLeave(demand.Plan);
         if (!account.HasSpaceFor(needed))
         {
-            // Renewals can use more than the capacity for sale, so a write can fail although no bytes appear to be missing. Report the
-            // whole amount as missing in that case.
+            // Renewals can exceed the capacity, which makes this difference unreliable. If it is not positive, report the whole size.
             long missing = needed - account.UnsoldBytes - account.SpareBytes;
             return new Shortage(missing > 0 ? missing : needed, IsOnDisks: false);
         }
@@ -185,8 +181,7 @@ internal sealed class StoreBudget(
     }
 
     /// <summary>
-    /// Waits until all writes that have called <c>TryClaim</c> are finished. Until then, their space may be counted twice: here and on the
-    /// ledger.
+    /// Waits for the writes in progress. Until a write ends, its space may be counted twice: in this budget and on the ledger.
     /// </summary>
     public Task WaitForClaimsAsync(CancellationToken cancellationToken)
     {
@@ -295,7 +290,7 @@ internal sealed class StoreBudget(
         {
             bool isInline = length <= setup.Settings.InlineBytes && CanWaitInDatabase(length);
 
-            // A lock cannot be undone if storing its record later turns out to be unaffordable. Therefore include the record's cost now.
+            // A locked object also needs a blob for its lock record. Include that cost now, because the lock cannot be undone later.
             long units = (isInline ? 0 : sizes.UnitsFor(length, plan.Encoding)) + (plan.LockedEpoch is null ? 0 : sizes.UnitsFor(0));
             Admission admission = new(this, isInline ? length : 0, isInline, units);
             _unitsInFlight += units;

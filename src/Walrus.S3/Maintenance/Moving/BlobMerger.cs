@@ -57,8 +57,8 @@ internal sealed class BlobMerger(
     }
 
     /// <summary>
-    /// If an upload would leave too little space for a later merge, merges blobs first. This is needed only on a very small network, where
-    /// a merge does not fit in <c>StoreBudget.Reserve</c>.
+    /// Merges small blobs before an upload takes the space that the merge needs. This happens only on a very small network, where a merge
+    /// does not fit in <c>StoreBudget.Reserve</c>.
     /// </summary>
     public async Task MergeBeforeAsync(Demand upload, CancellationToken cancellationToken)
     {

@@ -84,13 +84,11 @@ internal sealed class BlobRewriter(
         if (blobs.MinBy(blob => DemandOf([blob]).Bytes) is not { } smallest)
             return onlyHolds;
 
-        // Base the advice on the largest listed blob. After the user frees or adds space, a snapshot may take some of it before the rewrite
-        // starts. Therefore add the size of a full snapshot.
+        // Advise freeing enough space for the largest blob plus a full snapshot, because a snapshot may be taken before the rewrite.
         SparseBlob largest = blobs.MaxBy(blob => DemandOf([blob]).Bytes)!;
         if (!budget.Fits(DemandOf([smallest])) && budget.FindShortage(DemandOf([largest]).Plus(budget.FullSnapshot)) is { } shortage)
         {
-            // The first and the last object that the user deletes may each share a blob with remaining objects. Those two blobs would not
-            // be freed, so add their size.
+            // Add the size of two blobs. The blob at each end of the deleted range may also hold other objects, and would not be freed.
             string size = HumanText.Size(sizes.ContentBytes(shortage.Bytes, largest.Encoding) + 2 * largest.Live);
             return $"Deleted objects share blobs with others, and freeing them needs {shortage} over all nodes. Add that much, or delete "
                 + $"{size} of objects that were uploaded one after another. {holds}".TrimEnd();

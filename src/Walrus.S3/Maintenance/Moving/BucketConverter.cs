@@ -50,17 +50,15 @@ internal sealed class BucketConverter(
         return await mover.EmptyAsync([.. batch], plan, cancellationToken);
     }
 
-    /// <summary>
-    /// Returns the plan for a conversion. If there is too little space to convert the first blob, deletes the blobs that earlier
-    /// conversions have replaced. A conversion must normally leave some space for uploads, in addition to <c>StoreBudget.Reserve</c>. A
-    /// conversion that frees space may use both.
-    /// </summary>
+    /// <summary>Plans a conversion, and frees space for its first blob. Throws if that blob still does not fit.</summary>
     private async Task<StorePlan> PlanAsync(List<MovableBlob> blobs, BucketEncoding wanted, CancellationToken cancellationToken)
     {
         StorePlan plan = new(StorePurpose.Conversion, wanted) { Grows = true };
         await writer.MakeRoomAsync(budget.DemandOfFiles(blobs[0].Live, plan), cancellationToken);
 
         bool isHeld = await catalog.QueryAsync(db => db.IsAnyHeldAsync([.. blobs.Select(static blob => blob.Id)]));
+
+        // A conversion that frees space may use the reserve. Any other conversion must leave room for uploads.
         plan = plan with { Grows = isHeld || wanted == BucketEncoding.Full };
         string remedy = isHeld ? "Release the hold of a backup, which keeps the old blobs" : "Delete objects";
         return budget.FindShortage(budget.DemandOfFiles(blobs[0].Live, plan)) is { } shortage

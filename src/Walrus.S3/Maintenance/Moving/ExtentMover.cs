@@ -99,7 +99,7 @@ internal sealed class ExtentMover(
         return moved;
     }
 
-    /// <summary>Completes a plan for the files that one bucket owns.</summary>
+    /// <summary>Chooses the encoding and the blob format for moving one bucket's files.</summary>
     private StorePlan Complete(StorePlan plan, IGrouping<long, Extent> files, BucketEncodings encodings, int merges)
     {
         bool isMerge = plan.Purpose == StorePurpose.Merge;

@@ -5,8 +5,8 @@ using Walrus.S3.Content.Room;
 namespace Walrus.S3.Maintenance.Moving;
 
 /// <summary>
-/// Stores the new blobs when files are moved. If the network is full, takes a snapshot, so that the blobs needed only by the previous
-/// snapshot can be deleted.
+/// Stores the new blobs when files are moved. If the network is full, takes a snapshot, which allows the blobs of earlier moves to be
+/// deleted.
 /// </summary>
 internal sealed class MoveWriter(
     BlobNetwork network, StoreBudget budget, CompactStores compact, CatalogDatabase catalog, CatalogSnapshots snapshots,

@@ -144,9 +144,8 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
         if ((opens || reconfigures) && request.Found.Bucket is not null && !request.Permit.Allows(S3Action.PutBucketAcl))
             throw S3Exception.AccessDenied($"The key {request.Caller.Key!.AccessKey} may not reconfigure the bucket '{existing.Name}'.");
 
-        // A request without an ACL normally asks for a private bucket, so it fails if the existing bucket is public. However, an access key
-        // that is limited to certain buckets cannot create buckets, so this default does not apply. With such a key, only an explicit ACL
-        // header asks for a private bucket.
+        // A request without an ACL normally asks for a private bucket. A bucket-scoped key cannot create buckets, so its request only
+        // checks that the bucket exists, unless it has an ACL.
         bool asksForPrivate = !asks.IsOpen && (request.Caller.Key!.Bucket is null || request.Header(AclDocument.CannedHeader) is not null);
         if (opens || reconfigures || (asksForPrivate && has.IsOpen))
         {

@@ -51,7 +51,7 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
 
     public async Task DeleteAsync(S3Request request, string id)
     {
-        // The configuration and the catalog can each have a key with this id, so try the catalog even if the key is in the configuration.
+        // Always try the catalog, because a stored key can have the same id as a configured one.
         if (!await catalog.WriteAsync(db => db.TryDeleteKeyAsync(id), request.Aborted))
             throw ExplainMissingRow(id);
         keys.Forget(id);

@@ -22,8 +22,7 @@ public sealed class FileDescriptorsTests
     [LinuxOnly]
     public Task The_descriptor_count_grows_with_open_files_and_stays_within_the_limit() => OwnProcess.RunAsync(static () =>
     {
-        // The runtime opens and closes files at any time, so the count cannot be predicted exactly. Open more files than were open before,
-        // and assert that the new count includes at least those files.
+        // The runtime opens and closes files at any time, so the test can check only a lower bound.
         int before = FileDescriptors.Count();
         using TemporaryFolder folder = new();
         FileStream[] files = [.. Enumerable.Range(0, before + 1).Select(index => File.Create(folder.Of($"{index}")))];

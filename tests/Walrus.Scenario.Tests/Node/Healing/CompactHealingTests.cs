@@ -55,7 +55,7 @@ public sealed class CompactHealingTests : IAsyncLifetime
 
         Assert.Equal(_compact.Count, Recovery.Decodes);
 
-        // Healing verified only the slivers that it rebuilt, so it did not determine whether each whole blob is consistently encoded.
+        // Healing takes the fast path, which does not check the encoding of the whole blob.
         Assert.All(_compact, blob => Assert.Null(Recovery.FindVerdict(blob.Id)));
         IEnumerable<BlobId> writes =
             from call in StoreOf(0).Calls where call.Method == nameof(ISliverStore.PutMetadataAsync) select call.Blob;

@@ -8,8 +8,7 @@ namespace Walrus.Node.Tests.Healing;
 
 public sealed class NodeHealerTests
 {
-    // The healer may find a blob uncertified just before the certification reaches the ledger replica. If the blob is queued again during
-    // that attempt, the healer must therefore process it a second time.
+    // This matters if a blob is certified during the first attempt, after the healer has already found it uncertified.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -24,8 +23,7 @@ public sealed class NodeHealerTests
         Action<BlobId> again = fresh ? healer.AddFresh : healer.Add;
         int checks = 0;
 
-        // During the first attempt, record the blob as missing from a second shard too. That attempt has already chosen its shards, so only
-        // a second attempt can clear the new record.
+        // During the first attempt, report the blob as missing from another shard. Only a second attempt can heal that shard.
         rows[0].AddMissing(blob);
         ((GatedStore)node.Store).BeforeListing = () =>
         {

@@ -134,8 +134,7 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
     }
 
     /// <summary>
-    /// Returns a request body for the subresources whose body affects the access check. Other subresources get an empty body, which the
-    /// server rejects only after that check.
+    /// Returns a request body if the access check reads one. Other requests can have an empty body, because it is parsed after that check.
     /// </summary>
     private static string BodyOf(string subresource) => subresource switch
     {

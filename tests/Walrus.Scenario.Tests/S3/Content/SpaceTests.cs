@@ -27,8 +27,7 @@ public sealed class SpaceTests(Networks networks)
         Assert.InRange(bucket.OwnedBlobs(snapshots: true).Length, 3, 7);
         Assert.InRange(bucket.ChargedBytes(snapshots: true), 0, capacity / 15);
 
-        // Make the object so large that only two things still fit: the space that the server reserves for itself, and one snapshot. With 10
-        // shards, encoding multiplies the object's size by 110/28.
+        // Store an object that leaves room for only the server's reserve and one snapshot. Encoding multiplies its size by 110/28.
         await bucket.PutAsync("large", TestBucket.Bytes((int)(capacity * 9 / 10 - 22_000) * 28 / 110));
         Assert.Single(bucket.OwnedBlobs(snapshots: true));
     }

@@ -8,12 +8,11 @@ namespace Walrus.S3.Tests.Simulation;
 /// <summary>Calculates how much of each blob is still in use. Reads only the ledger and the objects' response headers.</summary>
 internal sealed class BlobCensus(Site site, Requests requests, Timeline timeline)
 {
-    // The total size of each quilt's files, at the highest value seen so far. The ledger also has a size for each quilt, but that size
-    // includes padding and therefore cannot be used.
+    // The original size of each quilt's files. The size on the ledger cannot be used, because it includes padding.
     private readonly Dictionary<string, long> _quiltBytes = [];
 
     /// <summary>
-    /// The encoded sizes of all permanent blobs. Such a blob uses space even after a restore has removed the object versions in it.
+    /// The encoded sizes of all permanent blobs. They cannot be deleted, so they take space even when no object uses them.
     /// </summary>
     public Dictionary<ObjectId, long> Permanent { get; set; } = [];
 

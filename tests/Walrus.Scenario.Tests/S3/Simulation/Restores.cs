@@ -15,8 +15,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
 
     private readonly List<Archive> _archives = [];
 
-    // The last restore, if it may have left the server short of space. Otherwise null. After S3's catalog is restored, its files may need
-    // space that is taken by locked blobs or by blobs retained for a backup. Only then may a snapshot fail for lack of space.
+    // The last restore, if it may have overfilled the server. Restored files compete for space with locked and held blobs. This is the only
+    // case in which a snapshot is allowed to fail for lack of space.
     private Step.RestoreArchive? _crowded;
 
     public async Task<string> TakeSnapshotAsync()
@@ -134,7 +134,7 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// Records that the archive no longer guarantees any version stored in a blob. Call this when the archive's <c>--hold</c> period ends.
+    /// Records that the archive's <c>--hold</c> has ended. Its blobs may now be deleted, so a restore may lose their content.
     /// </summary>
     private static void UncoverHeldFiles(Archive archive) => archive.Uncover(static (_, place) => place.Blob is not null);
 
@@ -151,8 +151,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// Updates the expectations for archives that are newer than the restored one. An archive taken without <c>--hold</c> no longer
-    /// protects any blob. An archive taken with <c>--hold</c> still protects the blobs that remain on the ledger.
+    /// Records what newer archives may lose when an older archive is restored. Without <c>--hold</c>, they may lose any blob. With it, they
+    /// may lose only the blobs that the restored ledger lacks.
     /// </summary>
     private async Task NoteOlderRestoreAsync(Step.RestoreArchive step)
     {

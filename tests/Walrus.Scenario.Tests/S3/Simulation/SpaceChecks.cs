@@ -14,8 +14,8 @@ internal sealed class SpaceChecks(Layout layout, Site site, Clients clients, Tim
     private readonly RedStuffParameters _code = new(layout.Shards);
 
     /// <summary>
-    /// Asserts that new objects fit, and then deletes them. The objects take half of the unused capacity, minus the size of four empty
-    /// blobs. The server reserves up to 10% of the capacity for its own writes, so that share counts as used.
+    /// Asserts that new objects can fill about half of the free capacity, and then deletes them. The server's reserve of 10% does not count
+    /// as free.
     /// </summary>
     public async Task<string> RequireRoomAsync(IReadOnlySet<string?> held)
     {

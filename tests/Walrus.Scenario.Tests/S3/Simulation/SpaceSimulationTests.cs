@@ -7,8 +7,8 @@ namespace Walrus.S3.Tests.Simulation;
 [LinuxOnly]
 public sealed class SpaceSimulationTests
 {
-    // These seeds cover three cases: deleting some files from each shared blob when the server is full, restoring a ledger that predates
-    // some locks, and losing the database after a blob is rewritten. Changing Planner changes each seed's steps, so choose new seeds then.
+    // These seeds cover deletions on a full server, a ledger restore that loses locks, and a lost database after a rewrite. Choose new
+    // seeds whenever Planner changes.
     [Theory]
     [InlineData(3807)]
     [InlineData(617)]

@@ -32,9 +32,7 @@ internal sealed class Timeline
     public ImmutableHashSet<ObjectVersion> KeptSince(Moment first) =>
         Since(first).Aggregate(first.Intact, static (kept, moment) => kept.Intersect(moment.Intact));
 
-    /// <summary>
-    /// Like <see cref="KeptSince"/>, but also returns versions that were removed only by <c>walrus restore --only names</c>.
-    /// </summary>
+    /// <summary>Like <see cref="KeptSince"/>, but a version that <c>walrus restore --only names</c> removed still counts as kept.</summary>
     public ImmutableHashSet<ObjectVersion> HeldSince(Moment first) => first.Intact.Except(
         Since(first).Zip(Since(first).Skip(1)).SelectMany(
             static change => change.Second.HasRestoredNames ? change.Second.Lost : change.First.Intact.Except(change.Second.Intact)));

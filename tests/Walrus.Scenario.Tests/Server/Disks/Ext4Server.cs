@@ -54,9 +54,8 @@ internal sealed class Ext4Server : IAsyncDisposable
     public Task<Ext4Disk> MountDataFolderAsync() => CreateAsync("ssd", bytes: 1L << 30);
 
     /// <summary>
-    /// Returns a shell command that isolates the server as systemd's <c>ProtectSystem=strict</c> and <c>ReadWritePaths</c> do. The server
-    /// gets its own mount namespace, which receives the host's mounts. Each writable path that is not already a mount point is bind-mounted
-    /// onto itself.
+    /// Returns a shell command that runs the server in its own mount namespace. It imitates systemd's <c>ProtectSystem=strict</c> and
+    /// <c>ReadWritePaths</c>.
     /// </summary>
     public string IsolateLikeSystemd(string[] writable)
     {

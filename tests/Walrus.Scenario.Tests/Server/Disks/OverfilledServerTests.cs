@@ -6,10 +6,7 @@ using Walrus.Node.Tests;
 
 namespace Walrus.Server.Tests.Disks;
 
-/// <summary>
-/// Tests a server that removes a node from the committee after the node's disk dies, although the other disks lack the space for that
-/// node's shards.
-/// </summary>
+/// <summary>Tests a server whose remaining disks are too small for the shards of an expelled node.</summary>
 [LinuxOnly]
 public sealed class OverfilledServerTests
 {

@@ -12,8 +12,7 @@ public sealed class UnequalVotesTests
         SimulatedDisk[] disks = server.AddDisks("a", "b", "c", "d", "e", "f");
         double voteForOneDisk = 0.9 * disks[0].Size;
 
-        // At first, all nodes vote for the same capacity. The server then gives two disks to each node that has three shards, and one disk
-        // to each other node.
+        // Nodes with three shards get two disks, and the others get one, so their capacity votes must become unequal.
         await server.RestartAsync(disks);
         NetworkStatusBody status = await server.Gateway.WaitForAsync(
             "each node has voted for its own disks",

@@ -168,8 +168,7 @@ public sealed class LostDataFolderTests : IAsyncDisposable
     }
 
     /// <summary>
-    /// Takes a snapshot. After the snapshot is recorded but before the change log is cleared, tries to run the job that writes the recovery
-    /// copies. Returns whether the job started in that interval.
+    /// Takes a snapshot, and tries to run the recovery job just before the change log is cleared. Returns whether it hit that moment.
     /// </summary>
     private async Task<bool> TryStepDuringSnapshotAsync(JobRunner copies)
     {

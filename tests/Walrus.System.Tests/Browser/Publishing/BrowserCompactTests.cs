@@ -52,7 +52,7 @@ public sealed class BrowserCompactTests(Browser browser, Network network) : IDis
         await page.RouteAsync($"**/v1/blobs/{id}", ChangeLastByteAsync);
         await AssertReadsAsync(Failed, Failed, Failed);
 
-        // The client verifies a collection's file against the file's SHA-256, so that read succeeds even if the metadata is corrupt.
+        // Corrupt metadata does not affect a collection's file, which is verified by its own SHA-256.
         await page.UnrouteAsync($"**/v1/blobs/{id}");
         await page.RouteAsync($"**/v1/blobs/{id}/metadata", ChangeLastByteAsync);
         await AssertReadsAsync(Failed, Failed, whole);

@@ -21,9 +21,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
 
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
-    /// <summary>
-    /// Only networks founded by release 1.0 start without any of the features that need a vote, so the test includes that release.
-    /// </summary>
+    /// <summary>Release 1.0 is included, because only its networks must vote for every feature.</summary>
     [Theory]
     [InlineData(Release10)]
     [InlineData(Release12)]

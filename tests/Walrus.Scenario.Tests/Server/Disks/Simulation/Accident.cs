@@ -13,8 +13,7 @@ public enum Accident
     DeadForDays,
 
     /// <summary>
-    /// A disk dies, and is replaced after up to 60 epochs. That is long enough for blobs to expire, and for the disk's node to announce on
-    /// the ledger that it is under repair.
+    /// A disk dies, and is replaced after up to 60 epochs. In that time, blobs expire and the node declares a repair on the ledger.
     /// </summary>
     DeadForWeeks,
 

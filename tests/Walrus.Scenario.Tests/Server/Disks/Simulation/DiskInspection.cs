@@ -34,10 +34,7 @@ internal sealed class DiskInspection
         return tolerance;
     }
 
-    /// <summary>
-    /// Counts the incomplete blobs. A blob is incomplete if any shard lacks its sliver, or if any node has slivers for fewer than
-    /// <c>Layout.Share</c> shards.
-    /// </summary>
+    /// <summary>Counts the blobs that are missing from any shard or are incomplete on any node.</summary>
     public int CountIncompleteBlobs(Layout layout) => _blobs.Count(blob =>
     {
         HeldSliver[] held = [.. _disks.SelectMany(disk => disk[blob.Id])];

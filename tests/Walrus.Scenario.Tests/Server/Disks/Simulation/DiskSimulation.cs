@@ -11,7 +11,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
 {
     private const string ReplacedFlag = "--disks-were-replaced";
 
-    // The total size of all disks. A simulation that includes Accident.Crowding uses the smaller size. The others never fill their disks.
+    // The total size of all disks. Simulations that fill the disks use the smaller size.
     private const long CrowdedBytes = 256 << 20, SpaciousBytes = 4L << 30;
 
     // While a disk is dead, users upload only if the status reports this much free space. This leaves space for uploads after recovery.
@@ -262,8 +262,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         old.Unplug();
         await _site.RestartAsync();
 
-        // If a disk has bad sectors, the server cannot compare the disk's index with its log, and therefore never reports the disk as
-        // empty. In that case, it is enough that the status advises unmounting the disk.
+        // A disk with bad sectors cannot be verified as empty. For such a disk, wait until the status advises unmounting it.
         bool MayBeUnmounted(NetworkStatusBody status) => status.Disk(old.Folder).State == DiskBody.Empty
             || (old.Sectors.WereMet && status.ListProblems().Any(AdvisesUnmounting));
 
@@ -362,8 +361,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts changing the buckets' encodings without waiting, so that later scenarios interrupt the conversion. The conversion deletes
-    /// blobs that an earlier scenario's backup needs, so any such backup is restored first.
+    /// Starts converting the buckets, and does not wait, so that later scenarios interrupt the conversion. Any pending backup is restored
+    /// first, because the conversion would invalidate it.
     /// </summary>
     private async Task ConvertAsync()
     {

@@ -88,10 +88,7 @@ public sealed class DiskSimulationCampaign
         Assert.True(failures.IsEmpty, string.Join("\n\n", failures));
     }
 
-    /// <summary>
-    /// Runs eight random scenarios. Half of the runs nearly fill the server before the last two scenarios, and kill a disk in one of those
-    /// two.
-    /// </summary>
+    /// <summary>Runs eight random scenarios. Half of the runs end with a dead disk on a nearly full server.</summary>
     private static Task<string> RunAsync(int seed)
     {
         Random random = new(~seed);
@@ -102,12 +99,12 @@ public sealed class DiskSimulationCampaign
         {
             accidents[^random.Next(1, 3)] = random.Next(2) == 0 ? Accident.DeadForDays : Accident.DeadForWeeks;
 
-            // Advance two epochs before filling the server, so that nodes delete the shards they no longer own. Advancing also corrects the
-            // capacity, which is wrong after a Kill scenario: there, the server measures the real disk instead of the simulated ones.
+            // Before filling the server, let two epochs pass, so that nodes delete their old shards. This also corrects the capacity after
+            // a Kill scenario, whose server measures the real disk.
             accidents.InsertRange(accidents.Count - 2, [Accident.Time, Accident.Time, Accident.Crowding]);
 
-            // If a dead node has one more shard than the others, the ledger's rounding can reassign that shard without checking that the
-            // new owner has space for it. Therefore give every node the same number of shards.
+            // Give every node the same number of shards. Otherwise, rounding could move a dead node's extra shard to a node that has no
+            // space.
             layout = layout with { Shards = layout.Nodes == 4 ? 12 : layout.Shards };
         }
 

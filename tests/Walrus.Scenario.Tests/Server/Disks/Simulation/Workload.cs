@@ -197,8 +197,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     }
 
     /// <summary>
-    /// Returns true if an upload was rejected because the workload filled the network. Returns false if the network is full because its
-    /// capacity shrank.
+    /// Returns whether an upload was rejected because the workload has filled the network. A loss of capacity does not count.
     /// </summary>
     private async Task<bool> IsSoldOutAsync(Response response)
     {
