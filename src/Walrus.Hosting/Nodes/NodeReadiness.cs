@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.StorageNodes;
 using Walrus.Grains.Health;
-using Walrus.Node.Services;
 
 namespace Walrus.Hosting.Nodes;
 
@@ -9,7 +8,8 @@ namespace Walrus.Hosting.Nodes;
 /// Tells a rollout whether this node protects its share of the data, so that the next node may stop. A node's <c>/health</c> is not enough
 /// for that, because it succeeds as long as the node responds.
 /// </summary>
-internal sealed class NodeReadiness(StorageNodeService node, HealthRegistry health, Func<bool> waitsToJoin, TimeProvider time)
+internal sealed class NodeReadiness(
+    Func<CancellationToken, Task<ShardStatusSummary>> countShards, HealthRegistry health, Func<bool> waitsToJoin, TimeProvider time)
 {
     public const string Path = "/health/ready";
 
@@ -55,7 +55,7 @@ internal sealed class NodeReadiness(StorageNodeService node, HealthRegistry heal
         if (health.Check().FirstOrDefault(static active => Blockers.Contains(active.Problem.Name)) is { } blocker)
             return blocker.Problem.Name;
 
-        ShardStatusSummary shards = (await node.HealthAsync(detailed: false, cancellationToken)).ShardSummary;
+        ShardStatusSummary shards = await countShards(cancellationToken);
         return shards.Ready < shards.Owned ? $"{shards.Owned - shards.Ready} of {shards.Owned} shards are incomplete" : null;
     }
 }

@@ -149,7 +149,9 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         application.Use(next => http => _waitsToJoin && NeedsCluster(http.Request) ? RefuseUntilJoinedAsync(http) : next(http));
         application.Use(Faults.InvokeAsync);
         application.MapDefaultEndpoints();
-        NodeReadiness readiness = new(service, services.GetRequiredService<HealthRegistry>(), () => _waitsToJoin, _time);
+        NodeReadiness readiness = new(
+            async token => (await service.HealthAsync(detailed: false, token)).ShardSummary,
+            services.GetRequiredService<HealthRegistry>(), () => _waitsToJoin, _time);
         application.MapGet(NodeReadiness.Path, readiness.RespondAsync);
         application.MapStorageNodeApi(service);
         application.MapCheckpointApi(services.GetRequiredService<IGrainFactory>().GetGrain<INodeGrain>(hosted.Node.Name));
