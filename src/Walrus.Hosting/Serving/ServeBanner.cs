@@ -8,6 +8,7 @@ using Walrus.Client.Json;
 using Walrus.Client.Text;
 using Walrus.Dashboard.SignIn;
 using Walrus.Grains.Health;
+using Walrus.Hosting.Disks;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
@@ -36,12 +37,13 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
         string? S3, string Dashboard, string? SignIn, string? Certificate, string Data, string Encoding, ulong UsableBytes, int Disks,
         int DisksThatMayFail);
 
-    public async Task PrintAsync(ServerOptions options, IServiceProvider services)
+    public async Task PrintAsync(ServerProcess process, IServiceProvider services)
     {
+        ServerOptions options = process.Options;
         (NetworkStatusBody status, Margin margin) = await SurveyAsync(services);
         Summary summary = Summarize(options, services, status, margin);
         bool hasLinkFile = await TrySaveLinkAsync(options.Served!.Folder.LinkFile, summary.SignIn ?? summary.Dashboard);
-        foreach (string warning in ListWarnings(options, status))
+        foreach (string warning in ListWarnings(options, status).Concat(WarnOfSharedDevices(process.Parts.Disks)))
             await error.WriteLineAsync($"Warning: {warning.Visible()}");
 
         string? signIn = HidesLink && summary.SignIn is not null && hasLinkFile ? $"the link is in {options.Served.Folder.LinkFile}" : null;
@@ -152,6 +154,13 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
                 + $"Run `walrus backup FILE{options.Served!.DataOption}` regularly.";
         }
     }
+
+    private static IEnumerable<string> WarnOfSharedDevices(ProcessDisks? disks) =>
+        from disk in disks?.All ?? []
+        where disk is { IsListed: true, Mount: not null }
+        group disk.Folder by disk.Mount!.Disk into folders
+        where folders.Count() > 1
+        select $"These folders are on one device, so they count as one disk: {string.Join(", ", folders)}.";
 
     /// <summary>
     /// Saves the sign-in link, and returns false if that fails. A server with a full disk can still serve reads, so such a failure must not

@@ -98,7 +98,7 @@ internal sealed class ServeCommand
         ServeBanner banner = new(Console.Out, Console.Error) { HidesLink = parsed.GetValue(_hideLink), IsJson = parsed.GetValue(_json) };
         return new ServerStart(Plan, async (process, services) =>
         {
-            await banner.PrintAsync(process.Options, services);
+            await banner.PrintAsync(process, services);
             ServiceUnit.ReportReady(Environment.GetEnvironmentVariable(ServiceUnit.SocketVariable));
         });
 

@@ -112,6 +112,16 @@ public sealed class ServeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Folders_that_share_a_device_are_named_at_the_start()
+    {
+        await _server.RunAsync("mkdir /mnt/disk1/{a,b}");
+        HostService server = await ServeAsync(["/mnt/disk1/{a,b}", "/mnt/disk{2,3}", .. Ports]);
+
+        await server.WaitForLineAsync(static line => line.EndsWith("as one disk: /mnt/disk1/a, /mnt/disk1/b.", StringComparison.Ordinal));
+        Assert.Single(server.Log, static line => line.Contains("on one device", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_server_is_not_founded_on_an_unused_mount_point()
     {
         await _server.RunAsync("umount /mnt/disk3");
