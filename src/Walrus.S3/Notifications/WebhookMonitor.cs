@@ -91,6 +91,8 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
             + $"the application with the bucket, and then run 'walrus s3 webhook clear {webhook.Name}'.",
         { SetAside: > 0 } => $"The webhook '{webhook.Name}' has rejected {webhook.SetAside} events, which were set aside. "
             + $"'walrus s3 webhook retry {webhook.Name}' sends them again, and 'walrus s3 webhook clear {webhook.Name}' discards them.",
+        { WasRestored: true } => $"Events for the webhook '{webhook.Name}' may have been lost in a restore. Compare the application with "
+            + $"the bucket, and then run 'walrus s3 webhook clear {webhook.Name}'.",
         _ => null,
     };
 

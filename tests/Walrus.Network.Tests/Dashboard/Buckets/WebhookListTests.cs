@@ -2,6 +2,7 @@ using Bunit;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Dashboard.Buckets;
 using Walrus.Dashboard.Tests.Pages;
+using Walrus.S3.Catalog;
 using Walrus.S3.Tests;
 using Walrus.S3.Tests.Notifications;
 using Walrus.Support.Servers;
@@ -44,6 +45,19 @@ public sealed class WebhookListTests(LiveNetwork live, Networks networks) : Page
 
         Assert.Equal("Queued 1 event for inbox again.", list.Find("[role=status]").TextContent.Trim());
         await Until("both events have arrived", () => target.Accepted.Describe().Length == 2);
+    }
+
+    [Fact, Scenario]
+    public async Task A_webhook_is_incomplete_after_a_restore_even_if_no_lost_events_were_counted()
+    {
+        using WebhookTarget target = new();
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, target);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).NotifyAsync(Notifying.Rule());
+        await bucket.Service<CatalogDatabase>().WriteAsync(static db => db.RecordRestoreAsync(), CancellationToken.None);
+
+        IRenderedComponent<WebhookList> list = await ShowAsync(network);
+
+        Assert.Matches(@"Incomplete\s*0\s*0\s*0", list.Find("tbody tr").TextContent);
     }
 
     private async Task<IRenderedComponent<WebhookList>> ShowAsync(WalrusNetwork network)

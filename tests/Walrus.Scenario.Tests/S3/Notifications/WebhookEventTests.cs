@@ -244,6 +244,10 @@ public sealed class WebhookEventTests(Networks networks)
         Assert.Contains("events from before a restore may be missing", await network.RunS3Async("status"), StringComparison.Ordinal);
         IEnumerable<ReceivedEvent> events = target.Accepted.OrderBy(static one => one.Sequencer, StringComparer.Ordinal);
         Assert.Equal([1, 2, 3], events.DistinctBy(static one => one.Sequencer).Select(static one => (int)one["size"]!));
+
+        await Until("the health check reports the loss", () => bucket.Problems().Contains("s3_events_undelivered"));
+        await network.RunS3Async("webhook", "clear", "inbox");
+        await Until("the report ends", () => !bucket.Problems().Contains("s3_events_undelivered"));
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
