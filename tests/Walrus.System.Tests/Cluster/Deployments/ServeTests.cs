@@ -118,7 +118,7 @@ public sealed class ServeTests : IAsyncLifetime
         HostService server = await ServeAsync(["/mnt/disk1/{a,b}", "/mnt/disk{2,3}", .. Ports]);
 
         await server.WaitForLineAsync(static line => line.EndsWith("as one disk: /mnt/disk1/a, /mnt/disk1/b.", StringComparison.Ordinal));
-        Assert.Single(server.Log, static line => line.Contains("on one device", StringComparison.Ordinal));
+        Assert.Single(server.Log, static line => line.Text.Contains("on one device", StringComparison.Ordinal));
     }
 
     [Fact]
