@@ -39,8 +39,8 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     }
 
     /// <summary>
-    /// Lists the disks that must not be replaced until the server has started. Replacing a disk is safe only if the other disks are
-    /// complete, and only running nodes can verify that.
+    /// Lists the disks that must not be replaced until the server has started. A replacement is safe only if the other disks have enough
+    /// complete shards, and only running nodes can verify that.
     /// </summary>
     public KnownDisk[] ListEarlyReplacements()
     {

@@ -106,8 +106,8 @@ internal static class KeepingRules
                 crowded.Add(receiver);
         }
 
-        // Ignore a lack of space on nodes that would hold only a few shards. Otherwise, anyone could block all moves by staking a little on
-        // a tiny node.
+        // Ignore the nodes that lack space if they would hold only a few shards in total. Otherwise, anyone could block all moves by
+        // staking a little on a tiny node.
         bool isHarmful = 4 * crowded.Sum(static receiver => receiver.Count) >= member.Count;
         return isHarmful ? new KeptNode(member.Node, member.Count, KeepReason.NoRoom, crowded[0].Node) : null;
     }

@@ -117,7 +117,7 @@ internal sealed class KeyPolicy
 
     private static Statement ReadStatement(Dictionary<string, JsonElement> fields)
     {
-        // MinIO ignores the Principal element. Reject it instead, because ignoring a list of users would grant more than the author meant.
+        // MinIO ignores the Principal element. Reject one that lists users, because ignoring it would grant more than the author meant.
         bool hasPrincipal = fields.TryGetValue("Principal", out JsonElement principal);
         if (fields.ContainsKey("NotPrincipal") || (hasPrincipal && BucketPolicy.ReadUsers(principal).Any(static user => user != "*")))
             throw Malformed("A key's policy applies only to that key, so it cannot name users. Remove the Principal.");

@@ -21,7 +21,8 @@ internal static class DeletableBlobs
     public const string CreateIndex = $"CREATE INDEX {Index} ON blob (blob_id) WHERE {MayNeedBytes}";
 
     /// <summary>
-    /// Marks unused blobs as <c>moved</c> if the last snapshot may still need them. Earlier releases did not always set that column.
+    /// Marks unused blobs as <c>moved</c> if their files may have moved since the last snapshot. Earlier releases did not always set that
+    /// column.
     /// </summary>
     public const string MarkUnknownMoves = $"""
         UPDATE blob SET moved = 1 WHERE {BlobTable.IsDead} AND id IN (SELECT row_id FROM change) AND EXISTS (

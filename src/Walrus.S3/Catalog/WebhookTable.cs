@@ -81,7 +81,7 @@ internal static class WebhookTable
         db.Execute("UPDATE webhook_backlog SET lost = lost + waiting + set_aside, waiting = 0, set_aside = 0");
         db.Execute("UPDATE webhook_error SET is_current = 0");
 
-        // If the database was lost, its events cannot be counted. Flag every webhook as possibly incomplete.
+        // Events that were lost with the database cannot be counted, so every restore flags the webhooks in use as incomplete.
         List<Bucket> buckets = await db.ListBucketsAsync();
         IEnumerable<NotificationRule> rules = buckets.SelectMany(static bucket => bucket.Settings.Notifications ?? []);
         foreach (string target in rules.Select(static rule => rule.Target).Distinct())

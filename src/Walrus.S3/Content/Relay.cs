@@ -43,7 +43,7 @@ internal sealed class Relay
                 using Permit? permit = startsEarly ? TryTakePermit() : null;
 
                 // Load two compact blobs at a time, so that one is fetched while the other is decoded. The first blob loads alone, to
-                // arrive sooner. Fully encoded blobs also load alone, because two of them could compete for memory.
+                // arrive sooner. Fully encoded blobs overlap only briefly, because they would compete for memory.
                 mayOverlap = isCompact && latest is not null;
                 if (permit is null)
                     await before;

@@ -133,8 +133,8 @@ internal sealed class DiskRelief(
     }
 
     /// <summary>
-    /// Frees space for a snapshot by deleting old snapshots and unused blobs. As a last resort, also deletes blobs that only the last
-    /// snapshot refers to.
+    /// Frees space for a snapshot by deleting old snapshots and unused blobs. As a last resort, deletes the blobs of deleted objects, even
+    /// if the last snapshot refers to them.
     /// </summary>
     private async Task<int> MakeRoomForSnapshotAsync(CancellationToken cancellationToken)
     {

@@ -41,14 +41,13 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     /// <param name="IsRepeat">Whether this request retries an event whose last request timed out.</param>
     private sealed record Request(StoredEvent Stored, Task<Attempt> Response, TimeSpan Started, int Load, bool IsRepeat)
     {
-        /// <summary>Whether this retry uses a request slot that no new event needed.</summary>
+        /// <summary>Whether this is a repeat that uses a request slot that no new event needed.</summary>
         public bool UsesSpareRoom { get; init; }
 
         public int LaterSuccesses { get; set; }
 
         /// <summary>
-        /// Whether later requests have finished first. That means that this event is slow to process, and not that the target is
-        /// overloaded.
+        /// Whether later requests have succeeded first. If so, this event is probably slow to process, and the target is not overloaded.
         /// </summary>
         public bool IsOvertaken { get; set; }
 
@@ -61,7 +60,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     public bool IsBusy => _open.Count > 0;
 
     /// <summary>
-    /// Whether a new event can be sent now. Retries in spare slots are not counted, because they are likely to time out again and would
+    /// Whether a new event can be sent now. Repeats in spare slots are not counted, because they are likely to time out again and would
     /// block new events.
     /// </summary>
     public bool HasRoom => _open.Count < RequestLimit.Max && Load - _open.Count(static request => request.UsesSpareRoom) < _limit.Value;
@@ -174,7 +173,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         int load = Math.Max(request.Load - passed.Count(static earlier => earlier.IsLoad), 1);
 
         // A busy target may answer in any order, so one later response proves little. Mark an earlier request as overtaken only if this
-        // response was fast, or if many others have also finished first.
+        // response was fast, or if many others have also succeeded first.
         foreach (Request earlier in passed)
             earlier.IsOvertaken |= duration < limits.RequestTimeout / 10 || ++earlier.LaterSuccesses == RequestLimit.Max;
 

@@ -67,8 +67,8 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     }
 
     /// <summary>
-    /// Reads where the recovery copy ends. Returns null if there is no copy, or if the operator has discarded it. Throws if the copy is
-    /// ahead of the ledger.
+    /// Reads where the recovery copy ends, or returns null if there is no copy. Throws if the copy has blocks that the ledger lacks. If the
+    /// operator has discarded such a copy, moves it aside instead.
     /// </summary>
     private async Task<CopyMark?> ReadOwnMarkAsync(CancellationToken cancellationToken)
     {

@@ -12,8 +12,8 @@ namespace Walrus.Hosting.Recovery.Keys;
 
 /// <summary>
 /// Stores one share of the keys on each device. Any two shares of the same generation can recover the keys. A new generation is created at
-/// each start, and whenever the disks or the keys change. This makes the share on a discarded or cloned disk useless. The old generation is
-/// erased only when every working disk has the new one.
+/// each start, and whenever the disks or the keys change. The share on a discarded or cloned disk then cannot be combined with newer ones.
+/// The old generation is erased only when every working disk has the new one.
 /// </summary>
 internal sealed class KeyShares(
     ServerOptions options, RecoveryDisks disks, RecoveryLimits limits, LedgerFounding founding, NetworkClock clock) : IJob

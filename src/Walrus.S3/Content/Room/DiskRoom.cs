@@ -10,7 +10,8 @@ namespace Walrus.S3.Content.Room;
 /// </summary>
 internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
 {
-    // How long written bytes take to appear in the measured free space. Until then, this class subtracts them itself.
+    // How long a move takes to show in the measured free space. Its bytes are subtracted until then, so that moves cannot overfill the
+    // disks.
     private static readonly TimeSpan MeasurementDelay = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();

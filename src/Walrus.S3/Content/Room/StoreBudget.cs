@@ -19,7 +19,7 @@ internal sealed class StoreBudget(
 {
     public static readonly TimeSpan FundedTime = TimeSpan.FromDays(14);
 
-    // Fractions of the capacity. UploadShare is the part that background moves must leave free for uploads.
+    // Fractions of the capacity. A move that increases the used space must leave UploadShare free for uploads.
     private const double MaxReserveShare = 0.1, UploadShare = 0.03, PlentifulShare = 0.2;
 
     // The approximate size of a small file's rows, in the database and in a snapshot.

@@ -23,7 +23,7 @@ public sealed class NodeHealerTests
         Action<BlobId> again = fresh ? healer.AddFresh : healer.Add;
         int checks = 0;
 
-        // During the first attempt, report the blob as missing from another shard. Only a second attempt can heal that shard.
+        // During the first attempt, mark the blob as missing from another shard. Only a second attempt can clear that mark.
         rows[0].AddMissing(blob);
         ((GatedStore)node.Store).BeforeListing = () =>
         {
