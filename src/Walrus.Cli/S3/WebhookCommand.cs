@@ -26,7 +26,7 @@ internal static class WebhookCommand
     {
         Argument<string> name = CreateName();
         Option<string> waiting = Flag.Create("--waiting", "Also discard the events that are still waiting.");
-        return new Command("clear", "Discards the events that were set aside, and resets the count of lost events.") { name, waiting }
+        return new Command("clear", "Discards the events that were set aside, and ends the warning about lost events.") { name, waiting }
             .Calls(console, async (s3, parsed, cancellationToken) =>
             {
                 S3EventCountBody cleared = await s3.ClearEventsAsync(parsed.GetRequiredValue(name), parsed.Has(waiting), cancellationToken);

@@ -160,7 +160,7 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
         where disk is { IsListed: true, Mount: not null }
         group disk.Folder by disk.Mount!.Disk into folders
         where folders.Count() > 1
-        select $"These folders are on one device, so they count as one disk: {string.Join(", ", folders)}.";
+        select $"These folders are on one device or pool, so they count as one disk: {string.Join(", ", folders)}.";
 
     /// <summary>
     /// Saves the sign-in link, and returns false if that fails. A server with a full disk can still serve reads, so such a failure must not

@@ -89,6 +89,8 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
     {
         { Lost: > 0 } => $"{webhook.Lost} events for the webhook '{webhook.Name}' were lost to a full backlog or a restore. Compare "
             + $"the application with the bucket, and then run 'walrus s3 webhook clear {webhook.Name}'.",
+        { SetAside: > 0, WasRestored: true } => $"The webhook '{webhook.Name}' has rejected {webhook.SetAside} events, and others may have "
+            + $"been lost in a restore. Run 'walrus s3 webhook retry {webhook.Name}', and compare the application with the bucket.",
         { SetAside: > 0 } => $"The webhook '{webhook.Name}' has rejected {webhook.SetAside} events, which were set aside. "
             + $"'walrus s3 webhook retry {webhook.Name}' sends them again, and 'walrus s3 webhook clear {webhook.Name}' discards them.",
         { WasRestored: true } => $"Events for the webhook '{webhook.Name}' may have been lost in a restore. Compare the application with "
